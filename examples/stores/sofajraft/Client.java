@@ -31,7 +31,8 @@ public class Client {
             return new RaftLab.Decoded(null, end);
         }
         Object body = Arrays.copyOfRange(data, content, end);
-        Object message = Class.forName(type).getMethod("parseFrom", byte[].class).invoke(null, body);
+        Object message =
+                Class.forName(type).getMethod("parseFrom", byte[].class).invoke(null, body);
         Map<String, Object> fields = fields((Message) message);
         fields.remove("data");
         fields.put("type", message.getClass().getSimpleName());

@@ -59,7 +59,9 @@ final class Json {
         }
     }
 
-    /** Writes a value. Bytes become base64. Objects of other types, such as an enum, become strings. */
+    /**
+     * Writes a value. Bytes become base64. Objects of other types, such as an enum, become strings.
+     */
     static String text(@Nullable Object value) {
         StringWriter text = new StringWriter();
         try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
@@ -77,7 +79,9 @@ final class Json {
             out.writeStartArray();
             elements.forEach(element -> write(element, out));
             out.writeEndArray();
-        } else if (value instanceof byte[] bytes) { out.writeBinary(bytes); } else if (value == null || value instanceof Number || value instanceof Boolean) {
+        } else if (value instanceof byte[] bytes) {
+            out.writeBinary(bytes);
+        } else if (value == null || value instanceof Number || value instanceof Boolean) {
             out.writeRawValue(String.valueOf(value));
         } else {
             out.writeString(value.toString());

@@ -1,6 +1,5 @@
 package raftlab;
 
-import java.util.Base64;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import org.jspecify.annotations.Nullable;
@@ -8,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -71,16 +71,20 @@ public final class RaftLab {
         void apply(Node node, Node other) throws Exception;
     }
 
-    /** Returns the first message between nodes in some bytes, or null if they are only its start. */
-public interface Decode { @Nullable Decoded apply(byte[] data) throws Exception; }
+    /**
+     * Returns the first message between nodes in some bytes, or null if they are only its start.
+     */
+    public interface Decode {
+        @Nullable Decoded apply(byte[] data) throws Exception;
+    }
 
-/**
- * @param message maps, lists, strings, numbers and booleans; null to skip these bytes
- * @param length how many bytes it takes
- */
-public record Decoded(@Nullable Map<String, ?> message, int length) {}
+    /**
+     * @param message maps, lists, strings, numbers and booleans; null to skip these bytes
+     * @param length how many bytes it takes
+     */
+    public record Decoded(@Nullable Map<String, ?> message, int length) {}
 
-/** Carries out a request, and returns the fields of its answer. */
+    /** Carries out a request, and returns the fields of its answer. */
     interface Handler {
         Map<?, ?> answer(Node node, Map<?, ?> request) throws Exception;
     }
@@ -146,16 +150,23 @@ public record Decoded(@Nullable Map<String, ?> message, int length) {}
     }
 
     /** The function reads an encoding that the lab does not know; see docs/messages.md. */
-public RaftLab decode(Decode function) {
-traits.put("decodes", true);
-return on("decode", (node, request) -> {
-Decoded first = function.apply(Base64.getDecoder().decode(text(request.get("bytes"))));
-if (first == null) { return field("length", 0); }
-return first.message == null ? field("length", first.length) : Map.of("length", first.length, "message", first.message);
-});
-}
+    public RaftLab decode(Decode function) {
+        traits.put("decodes", true);
+        return on(
+                "decode",
+                (node, request) -> {
+                    Decoded first =
+                            function.apply(Base64.getDecoder().decode(text(request.get("bytes"))));
+                    if (first == null) {
+                        return field("length", 0);
+                    }
+                    return first.message == null
+                            ? field("length", first.length)
+                            : Map.of("length", first.length, "message", first.message);
+                });
+    }
 
-/** The function returns the members, with the names that the lab has for them. */
+    /** The function returns the members, with the names that the lab has for them. */
     public RaftLab members(Question<? extends Collection<String>> function) {
         return on("members", (node, request) -> field("members", function.apply(node)));
     }

@@ -73,13 +73,13 @@ final class Session {
     }
 
     /** Answers in the caller's thread, because the nodes' packets wait meanwhile. */
-Map<?, ?> decode(RaftLab.Handler handler, Map<?, ?> request) {
-Map<Object, @Nullable Object> answer = new HashMap<>(carryOut(handler, node, request));
-answer.putIfAbsent("type", "decode_ok");
-return answer;
-}
+    Map<?, ?> decode(RaftLab.Handler handler, Map<?, ?> request) {
+        Map<Object, @Nullable Object> answer = new HashMap<>(carryOut(handler, node, request));
+        answer.putIfAbsent("type", "decode_ok");
+        return answer;
+    }
 
-private Map<?, ?> carryOut(RaftLab.Handler handler, Node asked, Map<?, ?> request) {
+    private Map<?, ?> carryOut(RaftLab.Handler handler, Node asked, Map<?, ?> request) {
         boolean isCalled = false;
         try {
             asked.reopen(wasRefused);

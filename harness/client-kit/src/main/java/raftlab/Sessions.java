@@ -57,8 +57,8 @@ final class Sessions {
                     request,
                     Session.error(Session.NOT_SUPPORTED, "the client has no function for " + type));
         } else if (type.equals("decode")) {
-reply(message, request, session.decode(handler, request));
-} else {
+            reply(message, request, session.decode(handler, request));
+        } else {
             threads.execute(
                     () -> {
                         try {

@@ -42,7 +42,8 @@ final class ArchitectureTest {
                 "decode | nothing",
                 "cluster | checker.history faults workload",
                 "system | checker.history faults cluster",
-                "protocol | checker.history faults workload cluster system base client",
+                "protocol | checker.history faults workload cluster system base client decode core"
+                        + " peer",
                 "etcd | checker.history faults cluster system",
                 "zookeeper | faults cluster system",
                 "program | checker.history cluster system judge decode",
@@ -72,7 +73,7 @@ final class ArchitectureTest {
                 "plan.episodes | faults",
                 "earlier | judge",
                 "serve | report",
-                "nightly | plan.episodes report judge shards",
+                "nightly | plan.episodes report judge shards faults",
                 "shards | docker.engine",
                 "judge | checker.model checker.history checker cluster faults",
             })
@@ -82,7 +83,7 @@ final class ArchitectureTest {
                         List.of("raft.harness." + owner, "raft.harness.files", "raft.harness.os"));
         if (allowed != null) {
             for (String word : allowed.strip().split(" ")) {
-                boolean isOfOtherModule = word.matches("base|client|checker.*");
+                boolean isOfOtherModule = word.matches("base|client|core|peer|checker.*");
                 seen.add((isOfOtherModule ? "raft." : "raft.harness.") + word);
             }
         }

@@ -50,6 +50,7 @@ final class EtcdContainersTest {
         assertThat(results.get("verdict").asString()).isEqualTo("violation");
         assertThat(results.get("explanation").asString()).contains("read").contains("returned");
         assertThat(results.get("repeat").asString()).contains("--system etcd:reads=serializable");
+        assertThat(results.get("messages").toString()).contains("etcd's streams");
     }
 
     @Test

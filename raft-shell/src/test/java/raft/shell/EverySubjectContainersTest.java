@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -89,8 +90,14 @@ final class EverySubjectContainersTest {
         };
     }
 
+    @Test
+    void aComposeFileWorksInTheShellAndInANight() throws Exception {
+        worksInTheShellAndInANight("Composed");
+    }
+
     @ParameterizedTest
     @MethodSource("subjects")
+    @Tag("nightly")
     void worksInTheShellAndInANight(String subject) throws Exception {
         String options = options(subject);
         folder.resolve("node").toFile().setExecutable(true);

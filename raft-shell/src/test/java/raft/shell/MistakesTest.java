@@ -83,6 +83,7 @@ final class MistakesTest {
 
     /** From this seed on, the first failure of the same mistake is a lost entry. */
     @Test
+    @Tag("nightly")
     void anEntryThatIsLostInARestartIsBlamedOnTheSaving() throws IOException {
         findAndExplain("U05", "broken-rule", "save", "--seed=8");
     }

@@ -117,7 +117,8 @@ final class ShellContainersTest {
 
         assertThat(typed(person, "heal"))
                 .contains("fault 1 healed")
-                .contains("proven: test packets pass").doesNotContain("IPv4");
+                .contains("proven: test packets pass")
+                .doesNotContain("IPv4");
         await(person, "try log", said -> said.contains("the logs agree"));
         assertThat(typed(person, "workload stop")).contains("register has stopped");
         awaitAnswer(person, "get y", "2");

@@ -123,7 +123,7 @@ public interface Cluster extends AutoCloseable {
 
     /**
      * Returns whether a correct Raft could be without writes now: a leader is still repairing a
-     * log, or some nodes do not vote.
+     * log, some nodes do not vote, or the lab is late with their packets.
      */
     default boolean mayRightlyStall() {
         return false;

@@ -11,7 +11,8 @@ final class BareReader extends Reader {
     private static final int RECORD_SEPARATOR = 0x1e;
 
     private final Link link;
-    private final MessagePackRpc rpc; private final PickleSeries pickles = new PickleSeries();
+    private final MessagePackRpc rpc;
+    private final PickleSeries pickles = new PickleSeries();
     private Format.@Nullable Scanner scanner;
 
     /** The format of the first message; null until that message is read. */
@@ -76,7 +77,10 @@ final class BareReader extends Reader {
     }
 
     private Decoded take(Format current, int end) {
-        Decoded message = current == Format.PICKLE ? pickles.read(in.copy(0, end)) : current.read(in.copy(0, end));
+        Decoded message =
+                current == Format.PICKLE
+                        ? pickles.read(in.copy(0, end))
+                        : current.read(in.copy(0, end));
         // Two bytes such as "]." are a pickle of protocol 1, but more likely chance.
         boolean mayBeChance = format == null && current == Format.PICKLE && end < 4;
         Unreadable.unless(!mayBeChance || isExpected, "it is unknown");
@@ -142,7 +146,13 @@ final class BareReader extends Reader {
         return format == Format.JSON ? !body.isContainer() : !body.isObject() || body.isEmpty();
     }
 
-@Override long heldBytes() { return pickles.heldBytes(); }
+    @Override
+    long heldBytes() {
+        return pickles.heldBytes();
+    }
 
-@Override boolean isPromising() { return scanner instanceof JsonScanner && Format.startsClearly(in, 0); }
+    @Override
+    boolean isPromising() {
+        return scanner instanceof JsonScanner && Format.startsClearly(in, 0);
+    }
 }

@@ -49,9 +49,11 @@ final class Buffer {
         return Arrays.copyOfRange(bytes, index, index + length);
     }
 
-    int capacity() { return bytes.length; }
+    int capacity() {
+        return bytes.length;
+    }
 
-int size() {
+    int size() {
         return (int) (end - start);
     }
 

@@ -1,10 +1,11 @@
 package raft.harness.decode;
 
-import tools.jackson.databind.node.ObjectNode;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.util.Map;
 
 /**
  * One message.
@@ -21,7 +22,8 @@ import tools.jackson.databind.JsonNode;
  * @param bytes the message itself, only if the decoder could frame it but not read it; then the
  *     body is missing
  * @param problem why it could not be read, or ""
- * @param unnamed what it has besides its body, such as a type byte or a field that its .proto file lacks
+ * @param unnamed what it has besides its body, such as a type byte or a field that its .proto file
+ *     lacks
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record Decoded(
@@ -31,10 +33,12 @@ public record Decoded(
         long exchange,
         String encoding,
         long end,
-        byte @Nullable [] bytes, String problem, Map<String, String> unnamed) {
-static final String REMEDY = "give the client a function 'decode' (docs/messages.md)";
+        byte @Nullable [] bytes,
+        String problem,
+        Map<String, String> unnamed) {
+    static final String REMEDY = "give the client a function 'decode' (docs/messages.md)";
 
-/** The part of a message in an exchange. A failed call is an answer without a body. */
+    /** The part of a message in an exchange. A failed call is an answer without a body. */
     public enum Part {
         REQUEST,
         ANSWER,
@@ -47,39 +51,58 @@ static final String REMEDY = "give the client a function 'decode' (docs/messages
 
     /** Returns a message that could be framed but not read. */
     static Decoded unread(byte[] bytes) {
-        return unread(bytes, "the body of a message has an unknown encoding; " + REMEDY); }
+        return unread(bytes, "the body of a message has an unknown encoding; " + REMEDY);
+    }
 
-static Decoded unread(byte[] bytes, RuntimeException failure) {
-return failure instanceof Unreadable known && known.isLimit ? unread(bytes, String.valueOf(known.getMessage())) : unread(bytes);
-}
+    static Decoded unread(byte[] bytes, RuntimeException failure) {
+        return failure instanceof Unreadable known && known.isLimit
+                ? unread(bytes, String.valueOf(known.getMessage()))
+                : unread(bytes);
+    }
 
-static Decoded unread(byte[] bytes, String problem) {
-return new Decoded(Values.MISSING, "", Part.UNKNOWN, -1, "unknown bytes", 0, bytes, problem, Map.of());
-}
+    static Decoded unread(byte[] bytes, String problem) {
+        return new Decoded(
+                Values.MISSING, "", Part.UNKNOWN, -1, "unknown bytes", 0, bytes, problem, Map.of());
+    }
 
-/** Returns its body with the unnamed parts, because they may change its meaning. */
-public JsonNode whole() {
-if (unnamed.isEmpty() || !(body instanceof ObjectNode fields)) { return body; }
-ObjectNode whole = Values.NODES.objectNode().setAll(fields);
-unnamed.forEach((name, value) -> Values.put(whole, whole.stringNode(name), whole.stringNode(value)));
-return whole;
-}
+    /** Returns its body with the unnamed parts, because they may change its meaning. */
+    public JsonNode whole() {
+        if (unnamed.isEmpty() || !(body instanceof ObjectNode fields)) {
+            return body;
+        }
+        ObjectNode whole = Values.NODES.objectNode().setAll(fields);
+        unnamed.forEach(
+                (name, value) ->
+                        Values.put(whole, whole.stringNode(name), whole.stringNode(value)));
+        return whole;
+    }
 
-Decoded withUnnamed(Map<String, String> more) {
-return more.isEmpty() ? this : new Decoded(body, label, part, exchange, encoding, end, bytes, problem, more);
-}
+    Decoded withUnnamed(Map<String, String> more) {
+        return more.isEmpty()
+                ? this
+                : new Decoded(body, label, part, exchange, encoding, end, bytes, problem, more);
+    }
 
     Decoded withBody(JsonNode newBody) {
         return new Decoded(newBody, label, part, exchange, encoding, end, bytes, problem, unnamed);
     }
 
     Decoded inCall(String newLabel, Part newPart, long newExchange) {
-        return new Decoded(body, newLabel, newPart, newExchange, encoding, end, bytes, problem, unnamed);
+        return new Decoded(
+                body, newLabel, newPart, newExchange, encoding, end, bytes, problem, unnamed);
     }
 
     Decoded over(String transport) {
         return new Decoded(
-                body, label, part, exchange, encoding + " over " + transport, end, bytes, problem, unnamed);
+                body,
+                label,
+                part,
+                exchange,
+                encoding + " over " + transport,
+                end,
+                bytes,
+                problem,
+                unnamed);
     }
 
     Decoded endingAt(long newEnd) {

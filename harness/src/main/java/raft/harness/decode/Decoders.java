@@ -28,10 +28,13 @@ public final class Decoders {
     public Decoders(List<Path> projects, @Nullable PrivateEncoding own, List<String> tokens) {
         this.tokens = List.copyOf(tokens);
         this.own = own;
-        this.payloads = new Payloads(own, new Protos(projects)); }
+        this.payloads = new Payloads(own, new Protos(projects));
+    }
 
-/** Returns the memory that all connections share. */
-public Backlog backlog() { return backlog; }
+    /** Returns the memory that all connections share. */
+    public Backlog backlog() {
+        return backlog;
+    }
 
     /** Starts to read a new TCP connection. One thread at a time may use the connection. */
     public Connection open(Connection.Listener listener) {
@@ -43,8 +46,22 @@ public Backlog backlog() { return backlog; }
     public void datagram(byte[] bytes, Connection.Listener listener) {
         Direction.Group values =
                 (buffer, at) -> valueReaders(() -> new Input(buffer, at), new Link());
-        Direction.Group others = (buffer, at) -> otherReaders(buffer, at, List.of(new ProtobufReader(new Input(buffer, at), ProtobufReader.WHOLE, payloads.types)));
-Direction direction = new Direction(Side.CALLER, List.of(values, this::ownReader, others), backlog, filtered(listener));
+        Direction.Group others =
+                (buffer, at) ->
+                        otherReaders(
+                                buffer,
+                                at,
+                                List.of(
+                                        new ProtobufReader(
+                                                new Input(buffer, at),
+                                                ProtobufReader.WHOLE,
+                                                payloads.types)));
+        Direction direction =
+                new Direction(
+                        Side.CALLER,
+                        List.of(values, this::ownReader, others),
+                        backlog,
+                        filtered(listener));
         guarded(
                 direction,
                 () -> {
@@ -56,12 +73,17 @@ Direction direction = new Direction(Side.CALLER, List.of(values, this::ownReader
     private Direction stream(Side side, Link link, Connection.Listener listener) {
         Direction.Group plain =
                 (buffer, at) -> streamReaders(() -> new Input(buffer, at), side, link);
-        Direction.Group others = (buffer, at) -> otherReaders(buffer, at, at == 0 ? greetedReaders(buffer, link) : List.of());
-return new Direction(side, List.of(plain, this::ownReader, others),  backlog, filtered(listener));
+        Direction.Group others =
+                (buffer, at) ->
+                        otherReaders(
+                                buffer, at, at == 0 ? greetedReaders(buffer, link) : List.of());
+        return new Direction(
+                side, List.of(plain, this::ownReader, others), backlog, filtered(listener));
     }
 
     private Connection.Listener filtered(Connection.Listener listener) {
-        return new NestedValues(payloads.types, tokens.isEmpty() ? listener : new TokenFilter(tokens, listener));
+        return new NestedValues(
+                payloads.types, tokens.isEmpty() ? listener : new TokenFilter(tokens, listener));
     }
 
     private List<Reader> streamReaders(Supplier<Input> inputs, Side side, Link link) {
@@ -97,17 +119,19 @@ return new Direction(side, List.of(plain, this::ownReader, others),  backlog, fi
     }
 
     /** Returns the readers that must guess more than the plain ones. */
-private List<Reader> otherReaders(Buffer buffer, long position, List<Reader> more) {
-List<Reader> readers = new ArrayList<>();
-readers.add(new HeaderScout(new Input(buffer, position), payloads));
-readers.addAll(more);
-if (position == 0 && !payloads.types.isEmpty()) {
-for (Prefix prefix : ProtobufReader.PREFIXES) { readers.add(new ProtobufReader(new Input(buffer, 0), prefix, payloads.types)); }
-}
-return readers;
-}
+    private List<Reader> otherReaders(Buffer buffer, long position, List<Reader> more) {
+        List<Reader> readers = new ArrayList<>();
+        readers.add(new HeaderScout(new Input(buffer, position), payloads));
+        readers.addAll(more);
+        if (position == 0 && !payloads.types.isEmpty()) {
+            for (Prefix prefix : ProtobufReader.PREFIXES) {
+                readers.add(new ProtobufReader(new Input(buffer, 0), prefix, payloads.types));
+            }
+        }
+        return readers;
+    }
 
-private List<Reader> greetedReaders(Buffer buffer, Link link) {
+    private List<Reader> greetedReaders(Buffer buffer, Link link) {
         List<Reader> readers = new ArrayList<>();
         for (Greeting greeting : Greeting.ALL) {
             for (Reader rest : valueReaders(() -> new Input(buffer, 0), link)) {

@@ -1,12 +1,12 @@
 package raft.harness.decode;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.decode.Connection.Side;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
@@ -19,7 +19,9 @@ import java.util.List;
  * from a one-byte length. A weak message wins only when no other reader still waits for bytes. If
  * all readers fail, the next group of readers starts at the end of the last message.
  *
- * <p>A wrong reader may wait for a first message of megabytes. So the last group tries the same bytes meanwhile, as a reserve. Its readers win only with a strong message, and nobody waits for them.
+ * <p>A wrong reader may wait for a first message of megabytes. So the last group tries the same
+ * bytes meanwhile, as a reserve. Its readers win only with a strong message, and nobody waits for
+ * them.
  */
 final class Direction {
     /** Makes readers that start at a position. */
@@ -32,14 +34,17 @@ final class Direction {
 
     private static final class Candidate {
         final Reader reader;
-        boolean isInReserve; @Nullable Decoded message;
+        boolean isInReserve;
+        @Nullable Decoded message;
 
-Candidate(Reader reader, boolean isInReserve) { this.isInReserve = isInReserve;
+        Candidate(Reader reader, boolean isInReserve) {
+            this.isInReserve = isInReserve;
             this.reader = reader;
         }
     }
 
-    private final Side side; private final Backlog backlog;
+    private final Side side;
+    private final Backlog backlog;
     private final Connection.Listener listener;
     private final Deque<Group> groups;
     private final Buffer buffer = new Buffer();
@@ -49,10 +54,13 @@ Candidate(Reader reader, boolean isInReserve) { this.isInReserve = isInReserve;
     private long settled;
 
     private @Nullable String cause;
-    private boolean hasBegun; private boolean mayCallReserve; private boolean isOver;
+    private boolean hasBegun;
+    private boolean mayCallReserve;
+    private boolean isOver;
 
-    Direction(Side side, List<Group> groups,  Backlog backlog, Connection.Listener listener) {
-        this.side = side;  this.backlog = backlog;
+    Direction(Side side, List<Group> groups, Backlog backlog, Connection.Listener listener) {
+        this.side = side;
+        this.backlog = backlog;
         this.groups = new ArrayDeque<>(groups);
         this.listener = listener;
     }
@@ -63,31 +71,44 @@ Candidate(Reader reader, boolean isInReserve) { this.isInReserve = isInReserve;
             deliver();
             if (buffer.size() > Limits.BUFFERED_BYTES) {
                 fail("a message is larger than 16 MB");
-            } account();
+            }
+            account();
         }
     }
 
     private void account() {
-long bytes = buffer.capacity();
-for (Candidate candidate : candidates) { bytes += candidate.reader.heldBytes(); }
-backlog.hold(this, bytes, () -> fail("the unfinished messages of all connections take more than " + (Backlog.BYTES_MAX >> 20) + " MB"));
-}
+        long bytes = buffer.capacity();
+        for (Candidate candidate : candidates) {
+            bytes += candidate.reader.heldBytes();
+        }
+        backlog.hold(
+                this,
+                bytes,
+                () ->
+                        fail(
+                                "the unfinished messages of all connections take more than "
+                                        + (Backlog.BYTES_MAX >> 20)
+                                        + " MB"));
+    }
 
-void close() {
-buffer.close();
-if (buffer.end() > 0) { deliver(); }
-end();
-}
+    void close() {
+        buffer.close();
+        if (buffer.end() > 0) {
+            deliver();
+        }
+        end();
+    }
 
-private void end() {
-isOver = true;
-candidates.clear();
-buffer.forgetBefore(buffer.end());
-account();
-}
+    private void end() {
+        isOver = true;
+        candidates.clear();
+        buffer.forgetBefore(buffer.end());
+        account();
+    }
 
     void fail(String why) {
-        if (!isOver) { end();
+        if (!isOver) {
+            end();
             listener.unreadable(side, why);
         }
     }
@@ -96,16 +117,23 @@ account();
         while (!isOver) {
             boolean wasCertain = advanceAll();
             if (candidates.stream().anyMatch(one -> !one.isInReserve)) {
-Candidate winner = winner();
-Decoded message = winner == null ? null : winner.message;
-boolean isOpen = winner == null || message == null || winner.reader.isWeak(message);
-if (isOpen && !wasCertain && callReserve()) { continue; }
-if (winner == null || message == null) { break; }
-accept(message, winner.isInReserve);
-} else if (wasCertain || groups.isEmpty()) {
+                Candidate winner = winner();
+                Decoded message = winner == null ? null : winner.message;
+                boolean isOpen = winner == null || message == null || winner.reader.isWeak(message);
+                if (isOpen && !wasCertain && callReserve()) {
+                    continue;
+                }
+                if (winner == null || message == null) {
+                    break;
+                }
+                accept(message, winner.isInReserve);
+            } else if (wasCertain || groups.isEmpty()) {
                 fail(cause != null ? cause : unknown());
             } else {
-                mayCallReserve = !hasBegun; hasBegun = true; candidates.clear(); for (Reader reader : groups.removeFirst().readers(buffer, settled)) {
+                mayCallReserve = !hasBegun;
+                hasBegun = true;
+                candidates.clear();
+                for (Reader reader : groups.removeFirst().readers(buffer, settled)) {
                     candidates.add(new Candidate(reader, false));
                 }
             }
@@ -116,21 +144,38 @@ accept(message, winner.isInReserve);
     }
 
     /** Returns whether that has added readers. A length often comes alone, and needs none. */
-private boolean callReserve() {
-if (!mayCallReserve || settled > 0 || buffer.size() <= Long.BYTES || hasFavourite()) { return false; }
-groups.getLast().readers(buffer, 0).forEach(reader -> candidates.add(new Candidate(reader, true)));
-mayCallReserve = false; return true; }
+    private boolean callReserve() {
+        if (!mayCallReserve || settled > 0 || buffer.size() <= Long.BYTES || hasFavourite()) {
+            return false;
+        }
+        groups.getLast()
+                .readers(buffer, 0)
+                .forEach(reader -> candidates.add(new Candidate(reader, true)));
+        mayCallReserve = false;
+        return true;
+    }
 
-private boolean hasFavourite() {
-return candidates.stream().anyMatch(one -> !one.isInReserve && (one.message == null ? one.reader.isPromising() : !one.reader.isWeak(one.message)));
-}
+    private boolean hasFavourite() {
+        return candidates.stream()
+                .anyMatch(
+                        one ->
+                                !one.isInReserve
+                                        && (one.message == null
+                                                ? one.reader.isPromising()
+                                                : !one.reader.isWeak(one.message)));
+    }
 
-/** Lets each reader look for its next message. Returns whether one of them is certain. */
+    /** Lets each reader look for its next message. Returns whether one of them is certain. */
     private boolean advanceAll() {
-for (int i = candidates.size() - 1; i >= 0; i--) {
-Candidate scout = candidates.get(i); List<Reader> more = scout.reader.suggestions();
-if (!more.isEmpty()) { candidates.addAll(i, more.stream().map(one -> new Candidate(one, scout.isInReserve)).toList()); }
-}
+        for (int i = candidates.size() - 1; i >= 0; i--) {
+            Candidate scout = candidates.get(i);
+            List<Reader> more = scout.reader.suggestions();
+            if (!more.isEmpty()) {
+                candidates.addAll(
+                        i,
+                        more.stream().map(one -> new Candidate(one, scout.isInReserve)).toList());
+            }
+        }
         for (Iterator<Candidate> all = candidates.iterator(); all.hasNext(); ) {
             Candidate candidate = all.next();
             boolean isAlive = advance(candidate);
@@ -162,39 +207,46 @@ if (!more.isEmpty()) { candidates.addAll(i, more.stream().map(one -> new Candida
             }
             return true;
         } catch (RuntimeException e) {
-            boolean isLimit = e instanceof Unreadable known && known.isLimit && !candidate.isInReserve;
+            boolean isLimit =
+                    e instanceof Unreadable known && known.isLimit && !candidate.isInReserve;
             boolean isFirstOfOwn = reader instanceof PrivateReader && settled == 0 && cause == null;
-if ((reader.isCertain() && !candidate.isInReserve) || isFirstOfOwn || isLimit) {
-cause = e instanceof Unreadable ? e.getMessage() : "a message is malformed";
-} else if (settled > 0 && cause == null) {
-cause = buffer.isClosed() ? CUT_SHORT : "the lab lost the framing; " + Decoded.REMEDY;
-}
+            if ((reader.isCertain() && !candidate.isInReserve) || isFirstOfOwn || isLimit) {
+                cause = e instanceof Unreadable ? e.getMessage() : "a message is malformed";
+            } else if (settled > 0 && cause == null) {
+                cause =
+                        buffer.isClosed()
+                                ? CUT_SHORT
+                                : "the lab lost the framing; " + Decoded.REMEDY;
+            }
             return false;
         }
     }
 
     private @Nullable Candidate winner() {
-Candidate strong = null;
-Candidate weak = null;
-long strongEnd = Long.MAX_VALUE;
-boolean isAnyWaiting = false;
-for (Candidate candidate : candidates) {
-Decoded message = candidate.message;
-if (message == null) {
-isAnyWaiting |= !buffer.isClosed() && !candidate.isInReserve;
-} else if (candidate.reader.isWeak(message)) {
-weak = weak == null && !candidate.isInReserve ? candidate : weak;
-} else if (message.end() < strongEnd && !(candidate.isInReserve && hasFavourite())) {
-strong = candidate;
-strongEnd = message.end();
-}
-}
-return strong != null || isAnyWaiting ? strong : weak;
-}
+        Candidate strong = null;
+        Candidate weak = null;
+        long strongEnd = Long.MAX_VALUE;
+        boolean isAnyWaiting = false;
+        for (Candidate candidate : candidates) {
+            Decoded message = candidate.message;
+            if (message == null) {
+                isAnyWaiting |= !buffer.isClosed() && !candidate.isInReserve;
+            } else if (candidate.reader.isWeak(message)) {
+                weak = weak == null && !candidate.isInReserve ? candidate : weak;
+            } else if (message.end() < strongEnd && !(candidate.isInReserve && hasFavourite())) {
+                strong = candidate;
+                strongEnd = message.end();
+            }
+        }
+        return strong != null || isAnyWaiting ? strong : weak;
+    }
 
-private void accept(Decoded message, boolean isOfReserve) {
-candidates.removeIf(other -> other.isInReserve != isOfReserve);
-candidates.forEach(other -> other.isInReserve = false); if (isOfReserve) { groups.clear(); }
+    private void accept(Decoded message, boolean isOfReserve) {
+        candidates.removeIf(other -> other.isInReserve != isOfReserve);
+        candidates.forEach(other -> other.isInReserve = false);
+        if (isOfReserve) {
+            groups.clear();
+        }
         candidates.removeIf(other -> other.message == null || other.message.end() != message.end());
         candidates.getFirst().reader.chosen();
         candidates.forEach(candidate -> candidate.message = null);

@@ -41,18 +41,19 @@ enum Format {
     }
 
     /** Returns whether a message is likely to start here, and not only possible. */
-static boolean startsClearly(Input in, int start) {
-int first = in.at(start);
-Format format = of(in, start);
-return format != null && switch (format) {
-case JSON -> first == '{' || first == '[';
-case PICKLE -> first == 0x80;
-case MESSAGE_PACK -> MessagePack.isContainer(first);
-case GOB, COMPRESSED -> true;
-};
-}
+    static boolean startsClearly(Input in, int start) {
+        int first = in.at(start);
+        Format format = of(in, start);
+        return format != null
+                && switch (format) {
+                    case JSON -> first == '{' || first == '[';
+                    case PICKLE -> first == 0x80;
+                    case MESSAGE_PACK -> MessagePack.isContainer(first);
+                    case GOB, COMPRESSED -> true;
+                };
+    }
 
-boolean hasScanner() {
+    boolean hasScanner() {
         return this != GOB && this != COMPRESSED;
     }
 

@@ -134,5 +134,8 @@ final class GobReader extends Reader {
         return in.size() == 0 && header == null && frames.isEmpty();
     }
 
-@Override long heldBytes() { return frameBytes; }
+    @Override
+    long heldBytes() {
+        return frameBytes;
+    }
 }

@@ -54,5 +54,8 @@ final class GreetedReader extends Reader {
         return hasRead && rest.isBetweenMessages();
     }
 
-@Override long heldBytes() { return rest.heldBytes(); }
+    @Override
+    long heldBytes() {
+        return rest.heldBytes();
+    }
 }

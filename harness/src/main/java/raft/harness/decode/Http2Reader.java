@@ -3,7 +3,6 @@ package raft.harness.decode;
 import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http2.hpack.HPackDecoder;
 import org.apache.hc.core5.http2.hpack.HPackException;
-
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.decode.Connection.Side;
@@ -174,9 +173,9 @@ final class Http2Reader extends Reader {
 
     private void open(Map<String, String> headers) {
         String type = headers.getOrDefault("content-type", "");
-boolean isProtobuf = !type.contains("+") || type.contains("+proto");
-if (side == Side.CALLER) {
-Unreadable.unless(type.startsWith("application/grpc"), "it is HTTP/2, but not gRPC");
+        boolean isProtobuf = !type.contains("+") || type.contains("+proto");
+        if (side == Side.CALLER) {
+            Unreadable.unless(type.startsWith("application/grpc"), "it is HTTP/2, but not gRPC");
             String path = headers.getOrDefault(":path", "");
             Unreadable.unless(path.length() <= 1024, "the name of a method is too long");
             link.opened(stream, path);
@@ -186,7 +185,9 @@ Unreadable.unless(type.startsWith("application/grpc"), "it is HTTP/2, but not gR
             if (request == null) {
                 throw new Unreadable("an HTTP/2 answer has no readable request");
             }
-            calls.put(stream, new GrpcCall(request.label(), Part.ANSWER, stream, isProtobuf, payloads));
+            calls.put(
+                    stream,
+                    new GrpcCall(request.label(), Part.ANSWER, stream, isProtobuf, payloads));
         }
         forgetStaleCalls();
     }
@@ -234,5 +235,8 @@ Unreadable.unless(type.startsWith("application/grpc"), "it is HTTP/2, but not gR
                 && calls.values().stream().allMatch(GrpcCall::isBetweenMessages);
     }
 
-@Override long heldBytes() { return 2 * bufferedBytes; }
+    @Override
+    long heldBytes() {
+        return 2 * bufferedBytes;
+    }
 }

@@ -73,22 +73,29 @@ final class HttpBody {
     }
 
     /** Returns the next bytes of a body that holds many messages, or null if fewer have arrived. */
-byte @Nullable [] readPart(Input in, int count) {
-while (bytes.size() < count && state != State.DONE) {
-boolean hasContent = (state == State.SIZED || state == State.CHUNK) && missing > 0;
-int taken = hasContent ? Math.min(Math.min(missing, in.size()), count - bytes.size()) : 0;
-bytes.writeBytes(in.take(taken));
-missing -= taken;
-if (taken == 0 && !step(in)) { break; }
-}
-return bytes.size() == count ? takeBytes() : null;
-}
+    byte @Nullable [] readPart(Input in, int count) {
+        while (bytes.size() < count && state != State.DONE) {
+            boolean hasContent = (state == State.SIZED || state == State.CHUNK) && missing > 0;
+            int taken =
+                    hasContent ? Math.min(Math.min(missing, in.size()), count - bytes.size()) : 0;
+            bytes.writeBytes(in.take(taken));
+            missing -= taken;
+            if (taken == 0 && !step(in)) {
+                break;
+            }
+        }
+        return bytes.size() == count ? takeBytes() : null;
+    }
 
-boolean hasEnded() { return state == State.DONE; }
+    boolean hasEnded() {
+        return state == State.DONE;
+    }
 
-long heldBytes() { return 2L * bytes.size(); }
+    long heldBytes() {
+        return 2L * bytes.size();
+    }
 
-private byte[] takeBytes() {
+    private byte[] takeBytes() {
         byte[] all = bytes.toByteArray();
         bytes = new ByteArrayOutputStream();
         return all;

@@ -23,9 +23,11 @@ final class HttpContent {
     private final byte[] bytes;
     private final String type;
     private final String coding;
-    private final Payloads payloads; private final String path;
+    private final Payloads payloads;
+    private final String path;
 
-    HttpContent(byte[] bytes, String type, String coding, String path, Payloads payloads) { this.path = path;
+    HttpContent(byte[] bytes, String type, String coding, String path, Payloads payloads) {
+        this.path = path;
         this.bytes = bytes;
         this.type = type;
         this.coding = coding;
@@ -71,9 +73,14 @@ final class HttpContent {
     private Decoded body(boolean isRequest) {
         byte[] plain = plain();
         // A protobuf message with only defaults has no bytes.
-Decoded named = plain.length == 0 && type.contains("proto") ? payloads.types.readNamed(plain, payloads.types.namesAt(path, isRequest)) : null;
-if (named != null) { return named.inCall("", named.part(), -1); }
-if (plain.length == 0) {
+        Decoded named =
+                plain.length == 0 && type.contains("proto")
+                        ? payloads.types.readNamed(plain, payloads.types.namesAt(path, isRequest))
+                        : null;
+        if (named != null) {
+            return named.inCall("", named.part(), -1);
+        }
+        if (plain.length == 0) {
             return Decoded.of(NODES.objectNode(), "form fields");
         }
         Decoded message = Payloads.readKnown(plain);
@@ -87,7 +94,8 @@ if (plain.length == 0) {
                 && FORM.matcher(new String(plain, UTF_8)).matches()) {
             return Decoded.of(fields(new String(plain, UTF_8)), "form fields");
         }
-        return payloads.readOther(plain, payloads.types.namesAt(path, isRequest)).inCall("", Decoded.Part.UNKNOWN, -1);
+        return payloads.readOther(plain, payloads.types.namesAt(path, isRequest))
+                .inCall("", Decoded.Part.UNKNOWN, -1);
     }
 
     private byte[] plain() {

@@ -35,8 +35,8 @@ final class HttpReader extends Reader {
 
     private String label = "";
 
-/** Not null while the current body belongs to the transport of etcd. */
-private @Nullable EtcdBody etcd;
+    /** Not null while the current body belongs to the transport of etcd. */
+    private @Nullable EtcdBody etcd;
 
     /** The reader of the protocol that has replaced HTTP. */
     private @Nullable Reader successor;
@@ -69,11 +69,15 @@ private @Nullable EtcdBody etcd;
                 body = side == Side.CALLER ? startRequest(start) : startAnswer(start);
             }
             if (etcd != null && body != null) {
-Decoded part = etcd.next(in);
-if (part != null || !body.hasEnded()) { return part; }
-etcd = null; body = null; exchange++;
-}
-byte[] bytes = body == null ? null : body.read(in);
+                Decoded part = etcd.next(in);
+                if (part != null || !body.hasEnded()) {
+                    return part;
+                }
+                etcd = null;
+                body = null;
+                exchange++;
+            }
+            byte[] bytes = body == null ? null : body.read(in);
             if (body != null && bytes == null) {
                 return null;
             }
@@ -151,13 +155,15 @@ byte[] bytes = body == null ? null : body.read(in);
         }
         label = line.group(2).replaceFirst("^https?://[^/?]*", "").split("\\?", 2)[0];
         boolean isOfEtcd = EtcdBody.isAskedBy(label, headers);
-// The answer may come before the end of the request.
+        // The answer may come before the end of the request.
         link.opened(exchange, new Link.Call(label, line.group(1).equals("HEAD"), isOfEtcd));
         if (header("upgrade").equals("websocket")) {
             exchange++;
             return null;
         }
-        HttpBody request = HttpBody.of(headers, false); etcd = isOfEtcd ? EtcdBody.ofRequest(label, headers, request, payloads.protos) : null; return request;
+        HttpBody request = HttpBody.of(headers, false);
+        etcd = isOfEtcd ? EtcdBody.ofRequest(label, headers, request, payloads.protos) : null;
+        return request;
     }
 
     /** Returns the body to read, or null if this is not the final answer to a request. */
@@ -176,7 +182,12 @@ byte[] bytes = body == null ? null : body.read(in);
         Link.Call call = link.answered(exchange);
         label = call == null ? "" : call.label();
         boolean isEmpty = status == 204 || status == 304 || (call != null && call.isHead());
-        HttpBody answer = isEmpty ? HttpBody.of(Map.of(), false) : HttpBody.of(headers, true); etcd = call != null && call.isOfEtcd() ? EtcdBody.ofAnswer(label, status, answer, payloads.protos) : null; return answer;
+        HttpBody answer = isEmpty ? HttpBody.of(Map.of(), false) : HttpBody.of(headers, true);
+        etcd =
+                call != null && call.isOfEtcd()
+                        ? EtcdBody.ofAnswer(label, status, answer, payloads.protos)
+                        : null;
+        return answer;
     }
 
     private Decoded message(Matcher line, byte[] bytes) {
@@ -211,5 +222,10 @@ byte[] bytes = body == null ? null : body.read(in);
         return successor != null ? successor.isBetweenMessages() : start == null && in.size() == 0;
     }
 
-@Override long heldBytes() { return successor != null ? successor.heldBytes() : etcd != null ? etcd.heldBytes() : body == null ? 0 : body.heldBytes(); }
+    @Override
+    long heldBytes() {
+        return successor != null
+                ? successor.heldBytes()
+                : etcd != null ? etcd.heldBytes() : body == null ? 0 : body.heldBytes();
+    }
 }

@@ -22,15 +22,17 @@ final class Input {
     }
 
     static Input unfinished(byte[] start) {
-Buffer buffer = new Buffer();
-buffer.append(start, 0, start.length);
-return new Input(buffer, 0);
-}
+        Buffer buffer = new Buffer();
+        buffer.append(start, 0, start.length);
+        return new Input(buffer, 0);
+    }
 
-/** Returns an independent input at the same position. */
-Input fork() { return new Input(buffer, position); }
+    /** Returns an independent input at the same position. */
+    Input fork() {
+        return new Input(buffer, position);
+    }
 
-long position() {
+    long position() {
         return position;
     }
 

@@ -5,9 +5,9 @@ final class Limits {
     static final int MESSAGE_BYTES = 16 << 20;
     static final int HEADER_BYTES = 64 << 10;
     static final int DEPTH = 64;
-    
-/** A value takes up to a few hundred bytes of the heap. */
-static final int VALUES = (int) Math.min(1_000_000, Runtime.getRuntime().maxMemory() / 1_000);
+
+    /** A value takes up to a few hundred bytes of the heap. */
+    static final int VALUES = (int) Math.min(1_000_000, Runtime.getRuntime().maxMemory() / 1_000);
 
     /** Waiting bytes of one direction: a message, its framing and one slice of a read. */
     static final int BUFFERED_BYTES = MESSAGE_BYTES + (1 << 20);

@@ -1,6 +1,9 @@
 package raft.harness.decode;
 
-/** Finds the end of a MessagePack value by counting the values that are still missing. The library cannot continue in the middle of a value. */
+/**
+ * Finds the end of a MessagePack value by counting the values that are still missing. The library
+ * cannot continue in the middle of a value.
+ */
 final class MessagePackScanner implements Format.Scanner {
     private int at;
     private long missing = 1;
@@ -56,6 +59,4 @@ final class MessagePackScanner implements Format.Scanner {
             default -> written;
         };
     }
-
-
 }

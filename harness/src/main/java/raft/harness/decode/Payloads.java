@@ -11,27 +11,31 @@ import java.util.function.Function;
 final class Payloads {
     private final @Nullable PrivateEncoding own;
 
-    final ProtoTypes types; final Protos protos;
+    final ProtoTypes types;
+    final Protos protos;
 
-Payloads(@Nullable PrivateEncoding own, Protos protos) { this.protos = protos; this.types = new ProtoTypes(protos);
+    Payloads(@Nullable PrivateEncoding own, Protos protos) {
+        this.protos = protos;
+        this.types = new ProtoTypes(protos);
         this.own = own;
     }
 
     /** Returns the message; it has its bytes instead of a body if no decoder can read it. */
     Decoded read(byte[] bytes) {
         Decoded message = readKnown(bytes);
-        return message != null ? message : readOther(bytes, List.of()); }
+        return message != null ? message : readOther(bytes, List.of());
+    }
 
-/**
- * Reads what does not describe itself.
- *
- * @param names words that may name its type in a .proto file
- */
-Decoded readOther(byte[] bytes, List<String> names) {
-Decoded message = readOwn(bytes);
-message = message != null ? message : types.read(bytes, names);
-return message != null ? message : Decoded.unread(bytes);
-}
+    /**
+     * Reads what does not describe itself.
+     *
+     * @param names words that may name its type in a .proto file
+     */
+    Decoded readOther(byte[] bytes, List<String> names) {
+        Decoded message = readOwn(bytes);
+        message = message != null ? message : types.read(bytes, names);
+        return message != null ? message : Decoded.unread(bytes);
+    }
 
     static @Nullable Decoded readKnown(byte[] bytes) {
         List<Function<byte[], Decoded>> readers = List.of(Format::readAny, XmlRpc::read);

@@ -1,9 +1,9 @@
 package raft.harness.decode;
 
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Map;
 
 /** A way to write the length of a message in front of it. */
 interface Prefix {
@@ -27,9 +27,11 @@ interface Prefix {
     @Nullable Frame read(Input in);
 
     /** Returns what the prefix of a frame says besides the length; see {@link Decoded#unnamed}. */
-default Map<String, String> rest(byte[] frame, byte[] payload) { return Map.of(); }
+    default Map<String, String> rest(byte[] frame, byte[] payload) {
+        return Map.of();
+    }
 
-/** Returns whether these bytes, the last of a direction, only end the previous message. */
+    /** Returns whether these bytes, the last of a direction, only end the previous message. */
     static boolean isTrailer(Input in) {
         return in.size() <= 2 && decimalStart(in) == in.size();
     }

@@ -1,8 +1,9 @@
 package raft.harness.decode;
 
+import org.jspecify.annotations.Nullable;
+
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
-import org.jspecify.annotations.Nullable;
 
 /** Hands the bytes of a direction to the user's decoder. */
 final class PrivateReader extends Reader {
@@ -11,7 +12,9 @@ final class PrivateReader extends Reader {
     /** Above this many waiting bytes, the decoder is no longer asked after every read. */
     private static final int ALWAYS_ASKED_BYTES = 64 << 10;
 
-    private static final int FIRST_WINDOW_BYTES = 4096; private static final String REQUEST = "__request__"; private static final String ANSWER = "__answer__";
+    private static final int FIRST_WINDOW_BYTES = 4096;
+    private static final String REQUEST = "__request__";
+    private static final String ANSWER = "__answer__";
 
     private final PrivateEncoding own;
     private int refused;
@@ -47,14 +50,22 @@ final class PrivateReader extends Reader {
     }
 
     /** The decoder may give the number that pairs a request and its answer on this connection. */
-private static Decoded inCall(JsonNode body) {
-Decoded message = Decoded.of(body, ENCODING);
-boolean isAnswer = body.has(ANSWER);
-JsonNode number = body instanceof ObjectNode fields ? fields.remove(isAnswer ? ANSWER : REQUEST) : null;
-return number == null ? message : message.inCall("", isAnswer ? Decoded.Part.ANSWER : Decoded.Part.REQUEST, number.asLong(-1));
-}
+    private static Decoded inCall(JsonNode body) {
+        Decoded message = Decoded.of(body, ENCODING);
+        boolean isAnswer = body.has(ANSWER);
+        JsonNode number =
+                body instanceof ObjectNode fields
+                        ? fields.remove(isAnswer ? ANSWER : REQUEST)
+                        : null;
+        return number == null
+                ? message
+                : message.inCall(
+                        "",
+                        isAnswer ? Decoded.Part.ANSWER : Decoded.Part.REQUEST,
+                        number.asLong(-1));
+    }
 
-/**
+    /**
      * Only the decoder knows where a message ends, so each read costs a copy of all waiting bytes.
      * Asking less often would delay messages, so a message that costs too much is given up.
      */

@@ -1,18 +1,17 @@
 package raft.harness.decode;
 
-import java.util.Collections;
-import java.util.LinkedHashMap;
-import java.util.Locale;
-import java.util.Set;
 import raft.harness.decode.ProtoFile.Field;
 import raft.harness.decode.ProtoFile.Shape;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,9 +25,10 @@ final class ProtoParser {
                             + "])*+\\1?|-?[\\w.]++|\\S",
                     Pattern.DOTALL);
 
-    private static final Set<String> NO_FIELDS = Set.of("option", "reserved", "extensions", "extend", ";");
+    private static final Set<String> NO_FIELDS =
+            Set.of("option", "reserved", "extensions", "extend", ";");
 
-private final Deque<String> tokens = new ArrayDeque<>();
+    private final Deque<String> tokens = new ArrayDeque<>();
     private final ProtoFile file;
     private String prefix = "";
     private boolean isProto3;
@@ -63,17 +63,24 @@ private final Deque<String> tokens = new ArrayDeque<>();
         } else if (!type(prefix, 0)) {
             List<String> words = skipStatement();
             if (words.getFirst().equals("import")) {
-file.imports().add(unquoted(words.get(words.size() - 2)));
-}
-isProto3 |= words.getFirst().equals("syntax") && unquoted(words.get(2)).equals("proto3");
-} }
+                file.imports().add(unquoted(words.get(words.size() - 2)));
+            }
+            isProto3 |=
+                    words.getFirst().equals("syntax") && unquoted(words.get(2)).equals("proto3");
+        }
+    }
 
-private static String unquoted(String word) { return word.replaceAll("^[\"']|[\"']$", ""); }
+    private static String unquoted(String word) {
+        return word.replaceAll("^[\"']|[\"']$", "");
+    }
 
     private boolean type(String scope, int depth) {
         Limits.checkDepth(depth);
         var _ = accept("export") || accept("local");
-if (accept("message")) { message(scope + tokens.pop(), depth); return true; }
+        if (accept("message")) {
+            message(scope + tokens.pop(), depth);
+            return true;
+        }
         if (accept("enum")) {
             enumeration(scope + tokens.pop());
             return true;
@@ -82,58 +89,74 @@ if (accept("message")) { message(scope + tokens.pop(), depth); return true; }
     }
 
     private void message(String name, int depth) {
-Map<Integer, Field> fields = new TreeMap<>();
-members(name, fields, Shape.SINGLE, depth + 1);
-file.types().put(name, new ProtoFile.Message(file.path(), name, fields));
-}
+        Map<Integer, Field> fields = new TreeMap<>();
+        members(name, fields, Shape.SINGLE, depth + 1);
+        file.types().put(name, new ProtoFile.Message(file.path(), name, fields));
+    }
 
-private void members(String message, Map<Integer, Field> fields, Shape shape, int depth) {
-expect("{");
-while (!accept("}")) {
-if (accept("oneof")) {
-tokens.pop();
-members(message, fields, Shape.OPTIONAL, depth + 1);
-} else if (NO_FIELDS.contains(tokens.getFirst())) {
-skipStatement();
-} else if (!type(message + ".", depth)) {
-field(message, fields, label(shape), depth);
-}
-}
-}
+    private void members(String message, Map<Integer, Field> fields, Shape shape, int depth) {
+        expect("{");
+        while (!accept("}")) {
+            if (accept("oneof")) {
+                tokens.pop();
+                members(message, fields, Shape.OPTIONAL, depth + 1);
+            } else if (NO_FIELDS.contains(tokens.getFirst())) {
+                skipStatement();
+            } else if (!type(message + ".", depth)) {
+                field(message, fields, label(shape), depth);
+            }
+        }
+    }
 
-private Shape label(Shape plain) {
-if (accept("repeated")) { return Shape.REPEATED; }
-return (accept("optional") || accept("required")) && isProto3 ? Shape.OPTIONAL : plain;
-}
+    private Shape label(Shape plain) {
+        if (accept("repeated")) {
+            return Shape.REPEATED;
+        }
+        return (accept("optional") || accept("required")) && isProto3 ? Shape.OPTIONAL : plain;
+    }
 
-private void field(String message, Map<Integer, Field> fields, Shape shape, int depth) {
-String type = tokens.pop();
-boolean isMap = accept("<");
-if (isMap) { type = mapEntry(message); }
-String name = tokens.pop();
-expect("=");
-int number = Integer.decode(tokens.pop());
-if (type.equals("group")) {
-while (!"{".equals(tokens.peek())) { tokens.pop(); }
-message(message + "." + name, depth);
-fields.put(number, new Field(name.toLowerCase(Locale.ROOT), name, shape, ""));
-return;
-}
-List<String> options = skipStatement();
-int preset = Collections.indexOfSubList(options, List.of("default", "="));
-fields.put(number, new Field(name, type, isMap ? Shape.MAP : shape, preset < 0 ? "" : unquoted(options.get(preset + 2))));
-}
+    private void field(String message, Map<Integer, Field> fields, Shape shape, int depth) {
+        String type = tokens.pop();
+        boolean isMap = accept("<");
+        if (isMap) {
+            type = mapEntry(message);
+        }
+        String name = tokens.pop();
+        expect("=");
+        int number = Integer.decode(tokens.pop());
+        if (type.equals("group")) {
+            while (!"{".equals(tokens.peek())) {
+                tokens.pop();
+            }
+            message(message + "." + name, depth);
+            fields.put(number, new Field(name.toLowerCase(Locale.ROOT), name, shape, ""));
+            return;
+        }
+        List<String> options = skipStatement();
+        int preset = Collections.indexOfSubList(options, List.of("default", "="));
+        fields.put(
+                number,
+                new Field(
+                        name,
+                        type,
+                        isMap ? Shape.MAP : shape,
+                        preset < 0 ? "" : unquoted(options.get(preset + 2))));
+    }
 
-/** Declares the message that holds a key and a value, and returns its name. */
-private String mapEntry(String message) {
-Field key = new Field("key", tokens.pop(), Shape.SINGLE, "");
-expect(",");
-Field value = new Field("value", tokens.pop(), Shape.SINGLE, "");
-expect(">");
-String name = tokens.getFirst() + "$";
-file.types().put(message + "." + name, new ProtoFile.Message(file.path(), message + "." + name, Map.of(1, key, 2, value)));
-return name;
-}
+    /** Declares the message that holds a key and a value, and returns its name. */
+    private String mapEntry(String message) {
+        Field key = new Field("key", tokens.pop(), Shape.SINGLE, "");
+        expect(",");
+        Field value = new Field("value", tokens.pop(), Shape.SINGLE, "");
+        expect(">");
+        String name = tokens.getFirst() + "$";
+        file.types()
+                .put(
+                        message + "." + name,
+                        new ProtoFile.Message(
+                                file.path(), message + "." + name, Map.of(1, key, 2, value)));
+        return name;
+    }
 
     private void enumeration(String name) {
         Map<Integer, String> names = new LinkedHashMap<>();
@@ -151,7 +174,8 @@ return name;
         expect("{");
         while (!accept("}")) {
             if (accept("rpc")) {
-                String name = tokens.pop(); String path = "/" + service + "/" + name;
+                String name = tokens.pop();
+                String path = "/" + service + "/" + name;
                 expect("(");
                 boolean isStreaming = accept("stream");
                 String request = tokens.pop();
@@ -161,7 +185,12 @@ return name;
                         .put(
                                 path,
                                 new ProtoFile.Method(
-                                        file.path(), service, name, request, tokens.pop(), isStreaming));
+                                        file.path(),
+                                        service,
+                                        name,
+                                        request,
+                                        tokens.pop(),
+                                        isStreaming));
                 expect(")");
             }
             skipStatement();

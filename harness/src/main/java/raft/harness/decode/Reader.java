@@ -1,7 +1,8 @@
 package raft.harness.decode;
 
-import java.util.List;
 import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /** Reads one direction on the assumption that it has a certain encoding. */
 abstract class Reader {
@@ -30,15 +31,21 @@ abstract class Reader {
     }
 
     /** Returns whether its unfinished first message begins too well to be chance. */
-boolean isPromising() { return false; }
+    boolean isPromising() {
+        return false;
+    }
 
-/** Returns how much memory it holds beside its input. */
-long heldBytes() { return 0; }
+    /** Returns how much memory it holds beside its input. */
+    long heldBytes() {
+        return 0;
+    }
 
-/** Returns the further readers that the bytes so far suggest, each once. */
-List<Reader> suggestions() { return List.of(); }
+    /** Returns the further readers that the bytes so far suggest, each once. */
+    List<Reader> suggestions() {
+        return List.of();
+    }
 
-/** Tells this reader that its last message has won. */
+    /** Tells this reader that its last message has won. */
     void chosen() {}
 
     /** Returns whether the direction may end here without losing a part of a message. */

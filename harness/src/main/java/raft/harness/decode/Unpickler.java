@@ -21,30 +21,32 @@ import java.util.Map;
 /** Runs the stack machine of Python's pickle, but only records the calls that Python would make. */
 final class Unpickler {
     private static final int NUMBER_BYTES = 1000;
-    private static final int ARGUMENTS = 1000; private static final int BYTES_PER_STEP = 30;
+    private static final int ARGUMENTS = 1000;
+    private static final int BYTES_PER_STEP = 30;
 
     private final List<Object> stack = new ArrayList<>();
     private final Deque<Integer> marks = new ArrayDeque<>();
     private final Map<Long, Object> memo = new HashMap<>();
     private long work;
 
-    
-
     /** Reads one pickle. A later one may refer to its values. */
-Decoded read(byte[] bytes) {
-Input in = Input.of(bytes);
-PickleScanner scanner = new PickleScanner(0);
-for (int opcode = scanner.step(in); opcode != '.'; opcode = scanner.step(in)) {
-Unreadable.unless(opcode >= 0, "a pickle is cut short");
-spend(1);
-run(opcode, scanner.argument(in));
-}
-boolean isComplete = stack.size() == 1 && marks.isEmpty();
-Unreadable.unless(isComplete && scanner.position() == bytes.length, "a pickle is malformed");
-return Decoded.of(PickleTree.of(pop()), "pickle");
-}
+    Decoded read(byte[] bytes) {
+        Input in = Input.of(bytes);
+        PickleScanner scanner = new PickleScanner(0);
+        for (int opcode = scanner.step(in); opcode != '.'; opcode = scanner.step(in)) {
+            Unreadable.unless(opcode >= 0, "a pickle is cut short");
+            spend(1);
+            run(opcode, scanner.argument(in));
+        }
+        boolean isComplete = stack.size() == 1 && marks.isEmpty();
+        Unreadable.unless(
+                isComplete && scanner.position() == bytes.length, "a pickle is malformed");
+        return Decoded.of(PickleTree.of(pop()), "pickle");
+    }
 
-long heldBytes() { return work * BYTES_PER_STEP; }
+    long heldBytes() {
+        return work * BYTES_PER_STEP;
+    }
 
     /** Bounds the machine's memory. A value takes a few opcodes, and its key a few more. */
     private void spend(int steps) {
@@ -71,7 +73,10 @@ long heldBytes() { return work * BYTES_PER_STEP; }
             case 's' -> setItems(pop(2));
             case 'u' -> setItems(popToMark());
             case 'b' -> build(pop());
-            default -> { stack.add(value(opcode, argument)); spend(stack.getLast() instanceof Pickled ? 3 : 0); }
+            default -> {
+                stack.add(value(opcode, argument));
+                spend(stack.getLast() instanceof Pickled ? 3 : 0);
+            }
         }
     }
 

@@ -49,7 +49,7 @@ final class Values {
         // Keys inside keys would double their escapes at each level.
         Unreadable.unless(key.isString() || name.length() <= 1024, "a key of a map is too long");
         // Python tells the keys 1 and "1" apart.
-map.set(map.has(name) ? name + "#" + map.size() : name, value);
+        map.set(map.has(name) ? name + "#" + map.size() : name, value);
     }
 
     /** Returns the body of a call: its only parameter if that is a struct, or all parameters. */

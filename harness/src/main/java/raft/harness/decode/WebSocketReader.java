@@ -100,5 +100,8 @@ final class WebSocketReader extends Reader {
         return in.size() == 0 && fragments == null;
     }
 
-@Override long heldBytes() { return fragments == null ? 0 : 2L * fragments.size(); }
+    @Override
+    long heldBytes() {
+        return fragments == null ? 0 : 2L * fragments.size();
+    }
 }

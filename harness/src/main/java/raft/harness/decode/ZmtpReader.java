@@ -127,5 +127,8 @@ final class ZmtpReader extends Reader {
         return !isGreeted ? isZmtp : in.size() == 0 && parts.isEmpty();
     }
 
-@Override long heldBytes() { return partBytes; }
+    @Override
+    long heldBytes() {
+        return partBytes;
+    }
 }

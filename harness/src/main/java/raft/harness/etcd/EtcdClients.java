@@ -209,7 +209,7 @@ final class EtcdClients implements SystemClients {
             return new Learnt(Ending.UNINTELLIGIBLE, null, "HTTP " + answer.statusCode());
         }
         // antietcd 1.1 reports the timeout of a forwarded request with the status 200.
-if (answer.statusCode() != 200 || json.has("error")) {
+        if (answer.statusCode() != 200 || json.has("error")) {
             String error = json.path("error").asString("HTTP " + answer.statusCode());
             return new Learnt(
                     CERTAIN.contains(error) ? Ending.REFUSED : Ending.UNKNOWN, null, error);

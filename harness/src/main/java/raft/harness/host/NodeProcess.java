@@ -35,7 +35,7 @@ final class NodeProcess {
     private static final long SILENCE_MILLIS = 250;
 
     private static final long POLL_MILLIS = 20;
-private static final long QUORUM_MILLIS = 700;
+    private static final long QUORUM_MILLIS = 700;
 
     /**
      * How long a node with damaged files may take to answer, and how long it must then keep
@@ -53,11 +53,11 @@ private static final long QUORUM_MILLIS = 700;
     private final long startupMillis;
     private final int shutdownSeconds;
 
-/**
- * Whether a node that listens counts as back. Some stores answer only with a quorum, and a paced
- * plan would wait for that answer before it heals the next fault.
- */
-private final boolean mayAwaitQuorum;
+    /**
+     * Whether a node that listens counts as back. Some stores answer only with a quorum, and a
+     * paced plan would wait for that answer before it heals the next fault.
+     */
+    private final boolean mayAwaitQuorum;
 
     private final TreeSet<Long> killedBy = new TreeSet<>();
     private final TreeSet<Long> pausedBy = new TreeSet<>();
@@ -114,7 +114,10 @@ private final boolean mayAwaitQuorum;
         this.eavesdropper = settings.equipment().eavesdropper();
 
         this.statuses = statuses;
-        this.mayAwaitQuorum = settings.equipment().needs().relay() && settings.presence() == HostCluster.Presence.STATUS_PORT; this.startupMillis = settings.startupTimeoutMillis();
+        this.mayAwaitQuorum =
+                settings.equipment().needs().relay()
+                        && settings.presence() == HostCluster.Presence.STATUS_PORT;
+        this.startupMillis = settings.startupTimeoutMillis();
         this.shutdownSeconds =
                 Math.clamp(
                         Math.ceilDiv(settings.equipment().shutdownMillis(), 1_000),
@@ -602,21 +605,27 @@ private final boolean mayAwaitQuorum;
     }
 
     private FaultOutcome proveAnswering(String how) throws IOException {
-return mayAwaitQuorum && listensSilently() ? found(Status.INSTALLED, how + "; the node listens, but does not answer yet") : awaitAnswer(how);
-}
+        return mayAwaitQuorum && listensSilently()
+                ? found(Status.INSTALLED, how + "; the node listens, but does not answer yet")
+                : awaitAnswer(how);
+    }
 
-private boolean listensSilently() throws IOException {
-long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(startupMillis);
-BooleanSupplier answers = () -> statuses.askNow(host.node(), QUORUM_MILLIS).reachable();
-while (isRunning() && System.nanoTime() - deadline < 0) {
-boolean listens = !portRefuses();
-if (waitFor(answers, listens ? QUORUM_MILLIS : 4 * POLL_MILLIS)) { return false; }
-if (listens) { return isRunning(); }
-}
-return false;
-}
+    private boolean listensSilently() throws IOException {
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(startupMillis);
+        BooleanSupplier answers = () -> statuses.askNow(host.node(), QUORUM_MILLIS).reachable();
+        while (isRunning() && System.nanoTime() - deadline < 0) {
+            boolean listens = !portRefuses();
+            if (waitFor(answers, listens ? QUORUM_MILLIS : 4 * POLL_MILLIS)) {
+                return false;
+            }
+            if (listens) {
+                return isRunning();
+            }
+        }
+        return false;
+    }
 
-private FaultOutcome awaitAnswer(String how) throws IOException {
+    private FaultOutcome awaitAnswer(String how) throws IOException {
         // Keep the first answer, because a busy node might not answer a second time.
         NodeStatus[] last = {NodeStatus.unreachable(host.node())};
         boolean settled =

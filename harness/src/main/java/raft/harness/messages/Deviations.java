@@ -48,7 +48,8 @@ final class Deviations {
     private final Set<Long> calmEntryTypes = new HashSet<>();
     private final Map<ObservedNode, Rpc> followed = new HashMap<>();
     private @Nullable JsonNode calmConfiguration;
-    private Map<String, Set<JsonNode>> calmMembers = Map.of(); private int switchCount;
+    private Map<String, Set<JsonNode>> calmMembers = Map.of();
+    private int switchCount;
     private long appendCount;
     private long snapshotCount;
     private boolean hasPreVotes;
@@ -148,18 +149,33 @@ final class Deviations {
                             .formatted(append.snapshotField));
         }
         for (JsonNode entry : append.entries) {
-            if (!repeatsMembers(entry)) { entry.properties().forEach(field -> seeInEntry(field.getKey(), field.getValue())); } } }
+            if (!repeatsMembers(entry)) {
+                entry.properties().forEach(field -> seeInEntry(field.getKey(), field.getValue()));
+            }
+        }
+    }
 
-/** Returns whether an entry only lists the members of the calm cluster again, as new leaders may. */
-private boolean repeatsMembers(JsonNode entry) {
-if (!isAboutMembers(entry.path("type").stringValue(""))) { return false; }
-Map<String, Set<JsonNode>> lists = new HashMap<>();
-entry.forEachEntry((name, value) -> {
-if (value.isArray() && !value.isEmpty()) { lists.put(name, Set.copyOf(value.values())); }
-});
-if (reading.isCalm()) { calmMembers = lists; return false; }
-return !lists.isEmpty() && lists.equals(calmMembers);
-}
+    /**
+     * Returns whether an entry only lists the members of the calm cluster again, as new leaders
+     * may.
+     */
+    private boolean repeatsMembers(JsonNode entry) {
+        if (!isAboutMembers(entry.path("type").stringValue(""))) {
+            return false;
+        }
+        Map<String, Set<JsonNode>> lists = new HashMap<>();
+        entry.forEachEntry(
+                (name, value) -> {
+                    if (value.isArray() && !value.isEmpty()) {
+                        lists.put(name, Set.copyOf(value.values()));
+                    }
+                });
+        if (reading.isCalm()) {
+            calmMembers = lists;
+            return false;
+        }
+        return !lists.isEmpty() && lists.equals(calmMembers);
+    }
 
     private void seeInEntry(String name, JsonNode value) {
         boolean isType = name.equalsIgnoreCase("type") || name.equalsIgnoreCase("kind");
@@ -200,6 +216,7 @@ return !lists.isEmpty() && lists.equals(calmMembers);
                                 && isHeartbeatCall(before) == isHeartbeatCall(append)
                                 && !before.label.equals(append.label))
                         || (!before.from.equals(append.from)
+                                && append.term <= before.term
                                 && !before.unexplained.equals(append.unexplained));
         if (mayNameGroups && ++switchCount > SWITCHES_MAX) {
             reading.doubt(

@@ -84,7 +84,8 @@ final class Fields {
     static JsonNode unpacked(JsonNode value) {
         String text = value.isString() ? value.asString() : "";
         try {
-            return (text.startsWith("{") && text.substring(1).stripLeading().startsWith("\"")) || text.startsWith("[")
+            return (text.startsWith("{") && text.substring(1).stripLeading().startsWith("\""))
+                            || text.startsWith("[")
                     ? Message.JSON.readTree(text)
                     : value;
         } catch (JacksonException e) {

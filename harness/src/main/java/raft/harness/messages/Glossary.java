@@ -75,7 +75,9 @@ final class Glossary {
     }
 
     List<Field> fields(JsonNode body) {
-        return Fields.of(names.source(Name.PREV_LOG_INDEX) == null ? EtcdMessages.translated(body) : body, this::holdsData);
+        return Fields.of(
+                names.source(Name.PREV_LOG_INDEX) == null ? EtcdMessages.translated(body) : body,
+                this::holdsData);
     }
 
     TypeWords words(String type) {

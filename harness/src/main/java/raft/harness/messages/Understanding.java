@@ -40,7 +40,10 @@ public final class Understanding {
         this.current = current;
     }
 
-    void see(Rpc rpc) { if (rpc.body.isMissingNode()) { return; }
+    void see(Rpc rpc) {
+        if (rpc.body.isMissingNode()) {
+            return;
+        }
         Reading reading = current.get();
         messageCount++;
         if (messageCount == 1 || (wasCalm && !reading.isCalm())) {
@@ -141,8 +144,10 @@ public final class Understanding {
                 return reading.whyOff(need);
             }
             // No name can help with data that was not read.
-if (!reading.isOn(need) && !reading.whyOff(Aspect.COMPLETE).isEmpty()) { return reading.whyOff(Aspect.COMPLETE); }
-if (!reading.isOn(need)) {
+            if (!reading.isOn(need) && !reading.whyOff(Aspect.COMPLETE).isEmpty()) {
+                return reading.whyOff(Aspect.COMPLETE);
+            }
+            if (!reading.isOn(need)) {
                 return messageCount == 0 ? "the lab saw no message" : UNCONFIRMED;
             }
         }

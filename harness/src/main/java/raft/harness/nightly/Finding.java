@@ -27,14 +27,20 @@ record Finding(String combination, String finding) {
      * Returns the failure that a test has found, or null if it found none.
      *
      * @param explanation the checker's explanation of a violation, or null
- * @param name see {@link NightRun#finding}
- */
-    static @Nullable Finding of(String combination, Outcome outcome, @Nullable String explanation, @Nullable String name) {
+     * @param name see {@link NightRun#finding}
+     */
+    static @Nullable Finding of(
+            String combination,
+            Outcome outcome,
+            @Nullable String explanation,
+            @Nullable String name) {
         return switch (outcome) {
-            case VIOLATION -> name != null ? new Finding("", name) :
-                    new Finding(
-                            combination,
-                            explanation == null ? "broken rule" : "contradicting answers");
+            case VIOLATION ->
+                    name != null
+                            ? new Finding("", name)
+                            : new Finding(
+                                    combination,
+                                    explanation == null ? "broken rule" : "contradicting answers");
             case ERROR -> new Finding(combination, "test could not run");
             case VALID, UNKNOWN, INSUFFICIENT_EVIDENCE -> null;
         };

@@ -202,17 +202,20 @@ public final class Night {
                         ? options.timeMillis()
                         : Math.max(CANARY_MILLIS_MIN, options.timeMillis());
         long seed = cell.seed(nightSeed(), round);
-        for (NightRun run : launch(new PlannedTest(cell, name, round, seed, plantedBug, timeMillis, earlier))) {
-        if (observer.stopRequested() && !run.isViolation() && !run.isValid()) {
-            // The stop may have cut this test short. Discard it, so a resumed night repeats it.
-            return;
+        for (NightRun run :
+                launch(new PlannedTest(cell, name, round, seed, plantedBug, timeMillis, earlier))) {
+            if (observer.stopRequested() && !run.isViolation() && !run.isValid()) {
+                // The stop may have cut this test short. Discard it, so a resumed night repeats it.
+                return;
+            }
+            results.add(run);
+            observer.ends(run);
+            Retention.afterTest(run, results.runs());
         }
-        results.add(run);
-        observer.ends(run);
-        Retention.afterTest(run, results.runs()); } }
+    }
 
     /** Returns one result, or one for each finding of its search. */
-private List<NightRun> launch(PlannedTest planned) throws InterruptedException {
+    private List<NightRun> launch(PlannedTest planned) throws InterruptedException {
         List<String> arguments = planned.arguments(options);
         List<String> all = new ArrayList<>(arguments);
         all.addAll(List.of("--store", folder.runs().toString(), "--output", "json"));
@@ -222,7 +225,14 @@ private List<NightRun> launch(PlannedTest planned) throws InterruptedException {
         List<JsonNode> printed = List.of();
         String problem;
         try {
-            Duration limit = Duration.ofMillis(3 * (planned.timeMillis() + (options.subject().searches() ? options.searchMillis(planned.cell()) : 0)) + GRACE_MILLIS);
+            Duration limit =
+                    Duration.ofMillis(
+                            3
+                                            * (planned.timeMillis()
+                                                    + (options.subject().searches()
+                                                            ? options.searchMillis(planned.cell())
+                                                            : 0))
+                                    + GRACE_MILLIS);
             Finished ended = launcher.launch(all, log, limit);
             printed = objects(ended.output()).stream().filter(node -> node.has("verdict")).toList();
             problem =
@@ -235,9 +245,15 @@ private List<NightRun> launch(PlannedTest planned) throws InterruptedException {
         }
         double wallSeconds = (System.nanoTime() - begun) / 1e9;
         List<NightRun> runs = new ArrayList<>();
-for (JsonNode one : printed) { runs.add(planned.judged(one, log, runs.isEmpty() ? wallSeconds : 0, repeat)); }
-return runs.isEmpty() ? List.of(planned.failed(List.of(problem + ": " + lastLine(log)), log, wallSeconds, repeat)) : runs;
-}
+        for (JsonNode one : printed) {
+            runs.add(planned.judged(one, log, runs.isEmpty() ? wallSeconds : 0, repeat));
+        }
+        return runs.isEmpty()
+                ? List.of(
+                        planned.failed(
+                                List.of(problem + ": " + lastLine(log)), log, wallSeconds, repeat))
+                : runs;
+    }
 
     private static List<JsonNode> objects(String output) {
         List<JsonNode> found = new ArrayList<>();

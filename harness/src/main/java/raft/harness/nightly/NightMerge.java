@@ -1,6 +1,5 @@
 package raft.harness.nightly;
 
-import java.util.Objects;
 import raft.harness.judge.Outcome;
 import raft.harness.shards.Shard;
 import raft.harness.shards.ShardFolders;
@@ -14,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -65,9 +65,11 @@ public final class NightMerge {
             }
         }
         for (Source source : List.copyOf(worst.values())) {
-if (source.run().finding() != null) { worst.remove(List.of(source.run().cell(), source.run().round(), "")); }
-}
-NightFolder night = NightFolder.create(root, whole, first.begin());
+            if (source.run().finding() != null) {
+                worst.remove(List.of(source.run().cell(), source.run().round(), ""));
+            }
+        }
+        NightFolder night = NightFolder.create(root, whole, first.begin());
         Set<Finding> earlier = Finding.before(root, first.begin(), whole.subject());
         NightResults results = new NightResults(root, whole, night);
         for (Source source : inOrder(worst.values(), whole)) {

@@ -35,12 +35,12 @@ public record NightOptions(
         Shard shard,
         String source,
         Tested subject) {
-private static final long CONTAINER_SEARCH_MILLIS_MIN = 90_000;
+    private static final long CONTAINER_SEARCH_MILLIS_MIN = 90_000;
 
-/** A search takes at most as long as this many tests. */
-private static final int TESTS_PER_SEARCH = 10;
+    /** A search takes at most as long as this many tests. */
+    private static final int TESTS_PER_SEARCH = 10;
 
-/**
+    /**
      * What a night tests.
      *
      * @param arguments the options of {@code test} that name it, and that all its tests share
@@ -120,22 +120,26 @@ private static final int TESTS_PER_SEARCH = 10;
     }
 
     /**
- * Returns the time for the search before a test. Long searches reach more, but each combination
- * should get its turn. A simulated test takes almost no time, and containers start slowly.
- */
-long searchMillis(Cell cell) {
-long share = budgetMillis / cells().size();
-long least = switch (cell.cluster()) {
-case "sim" -> 1_000;
-case "docker" -> Math.max(CONTAINER_SEARCH_MILLIS_MIN, 2 * timeMillis);
-default -> timeMillis;
-};
-// A night of a few rounds is meant to end long before its budget.
-long most = (roundsMax < share / timeMillis / TESTS_PER_SEARCH ? 1 : TESTS_PER_SEARCH) * timeMillis;
-return Math.max(least, Math.min(most, cell.cluster().equals("sim") ? share : share - timeMillis));
-}
+     * Returns the time for the search before a test. Long searches reach more, but each combination
+     * should get its turn. A simulated test takes almost no time, and containers start slowly.
+     */
+    long searchMillis(Cell cell) {
+        long share = budgetMillis / cells().size();
+        long least =
+                switch (cell.cluster()) {
+                    case "sim" -> 1_000;
+                    case "docker" -> Math.max(CONTAINER_SEARCH_MILLIS_MIN, 2 * timeMillis);
+                    default -> timeMillis;
+                };
+        // A night of a few rounds is meant to end long before its budget.
+        long most =
+                (roundsMax < share / timeMillis / TESTS_PER_SEARCH ? 1 : TESTS_PER_SEARCH)
+                        * timeMillis;
+        return Math.max(
+                least, Math.min(most, cell.cluster().equals("sim") ? share : share - timeMillis));
+    }
 
-/** Returns these options with another matrix and source. */
+    /** Returns these options with another matrix and source. */
     NightOptions with(List<Cell> otherMatrix, String otherSource) {
         return new NightOptions(
                 otherMatrix,

@@ -1,6 +1,5 @@
 package raft.harness.nightly;
 
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.judge.Outcome;
@@ -20,6 +19,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -108,7 +108,9 @@ public final class NightPage {
         failures();
         body.append(MessagesPart.of(summary.messageLines()));
         matrix(options.cells());
-        undecided(); body.append(SituationsPart.of(summary, nights)); cards();
+        undecided();
+        body.append(SituationsPart.of(summary, nights));
+        cards();
         if (nights.size() > 1) {
             body.append("<section id=\"trends\"><h2>Compared with earlier nights</h2>");
             body.append("<div id=\"plots\"></div></section>");
@@ -187,19 +189,31 @@ public final class NightPage {
     }
 
     /**
-     * Adds a group of tests that did not pass for the same reason. Shows the reason only for
-     * the first test.
+     * Adds a group of tests that did not pass for the same reason. Shows the reason only for the
+     * first test.
      */
     private void finding(String title, List<NightRun> same) {
         NightRun first = same.getFirst();
         body.append("<div class=\"finding\"><h3>").append(Html.verdict(first.verdict(), true));
-        body.append(' ').append(Html.text(Objects.requireNonNullElse(first.finding(), first.cell()))).append("</h3><p>");
+        body.append(' ')
+                .append(Html.text(Objects.requireNonNullElse(first.finding(), first.cell())))
+                .append("</h3><p>");
         body.append(title.isEmpty() ? "" : "<b>" + Html.text(title) + "</b> ");
         body.append(Html.text(first.why())).append("</p>");
-        long all = runs.stream().filter(run -> first.finding() == null ? run.cell().equals(first.cell()) : !run.isCanary()).map(run -> run.cell() + run.round()).distinct().count();
+        long all =
+                runs.stream()
+                        .filter(
+                                run ->
+                                        first.finding() == null
+                                                ? run.cell().equals(first.cell())
+                                                : !run.isCanary())
+                        .map(run -> run.cell() + run.round())
+                        .distinct()
+                        .count();
         if (all > 1) {
             body.append("<p>In ").append(same.size()).append(" of ").append(all);
-            body.append(first.finding() == null ? " tests of this combination.</p>" : " tests.</p>");
+            body.append(
+                    first.finding() == null ? " tests of this combination.</p>" : " tests.</p>");
         }
         for (NightRun run : first.finding() == null ? same : List.of(first)) {
             String href = page(run);

@@ -92,7 +92,9 @@ final class NightResults {
      */
     double expectedSeconds(String cluster) {
         return runs.reversed().stream()
-                .filter(run -> run.cluster().equals(cluster) && !run.isCanary()).filter(run -> run.wallSeconds() > 0).findFirst()
+                .filter(run -> run.cluster().equals(cluster) && !run.isCanary())
+                .filter(run -> run.wallSeconds() > 0)
+                .findFirst()
                 .map(NightRun::wallSeconds)
                 .orElse(options.timeMillis() / 1e3);
     }

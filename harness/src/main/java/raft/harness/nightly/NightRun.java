@@ -1,7 +1,5 @@
 package raft.harness.nightly;
 
-import java.util.Map;
-import java.util.Objects;
 import com.fasterxml.jackson.annotation.JsonInclude;
 
 import org.jspecify.annotations.Nullable;
@@ -15,6 +13,8 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /**
  * One test of a nightly run, as printed and as saved in progress.jsonl.
@@ -64,7 +64,11 @@ public record NightRun(
         String repeat,
         String explain,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) long searchedSeeds,
-        @Nullable CoverageTotals messageTotals, @Nullable String finding, Map<String, Long> situations) { public NightRun { situations = Objects.requireNonNullElse(situations, Map.of());
+        @Nullable CoverageTotals messageTotals,
+        @Nullable String finding,
+        Map<String, Long> situations) {
+    public NightRun {
+        situations = Objects.requireNonNullElse(situations, Map.of());
         reasons = List.copyOf(reasons);
     }
 
@@ -127,7 +131,10 @@ public record NightRun(
                 isKnown,
                 repeat,
                 newExplain,
-                searchedSeeds, messageTotals, finding, situations);
+                searchedSeeds,
+                messageTotals,
+                finding,
+                situations);
     }
 
     /** Returns the failure that this test found, or null. For a canary, it is always null. */

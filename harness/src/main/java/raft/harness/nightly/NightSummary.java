@@ -1,10 +1,10 @@
 package raft.harness.nightly;
 
-import raft.harness.faults.GoalCounts;
 import com.fasterxml.jackson.annotation.JsonInclude;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.faults.GoalCounts;
 import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.Outcome;
 import raft.harness.shards.Shard;
@@ -77,10 +77,11 @@ public record NightSummary(
         Map<String, Double> unavailableMillis,
         List<Shard> missing,
         List<String> problems,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CoverageTotals messageTotals, Map<String, Long> situations) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CoverageTotals messageTotals,
+        Map<String, Long> situations) {
     public NightSummary {
         // Summaries of older versions do not have these fields.
-situations = Objects.requireNonNullElse(situations, Map.of());
+        situations = Objects.requireNonNullElse(situations, Map.of());
         missing = Objects.requireNonNullElse(missing, List.of());
     }
 
@@ -99,7 +100,9 @@ situations = Objects.requireNonNullElse(situations, Map.of());
         int known = (int) failures.stream().filter(same -> same.getFirst().known()).count();
         Map<String, Integer> counts = new LinkedHashMap<>();
         tests.forEach(run -> counts.merge(run.verdict(), 1, Integer::sum));
-        GoalCounts goals = new GoalCounts(); tests.forEach(run -> goals.addAll(GoalCounts.of(run.situations()))); int tested = (int) tests.stream().map(NightRun::cell).distinct().count();
+        GoalCounts goals = new GoalCounts();
+        tests.forEach(run -> goals.addAll(GoalCounts.of(run.situations())));
+        int tested = (int) tests.stream().map(NightRun::cell).distinct().count();
         Outcome atLeast =
                 !problems.isEmpty()
                         ? Outcome.ERROR
@@ -136,13 +139,17 @@ situations = Objects.requireNonNullElse(situations, Map.of());
                 medians(tests, false),
                 List.copyOf(missing),
                 List.copyOf(problems),
-                messageTotals(tests).orNull(), goals.byLabel());
+                messageTotals(tests).orNull(),
+                goals.byLabel());
     }
 
     private static CoverageTotals messageTotals(List<NightRun> tests) {
         CoverageTotals unread = CoverageTotals.of(null);
         return tests.stream()
-                .filter(test -> test.messageTotals() != null || (test.operations() > 0 && test.finding() == null))
+                .filter(
+                        test ->
+                                test.messageTotals() != null
+                                        || (test.operations() > 0 && test.finding() == null))
                 .map(test -> Objects.requireNonNullElse(test.messageTotals(), unread))
                 .reduce(CoverageTotals.NONE, CoverageTotals::plus);
     }

@@ -1,8 +1,5 @@
 package raft.harness.nightly;
 
-import java.util.Map;
-import tools.jackson.databind.node.MissingNode;
-import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.files.ShellWords;
@@ -11,10 +8,13 @@ import raft.harness.judge.Outcome;
 import raft.harness.report.RunFiles;
 
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -58,7 +58,9 @@ record PlannedTest(
         ShellWords.add(
                 arguments,
                 "--search",
-                plantedBug == null && night.subject().searches() ? night.searchMillis(cell) + "ms" : null);
+                plantedBug == null && night.subject().searches()
+                        ? night.searchMillis(cell) + "ms"
+                        : null);
         for (String option : plantedBug == null ? night.subject().leftOut() : List.<String>of()) {
             arguments.subList(arguments.indexOf(option), arguments.indexOf(option) + 2).clear();
         }
@@ -83,7 +85,8 @@ record PlannedTest(
                 null,
                 reasons,
                 repeat,
-                NightRun.explain("", log), MissingNode.getInstance());
+                NightRun.explain("", log),
+                MissingNode.getInstance());
     }
 
     /**
@@ -99,7 +102,7 @@ record PlannedTest(
         }
         double seconds = results.path("seconds").asDouble(0);
         JsonNode explanation = results.path("explanation");
-        
+
         String run = results.path("run").asString("");
         return ended(
                 results.path("verdict").asString(""),
@@ -129,8 +132,8 @@ record PlannedTest(
             String repeat,
             String explain,
             JsonNode results) {
-JsonNode messages = results.path(CoverageTotals.FIELD);
-String finding = results.path("finding").stringValue(null);
+        JsonNode messages = results.path(CoverageTotals.FIELD);
+        String finding = results.path("finding").stringValue(null);
         Finding failure = Finding.of(name, Outcome.of(verdict), explanation, finding);
         return new NightRun(
                 verdict,
@@ -153,14 +156,24 @@ String finding = results.path("finding").stringValue(null);
                 failure != null && earlier.contains(failure),
                 repeat,
                 explain,
-                results.path("searchedSeeds").asLong(0), messages.isObject() ? NightFolder.JSON.treeToValue(messages, CoverageTotals.class) : null, finding, situations(results)); }
+                results.path("searchedSeeds").asLong(0),
+                messages.isObject()
+                        ? NightFolder.JSON.treeToValue(messages, CoverageTotals.class)
+                        : null,
+                finding,
+                situations(results));
+    }
 
-/** The run of a finding is a part of its search, and must not count twice. */
-private static Map<String, Long> situations(JsonNode results) {
-Map<String, Long> counts = new LinkedHashMap<>();
-for (String field : results.has("finding") ? List.of("searchedSituations") : List.of("searchedSituations", "situations")) {
-results.path(field).forEachEntry((goal, count) -> counts.merge(goal, count.asLong(0), Long::sum));
-}
-return counts;
-}
+    /** The run of a finding is a part of its search, and must not count twice. */
+    private static Map<String, Long> situations(JsonNode results) {
+        Map<String, Long> counts = new LinkedHashMap<>();
+        for (String field :
+                results.has("finding")
+                        ? List.of("searchedSituations")
+                        : List.of("searchedSituations", "situations")) {
+            results.path(field)
+                    .forEachEntry((goal, count) -> counts.merge(goal, count.asLong(0), Long::sum));
+        }
+        return counts;
+    }
 }

@@ -60,13 +60,15 @@ public record CoverageAdvisor(
 
     private String toRestart() {
         if (subject.lacks().contains(FaultKind.Family.KILL)) {
-            return "\"disk\":true in init_ok";
+            return subject instanceof Programs
+                    ? "\"disk\":true in init_ok"
+                    : "nodes that keep their data";
         }
         return waived.contains(Promise.DURABILITY) ? "durability, which is waived" : "";
     }
 
-    private static String toCutPower() {
-        return User.ofProcess().isRoot() ? "" : "root (sudo)";
+    private String toCutPower() {
+        return User.ofProcess().isRoot() || subject.kind().equals("docker") ? "" : "root (sudo)";
     }
 
     private String toChangeMembers() {

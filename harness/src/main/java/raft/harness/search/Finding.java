@@ -107,30 +107,41 @@ public record Finding(
 
     private static @Nullable Finding worstOf(RunResult run) {
         Symptom worst = worstOf(run.results());
-return worst == null ? null : new Finding(worst.kind, worst.rule, worst.words, run);
-}
+        return worst == null ? null : new Finding(worst.kind, worst.rule, worst.words, run);
+    }
 
-/** What went wrong, whatever the faults were. */
-private record Symptom(Kind kind, String rule, String words) {
-String name() { return kind == Kind.BROKEN_RULE ? rule : kind.words; }
-}
+    /** What went wrong, whatever the faults were. */
+    private record Symptom(Kind kind, String rule, String words) {
+        String name() {
+            return kind == Kind.BROKEN_RULE ? rule : kind.words;
+        }
+    }
 
-private static @Nullable Symptom worstOf(Results results) {
-if (Outcome.of(results.verdict()) != Outcome.VIOLATION) { return null; }
-Symptom worst = null;
-for (Results.BrokenRule broken : results.brokenRules()) {
-Kind kind = kindOf(Rules.named(broken.rule()));
-if (worst == null || kind.compareTo(worst.kind) < 0) {
-worst = new Symptom(kind, broken.rule(), broken.words());
-} else if (kind == Kind.CRASH && worst.kind == Kind.CRASH) {
-// The end of a process and its last exception are told apart.
-worst = new Symptom(kind, worst.rule, worst.words + "\n" + broken.words());
-}
-}
-if (results.explanation() == null || (worst != null && worst.kind.countsAtAnySpeed)) { return worst; }
-Kind kind = results.onlyStaleReads() == null ? Kind.WRONG_ANSWER : results.onlyStaleReads() ? Kind.STALE_READ : Kind.LOST_WRITE;
-return worst != null && worst.kind.compareTo(kind) < 0 ? worst : new Symptom(kind, Rules.LINEARIZABILITY.name(), results.explanation());
-}
+    private static @Nullable Symptom worstOf(Results results) {
+        if (Outcome.of(results.verdict()) != Outcome.VIOLATION) {
+            return null;
+        }
+        Symptom worst = null;
+        for (Results.BrokenRule broken : results.brokenRules()) {
+            Kind kind = kindOf(Rules.named(broken.rule()));
+            if (worst == null || kind.compareTo(worst.kind) < 0) {
+                worst = new Symptom(kind, broken.rule(), broken.words());
+            } else if (kind == Kind.CRASH && worst.kind == Kind.CRASH) {
+                // The end of a process and its last exception are told apart.
+                worst = new Symptom(kind, worst.rule, worst.words + "\n" + broken.words());
+            }
+        }
+        if (results.explanation() == null || (worst != null && worst.kind.countsAtAnySpeed)) {
+            return worst;
+        }
+        Kind kind =
+                results.onlyStaleReads() == null
+                        ? Kind.WRONG_ANSWER
+                        : results.onlyStaleReads() ? Kind.STALE_READ : Kind.LOST_WRITE;
+        return worst != null && worst.kind.compareTo(kind) < 0
+                ? worst
+                : new Symptom(kind, Rules.LINEARIZABILITY.name(), results.explanation());
+    }
 
     private static Kind kindOf(Rule rule) {
         if (rule.equals(Rules.DURABLE_WRITES)) {
@@ -146,20 +157,27 @@ return worst != null && worst.kind.compareTo(kind) < 0 ? worst : new Symptom(kin
 
     /** Returns its kind and its preconditions in words. */
     public String title() {
-        return kind.words + circumstances(); }
+        return kind.words + circumstances();
+    }
 
-/** Returns words that are equal for the same finding in another search. */
-public String name() { return new Symptom(kind, rule, words).name() + circumstances(); }
+    /** Returns words that are equal for the same finding in another search. */
+    public String name() {
+        return new Symptom(kind, rule, words).name() + circumstances();
+    }
 
-/** Returns the {@link #name} for the violation of a single test, or null if it has none. */
-public static @Nullable String nameOf(Results test) {
-Symptom worst = worstOf(test);
-return worst == null ? null : worst.name();
-}
+    /** Returns the {@link #name} for the violation of a single test, or null if it has none. */
+    public static @Nullable String nameOf(Results test) {
+        Symptom worst = worstOf(test);
+        return worst == null ? null : worst.name();
+    }
 
-private String circumstances() {
-return preconditions.isEmpty() ? "" : preconditions.stream().map(Precondition::words).collect(Collectors.joining(", ", " [", "]"));
-}
+    private String circumstances() {
+        return preconditions.isEmpty()
+                ? ""
+                : preconditions.stream()
+                        .map(Precondition::words)
+                        .collect(Collectors.joining(", ", " [", "]"));
+    }
 
     boolean isSame(@Nullable Finding other) {
         return other != null && kind == other.kind && rule.equals(other.rule);

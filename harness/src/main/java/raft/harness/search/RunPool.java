@@ -172,7 +172,7 @@ final class RunPool implements AutoCloseable {
         for (Path folder : List.copyOf(folders)) {
             if (kept.stream().noneMatch(one -> one.folder().equals(folder))) {
                 folders.remove(folder);
-FileTools.deleteTree(folder);
+                FileTools.deleteTree(folder);
             }
         }
     }

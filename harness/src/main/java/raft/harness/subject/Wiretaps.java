@@ -1,7 +1,5 @@
 package raft.harness.subject;
 
-import raft.harness.system.ImageSource;
-import raft.harness.sim.world.PeerDecoder;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.decode.Decoders;
@@ -10,6 +8,8 @@ import raft.harness.host.Eavesdropper;
 import raft.harness.host.Equipment;
 import raft.harness.messages.Names;
 import raft.harness.program.UserClient;
+import raft.harness.protocol.PeerDecoder;
+import raft.harness.system.ImageSource;
 import raft.harness.system.SystemUnderTest;
 import raft.harness.wire.Wiretap;
 
@@ -40,7 +40,12 @@ final class Wiretaps {
     static Equipment equipment(Choice choice, Setup setup, SystemUnderTest system)
             throws IOException {
         return setup.needs().relay() || system.reportsRaftState()
-                ? equipment(choice, setup, List.of(), system.image() instanceof ImageSource.NodeJar ? new PeerDecoder() : null, () -> system.whyNoLeader().isEmpty())
+                ? equipment(
+                        choice,
+                        setup,
+                        List.of(),
+                        system.image() instanceof ImageSource.NodeJar ? new PeerDecoder() : null,
+                        () -> system.whyNoLeader().isEmpty())
                 : choice.nodes().equipment(setup);
     }
 

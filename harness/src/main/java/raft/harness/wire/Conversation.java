@@ -1,8 +1,8 @@
 package raft.harness.wire;
 
-import raft.harness.decode.Backlog;
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.decode.Backlog;
 import raft.harness.decode.Connection;
 import raft.harness.decode.Connection.Side;
 import raft.harness.decode.Decoded;
@@ -22,7 +22,8 @@ final class Conversation implements Connection.Listener {
     private final ObservedNode caller;
     private final Transcript.Port port;
     private final Transcript transcript;
-    private final Connection decoder; private final Backlog backlog;
+    private final Connection decoder;
+    private final Backlog backlog;
     private final Map<Side, Stream> streams = new EnumMap<>(Side.class);
     private final Set<Side> unreadable = EnumSet.noneOf(Side.class);
     private final Set<Side> closed = EnumSet.noneOf(Side.class);
@@ -45,7 +46,8 @@ final class Conversation implements Connection.Listener {
         this.port = port;
         this.transcript = transcript;
         this.streams.put(Side.CALLER, new Stream(opening.sequence(), caller.life()));
-        this.backlog = decoders.backlog(); this.decoder = decoders.open(this);
+        this.backlog = decoders.backlog();
+        this.decoder = decoders.open(this);
     }
 
     boolean wasOpenedBy(Packet opening) {
@@ -86,8 +88,9 @@ final class Conversation implements Connection.Listener {
         long end = stream.position(segment) + segment.dataLength();
         if (!stream.add(
                 segment, (bytes, from, length) -> read(side, stream, bytes, from, length))) {
-            drop(side); }
-backlog.hold(stream, stream.earlyBytes(), () -> drop(side));
+            drop(side);
+        }
+        backlog.hold(stream, stream.earlyBytes(), () -> drop(side));
         if (stream.isClosed() && closed.add(side)) {
             decoder.closed(side);
         }
@@ -95,11 +98,11 @@ backlog.hold(stream, stream.earlyBytes(), () -> drop(side));
     }
 
     private void drop(Side side) {
-transcript.missed("too much data was under way between the nodes");
-streams.remove(side);
-}
+        transcript.missed("too much data was under way between the nodes");
+        streams.remove(side);
+    }
 
-private void read(Side side, Stream stream, byte[] bytes, int from, int length) {
+    private void read(Side side, Stream stream, byte[] bytes, int from, int length) {
         decoder.read(side, bytes, from, length);
         if (unreadable.contains(side)) {
             ObservedNode to = node(side == Side.CALLER ? Side.LISTENER : Side.CALLER);
@@ -120,7 +123,8 @@ private void read(Side side, Stream stream, byte[] bytes, int from, int length) 
                         node(sender),
                         to,
                         stream.life,
-                        message.label(), message.whole(),
+                        message.label(),
+                        message.whole(),
                         nanos / 1_000_000);
         pair(sender, message, said);
         stream.whenArrived(

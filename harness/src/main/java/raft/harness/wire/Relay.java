@@ -47,6 +47,7 @@ final class Relay implements Source, Carrier {
     private final RaftMessages messages;
     private final ScaledClock clock;
     private final Transit transit = new Transit(new SplittableRandom());
+    private final LagMeter lag = new LagMeter(System.nanoTime());
     private final Deque<byte[]> unread = new ArrayDeque<>();
     private final Deque<Runnable> atMarks = new ArrayDeque<>();
     private final Thread timer = Thread.ofPlatform().daemon().name("relay").unstarted(this::time);
@@ -97,6 +98,10 @@ final class Relay implements Source, Carrier {
                 byte[] frame = pipes.read();
                 synchronized (messages) {
                     unread.add(frame);
+                    if (!isClosed && frame.length > 0 && lag.beginsProbe(System.nanoTime())) {
+                        atMarks.add(() -> lag.probeReturned(System.nanoTime()));
+                        pipes.write(RelayPipes.MARK);
+                    }
                     advance();
                 }
             }
@@ -181,6 +186,10 @@ final class Relay implements Source, Carrier {
         } else {
             transit.send(parcel, clock.nanoTime());
         }
+    }
+
+    boolean isBehind() {
+        return lag.isBehind(System.nanoTime());
     }
 
     long dataPacketCount() {

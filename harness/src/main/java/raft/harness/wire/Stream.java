@@ -79,9 +79,11 @@ final class Stream {
         return earlyBytes <= EARLY_BYTES_MAX && underway.size() <= UNDERWAY_MAX;
     }
 
-    long earlyBytes() { return earlyBytes; }
+    long earlyBytes() {
+        return earlyBytes;
+    }
 
-boolean isClosed() {
+    boolean isClosed() {
         return readCount >= length;
     }
 

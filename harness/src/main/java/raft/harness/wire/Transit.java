@@ -1,8 +1,8 @@
 package raft.harness.wire;
 
-import raft.harness.decode.Backlog;
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.decode.Backlog;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.Link;

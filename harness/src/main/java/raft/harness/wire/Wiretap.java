@@ -125,6 +125,9 @@ public final class Wiretap implements Eavesdropper {
     @Override
     public boolean mayRightlyStall() {
         synchronized (messages) {
+            if (source instanceof Relay relay && relay.isBehind()) {
+                return true;
+            }
             return hearsRaft()
                     && (messages.voterCount() != nodes.size()
                             || messages.isRepairing(clock.utcMillis()));

@@ -1,6 +1,5 @@
 package raft.harness.decode;
 
-import java.util.zip.CRC32;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import static raft.harness.decode.Connection.Side.CALLER;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 
 /** Checks JSON in every framing, and how the framing is chosen. */
 final class FramingTest {
@@ -45,16 +45,22 @@ final class FramingTest {
         NETSTRING(value -> value.length() + ":" + value + ","),
         LENGTH_LINE(value -> value.length() + "\n" + value + "\n"),
         VERSION(value -> "\1" + Wire.bigEndian(value.length(), 4) + value),
-TYPE_BEFORE(value -> type(value) + Wire.bigEndian(value.length(), 4) + value),
-TYPE_AFTER(value -> Wire.bigEndian(value.length(), 4) + type(value) + value),
-COUNTED_TYPE(value -> Wire.littleEndian(value.length() + 1, 4) + type(value) + value),
-SHORT_TYPE(value -> "\0" + type(value) + Wire.bigEndian(value.length(), 2) + value),
-WIDE_TYPE(value -> "\0\0\0" + type(value) + Wire.bigEndian(value.length(), 4) + value),
-COUNTS_ITSELF(value -> Wire.bigEndian(value.length() + 4, 4) + value),
-MAGIC(value -> "RAFT\1" + type(value) + Wire.bigEndian(value.length(), 4) + crc(value) + value),
-CHECKSUM_BEFORE(value -> Wire.littleEndian(value.length(), 4) + crc(value) + value),
-CHECKSUM_AFTER(value -> Wire.bigEndian(value.length(), 4) + value + crc(value)),
-HASH(value -> value.length() + "#" + value);
+        TYPE_BEFORE(value -> type(value) + Wire.bigEndian(value.length(), 4) + value),
+        TYPE_AFTER(value -> Wire.bigEndian(value.length(), 4) + type(value) + value),
+        COUNTED_TYPE(value -> Wire.littleEndian(value.length() + 1, 4) + type(value) + value),
+        SHORT_TYPE(value -> "\0" + type(value) + Wire.bigEndian(value.length(), 2) + value),
+        WIDE_TYPE(value -> "\0\0\0" + type(value) + Wire.bigEndian(value.length(), 4) + value),
+        COUNTS_ITSELF(value -> Wire.bigEndian(value.length() + 4, 4) + value),
+        MAGIC(
+                value ->
+                        "RAFT\1"
+                                + type(value)
+                                + Wire.bigEndian(value.length(), 4)
+                                + crc(value)
+                                + value),
+        CHECKSUM_BEFORE(value -> Wire.littleEndian(value.length(), 4) + crc(value) + value),
+        CHECKSUM_AFTER(value -> Wire.bigEndian(value.length(), 4) + value + crc(value)),
+        HASH(value -> value.length() + "#" + value);
 
         final UnaryOperator<String> frame;
 
@@ -63,33 +69,56 @@ HASH(value -> value.length() + "#" + value);
         }
     }
 
-private static String type(String value) { return "" + (char) (value.length() % 5); }
+    private static String type(String value) {
+        return "" + (char) (value.length() % 5);
+    }
 
-private static String crc(String value) {
-CRC32 sum = new CRC32(); sum.update(Wire.bytes(value));
-return Wire.bigEndian(sum.getValue(), 4);
-}
+    private static String crc(String value) {
+        CRC32 sum = new CRC32();
+        sum.update(Wire.bytes(value));
+        return Wire.bigEndian(sum.getValue(), 4);
+    }
 
-@Test void keepsATypeButNoChecksum() {
-String value = "{\"term\":10}";
-assertThat(new Wire().call(Framing.TYPE_BEFORE.frame.apply(value)).from(CALLER).getFirst().whole()).hasToString("{\"term\":10,\"header\":\"0x01\"}");
-assertThat(new Wire().call(Framing.CHECKSUM_BEFORE.frame.apply(value)).from(CALLER).getFirst().whole()).hasToString(value);
-}
+    @Test
+    void keepsATypeButNoChecksum() {
+        String value = "{\"term\":10}";
+        assertThat(
+                        new Wire()
+                                .call(Framing.TYPE_BEFORE.frame.apply(value))
+                                .from(CALLER)
+                                .getFirst()
+                                .whole())
+                .hasToString("{\"term\":10,\"header\":\"0x01\"}");
+        assertThat(
+                        new Wire()
+                                .call(Framing.CHECKSUM_BEFORE.frame.apply(value))
+                                .from(CALLER)
+                                .getFirst()
+                                .whole())
+                .hasToString(value);
+    }
 
-@Test void aLostFramingPointsToDecode() {
-Wire wire = new Wire().call("\0\0\0\3[1]" + "\0\177\377\377" + "\7".repeat(40));
-assertThat(wire.texts(CALLER)).containsExactly("[1]");
-assertThat(wire.problems).singleElement().asString().contains("lost the framing", "'decode'");
-}
+    @Test
+    void aLostFramingPointsToDecode() {
+        Wire wire = new Wire().call("\0\0\0\3[1]" + "\0\177\377\377" + "\7".repeat(40));
+        assertThat(wire.texts(CALLER)).containsExactly("[1]");
+        assertThat(wire.problems)
+                .singleElement()
+                .asString()
+                .contains("lost the framing", "'decode'");
+    }
 
-@Test void onePicklerMayWriteAllMessages() {
-Wire wire = new Wire().call("\200\4}\224\214\4term\224K\3s." + "\200\4}\224h\1K\4s.");
-assertThat(wire.texts(CALLER)).containsExactly("{'term':3}", "{'term':4}");
-}
+    @Test
+    void onePicklerMayWriteAllMessages() {
+        Wire wire = new Wire().call("\200\4}\224\214\4term\224K\3s." + "\200\4}\224h\1K\4s.");
+        assertThat(wire.texts(CALLER)).containsExactly("{'term':3}", "{'term':4}");
+    }
 
-@Test void keysOfDifferentTypesBothStay() {
-assertThat(new Wire().call("\200\4}(K\1K\7\214\0011K\10u.").texts(CALLER)).containsExactly("{'1':7,'1#1':8}");
-}
+    @Test
+    void keysOfDifferentTypesBothStay() {
+        assertThat(new Wire().call("\200\4}(K\1K\7\214\0011K\10u.").texts(CALLER))
+                .containsExactly("{'1':7,'1#1':8}");
+    }
 
     @ParameterizedTest
     @EnumSource

@@ -87,7 +87,8 @@ final class GrpcTest {
     @Test
     void asksForTheProtoFile() throws IOException {
         write("node_modules/a.proto", PROTO);
-        assertThat(call("").from(CALLER).getFirst().problem()).contains("no .proto file declares the gRPC method /S/M");
+        assertThat(call("").from(CALLER).getFirst().problem())
+                .contains("no .proto file declares the gRPC method /S/M");
     }
 
     @Test
@@ -103,7 +104,7 @@ final class GrpcTest {
     @Test
     void doesNotReadWithAFileThatDoesNotMatch() throws IOException {
         write("a.proto", PROTO);
-        
+
         assertThat(call("\n\1x").from(CALLER).getFirst().bytes()).isNotNull();
     }
 
@@ -126,41 +127,54 @@ final class GrpcTest {
         assertThat(call("").texts(CALLER)).containsExactly("REQUEST 1 M {'a':0}");
     }
 
-
-@Test void anUnknownFieldStaysBesideTheBody() throws IOException {
-write("a.proto", PROTO);
-Decoded message = call("\b\3\110\1").from(CALLER).getFirst();
-assertThat(message.body()).hasToString("{\"a\":3}");
-assertThat(message.whole()).hasToString("{\"a\":3,\"field9\":\"1\"}");
-}
-
-@Test void takesATypeOnlyFromTheImportedFile() throws IOException {
-write("v1/b.proto", "message A { int64 index = 1; int64 term = 2; }");
-write("v2/b.proto", "message A { int64 term = 1; int64 index = 2; }");
-write("s.proto", "import 'v2/b.proto';" + SERVICE);
-assertThat(call("\b\3\20\11").texts(CALLER)).containsExactly("REQUEST 1 M {'term':3,'index':9}");
-write("s.proto", "import 'b.proto';" + SERVICE);
-assertThat(call("\b\3\20\11").from(CALLER).getFirst().bytes()).isNotNull();
-}
-
-@Test void readsDefaultsGroupsAndTheStandardTypes() throws IOException {
-write("a.proto", """
-    edition = "2024"; import "google/protobuf/timestamp.proto";
-    export message A {
-      enum K { Y = 2; X = 0; }
-      int64 prev = 1 [default = -1]; K kind = 4; extensions 5 to 9 [verification = UNVERIFIED];
-      extend A { int64 other = 1; }
-      optional group E = 2 { int64 term = 1; }
-      google.protobuf.Timestamp at = 3;
+    @Test
+    void anUnknownFieldStaysBesideTheBody() throws IOException {
+        write("a.proto", PROTO);
+        Decoded message = call("\b\3\110\1").from(CALLER).getFirst();
+        assertThat(message.body()).hasToString("{\"a\":3}");
+        assertThat(message.whole()).hasToString("{\"a\":3,\"field9\":\"1\"}");
     }
-    """ + SERVICE);
-assertThat(call("\23\b\3\24\32\2\b\5").texts(CALLER)).containsExactly("REQUEST 1 M {'prev':-1,'kind':'Y','e':{'term':3},'at':{'seconds':5,'nanos':0}}");
-}
 
-@Test void skipsHealthChecksAndReadsJson() {
-String check = literal(":path", "/grpc.health.v1.Health/Check") + literal("content-type", "application/grpc");
-Wire wire = open().call(frame(1, 4, 1, check) + frame(0, 1, 1, message(""))).call(frame(1, 4, 3, HEADERS) + frame(0, 1, 3, message("{\"a\":1}")));
-assertThat(wire.texts(CALLER)).containsExactly("REQUEST 3 M {'a':1}");
-}
+    @Test
+    void takesATypeOnlyFromTheImportedFile() throws IOException {
+        write("v1/b.proto", "message A { int64 index = 1; int64 term = 2; }");
+        write("v2/b.proto", "message A { int64 term = 1; int64 index = 2; }");
+        write("s.proto", "import 'v2/b.proto';" + SERVICE);
+        assertThat(call("\b\3\20\11").texts(CALLER))
+                .containsExactly("REQUEST 1 M {'term':3,'index':9}");
+        write("s.proto", "import 'b.proto';" + SERVICE);
+        assertThat(call("\b\3\20\11").from(CALLER).getFirst().bytes()).isNotNull();
+    }
 
+    @Test
+    void readsDefaultsGroupsAndTheStandardTypes() throws IOException {
+        write(
+                "a.proto",
+                """
+                edition = "2024"; import "google/protobuf/timestamp.proto";
+                export message A {
+                  enum K { Y = 2; X = 0; }
+                  int64 prev = 1 [default = -1]; K kind = 4; extensions 5 to 9 [verification = UNVERIFIED];
+                  extend A { int64 other = 1; }
+                  optional group E = 2 { int64 term = 1; }
+                  google.protobuf.Timestamp at = 3;
+                }
+                """
+                        + SERVICE);
+        assertThat(call("\23\b\3\24\32\2\b\5").texts(CALLER))
+                .containsExactly(
+                        "REQUEST 1 M"
+                            + " {'prev':-1,'kind':'Y','e':{'term':3},'at':{'seconds':5,'nanos':0}}");
+    }
+
+    @Test
+    void skipsHealthChecksAndReadsJson() {
+        String check =
+                literal(":path", "/grpc.health.v1.Health/Check")
+                        + literal("content-type", "application/grpc");
+        Wire wire =
+                open().call(frame(1, 4, 1, check) + frame(0, 1, 1, message("")))
+                        .call(frame(1, 4, 3, HEADERS) + frame(0, 1, 3, message("{\"a\":1}")));
+        assertThat(wire.texts(CALLER)).containsExactly("REQUEST 3 M {'a':1}");
+    }
 }

@@ -1,6 +1,5 @@
 package raft.harness.decode;
 
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import static raft.harness.decode.Connection.Side.CALLER;
@@ -10,6 +9,7 @@ import org.junit.jupiter.api.Timeout;
 
 import raft.harness.decode.Connection.Side;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -104,28 +104,51 @@ final class LimitsTest {
         assertThat(problems).singleElement().asString().contains("full");
     }
 
+    /** Runs in a process with a small heap. */
+    static final class Flood {
+        private Flood() {}
 
-/** Runs in a process with a small heap. */
-static final class Flood {
-private Flood() {}
+        public static void main(String[] arguments) {
+            System.out.println(
+                    new Wire().call("\200\2]" + "]a".repeat(1_900_000) + ".").close().problems);
+            byte[] piece = Wire.bytes("x".repeat(1 << 20));
+            List<Wire> open = new ArrayList<>();
+            for (int i = 0; i < 28; i++) {
+                boolean isHttp = i % 2 == 0;
+                Wire wire =
+                        new Wire()
+                                .call(
+                                        isHttp
+                                                ? "POST / HTTP/1.1\r\n"
+                                                        + "Transfer-Encoding: chunked\r\n\r\n"
+                                                : "\0\377\0\0{\"a\":\"");
+                for (int count = 0; count < 12; count++) {
+                    wire.call(isHttp ? "100000\r\n" : "")
+                            .send(CALLER, piece)
+                            .call(isHttp ? "\r\n" : "");
+                }
+                open.add(wire);
+            }
+            System.out.println(
+                    open.getFirst().problems + " " + new Wire().call("[7]").texts(CALLER));
+        }
+    }
 
-public static void main(String[] arguments) {
-System.out.println(new Wire().call("\200\2]" + "]a".repeat(1_900_000) + ".").close().problems);
-byte[] piece = Wire.bytes("x".repeat(1 << 20));
-List<Wire> open = new ArrayList<>();
-for (int i = 0; i < 28; i++) {
-boolean isHttp = i % 2 == 0;
-Wire wire = new Wire().call(isHttp ? "POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n" : "\0\377\0\0{\"a\":\"");
-for (int count = 0; count < 12; count++) { wire.call(isHttp ? "100000\r\n" : "").send(CALLER, piece).call(isHttp ? "\r\n" : ""); }
-open.add(wire);
-}
-System.out.println(open.getFirst().problems + " " + new Wire().call("[7]").texts(CALLER));
-}
-}
-
-@Test void aSmallHeapSurvivesManyLargeMessages() throws Exception {
-Process flood = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin/java").toString(), "-Xmx256m", "-cp", System.getProperty("java.class.path"), Flood.class.getName()).redirectErrorStream(true).start();
-assertThat(Wire.latin(flood.getInputStream().readAllBytes())).contains("a pickle has too many values", "unfinished messages of all connections", "[[7]]");
-}
-
+    @Test
+    void aSmallHeapSurvivesManyLargeMessages() throws Exception {
+        Process flood =
+                new ProcessBuilder(
+                                Path.of(System.getProperty("java.home"), "bin/java").toString(),
+                                "-Xmx256m",
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                Flood.class.getName())
+                        .redirectErrorStream(true)
+                        .start();
+        assertThat(Wire.latin(flood.getInputStream().readAllBytes()))
+                .contains(
+                        "a pickle has too many values",
+                        "unfinished messages of all connections",
+                        "[[7]]");
+    }
 }

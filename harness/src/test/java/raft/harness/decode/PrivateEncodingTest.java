@@ -61,4 +61,18 @@ final class PrivateEncodingTest {
             assertThat(wire.problems).singleElement().asString().startsWith("its decoder");
         }
     }
+
+    @Test
+    void mayPairARequestAndItsAnswer() {
+        PrivateEncoding own =
+                bytes ->
+                        new PrivateEncoding.First(
+                                NODES.objectNode()
+                                        .put(bytes[0] == '?' ? "__request__" : "__answer__", 7),
+                                bytes.length);
+        Wire wire =
+                new Wire(new Decoders(List.of(), own), 0).call("?".repeat(9)).answer("!".repeat(9));
+        assertThat(wire.texts(CALLER)).containsExactly("REQUEST 7 {}");
+        assertThat(wire.texts(Connection.Side.LISTENER)).containsExactly("ANSWER 7 {}");
+    }
 }

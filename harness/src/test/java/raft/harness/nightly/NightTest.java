@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -492,7 +493,12 @@ final class NightTest {
                 null,
                 List.of(),
                 false,
-                "", "", 0, null, null, Map.of());
+                "",
+                "",
+                0,
+                null,
+                null,
+                Map.of());
     }
 
     @Test
@@ -523,5 +529,50 @@ final class NightTest {
         }
 
         assertThat(firstTurns).containsExactly(0, 7, 0);
+    }
+
+    @Test
+    void aFindingIsListedOnceAndTheSituationsAddUp() throws Exception {
+        String finding =
+                "{\"verdict\":\"violation\",\"finding\":\"%s\",\"searchedSituations\":{%s}}\n";
+        run(
+                options("", 1),
+                (_, _, _) -> new Night.Finished(finding.formatted("a stall", "\"restart\":2"), 1));
+        NightSummary second =
+                run(
+                        options("", 1),
+                        (_, _, _) ->
+                                new Night.Finished(
+                                        finding.formatted("a stall", "\"restart\":0,\"snapshot\":3")
+                                                + finding.formatted("a crash", ""),
+                                        1));
+        assertThat(second.line()).contains("1 new failure, 1 known");
+        assertThat(second.situations()).containsEntry("snapshot", 12L);
+        assertThat(root.resolve("nightly").resolve(second.night()).resolve("index.html"))
+                .content()
+                .containsOnlyOnce("New failure, a crash")
+                .contains(
+                        "In 4 of 4 tests",
+                        "This night reached 1 of 26. With the earlier nights, 2");
+    }
+
+    @Test
+    void searchesGetMostOfANight() {
+        Cell cell = new Cell("register", "all", "docker", 5);
+        for (long minutes : List.of(20L, 480L)) {
+            var night =
+                    new NightOptions(
+                            Collections.nCopies(9, cell),
+                            minutes * 60_000,
+                            60_000,
+                            10,
+                            1,
+                            1_000,
+                            List.of(),
+                            0,
+                            Shard.ALL,
+                            "");
+            assertThat(night.searchMillis(cell)).isEqualTo(minutes == 20 ? 120_000 : 600_000);
+        }
     }
 }

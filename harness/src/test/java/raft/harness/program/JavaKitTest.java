@@ -1,7 +1,5 @@
 package raft.harness.program;
 
-import tools.jackson.databind.node.MissingNode;
-import raft.harness.decode.PrivateEncoding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,7 +10,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import raft.harness.decode.PrivateEncoding;
+
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
@@ -218,12 +219,19 @@ public class Client {
         assertThat(read(client("a"), "7").get("value").asInt()).isEqualTo(7);
     }
 
-@Test void decodesSkipsAndAsksForMore() throws IOException {
-try (var decoder = new ClientDecoder(Kits.around(Kits.client(folder.resolve("Client.java").toString()), folder), folder.resolve("decode"))) {
-assertThat(decoder.decode(new byte[] {1})).isNull();
-assertThatThrownBy(() -> decoder.decode(new byte[] {1, 0})).hasMessageContaining("by zero");
-assertThat(decoder.decode(new byte[] {0, 1})).isEqualTo(new PrivateEncoding.First(MissingNode.getInstance(), 2));
-assertThat(decoder.decode(new byte[] {1, 3, 7})).isEqualTo(new PrivateEncoding.First(Message.JSON.readTree("{\"term\":3}"), 2));
-}
-}
+    @Test
+    void decodesSkipsAndAsksForMore() throws IOException {
+        try (var decoder =
+                new ClientDecoder(
+                        Kits.around(Kits.client(folder.resolve("Client.java").toString()), folder),
+                        folder.resolve("decode"))) {
+            assertThat(decoder.decode(new byte[] {1})).isNull();
+            assertThatThrownBy(() -> decoder.decode(new byte[] {1, 0}))
+                    .hasMessageContaining("by zero");
+            assertThat(decoder.decode(new byte[] {0, 1}))
+                    .isEqualTo(new PrivateEncoding.First(MissingNode.getInstance(), 2));
+            assertThat(decoder.decode(new byte[] {1, 3, 7}))
+                    .isEqualTo(new PrivateEncoding.First(Message.JSON.readTree("{\"term\":3}"), 2));
+        }
+    }
 }

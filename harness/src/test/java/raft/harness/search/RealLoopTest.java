@@ -186,7 +186,11 @@ final class RealLoopTest {
         }
         CampaignFolder saved = CampaignFolder.newestFirst(root).getFirst();
         List<Scenario> scenarios =
-                SavedFailure.read(saved, saved.failures().getFirst().seed(), false, new SearchOptions(saved.path()));
+                SavedFailure.read(
+                        saved,
+                        saved.failures().getFirst().seed(),
+                        false,
+                        new SearchOptions(saved.path()));
         assertThat(scenarios.getFirst().plan().faults()).hasSize(1);
         assertThat(scenarios.getLast().plan().faults()).hasSizeGreaterThan(1);
     }
@@ -461,7 +465,10 @@ final class RealLoopTest {
         CampaignFolder first = CampaignFolder.newestFirst(root).getFirst();
         CampaignFolder.Failure failure = first.failures().getFirst();
         SavedFailure saved =
-                new SavedFailure(failure, SavedFailure.read(first, failure.seed(), false, new SearchOptions(first.path())));
+                new SavedFailure(
+                        failure,
+                        SavedFailure.read(
+                                first, failure.seed(), false, new SearchOptions(first.path())));
         assertThat(saved.scenarios().getFirst().plan().faults()).hasSize(1);
 
         Runner harder =

@@ -71,6 +71,8 @@ final class SimArchitectureTest {
         noClasses()
                 .that()
                 .resideOutsideOfPackage("raft.harness.sim.world")
+                .and()
+                .doNotHaveSimpleName("PeerDecoder")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(

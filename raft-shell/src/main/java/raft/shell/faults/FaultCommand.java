@@ -88,9 +88,16 @@ public abstract class FaultCommand extends Verb {
     protected final void evidence(FaultInForce fault, FaultOutcome outcome, boolean isHealed) {
         Paint paint = paint();
         // A firewall's proof lists all links, for each version of IP.
-boolean isProvenCut = fault.fault().action() instanceof FaultAction.Cut && outcome.status() == Status.INSTALLED && outcome.evidence().size() > 1;
-String proof = isHealed ? "proven: test packets pass on every link that is not cut" : "proven: test packets are dropped on the cut links, and pass on all others";
-for (String line : isProvenCut ? List.of(proof) : EvidenceLines.brief(outcome.evidence())) {
+        boolean isProvenCut =
+                fault.fault().action() instanceof FaultAction.Cut
+                        && outcome.status() == Status.INSTALLED
+                        && outcome.evidence().size() > 1;
+        String proof =
+                isHealed
+                        ? "proven: test packets pass on every link that is not cut"
+                        : "proven: test packets are dropped on the cut links, and pass on all"
+                                + " others";
+        for (String line : isProvenCut ? List.of(proof) : EvidenceLines.brief(outcome.evidence())) {
             say(TextLines.wrap("  ", line, width()).stream().map(paint::dim).toList());
         }
     }

@@ -34,10 +34,10 @@ import java.util.stream.Stream;
         mixinStandardHelpOptions = true,
         header = "Write a client and an options file for your project",
         description =
-                "Write raft.options and a client into the current folder, for you to fill in. The client of a gRPC service is drafted from its .proto file. A"
-                    + " solution to MIT's Raft lab needs nothing more. After a run whose messages"
-                    + " the lab did not understand, draft raft.names. Existing files stay as they"
-                    + " are.",
+                "Write raft.options and a client into the current folder, for you to fill in. The"
+                    + " client of a gRPC service is drafted from its .proto file. A solution to"
+                    + " MIT's Raft lab needs nothing more. After a run whose messages the lab did"
+                    + " not understand, draft raft.names. Existing files stay as they are.",
         footer = {
             "Examples:",
             "  raft init",
@@ -96,12 +96,12 @@ public final class InitCommand implements Callable<Integer> {
         String client =
                 java ? JAVA_CLIENT : Files.exists(Path.of(CLIENT)) ? "raftlab_" + CLIENT : CLIENT;
         GrpcClient grpc = java ? null : GrpcClient.find(Path.of("").toAbsolutePath());
-if (Files.exists(Path.of(client))) {
+        if (Files.exists(Path.of(client))) {
             out.println("kept " + client);
         } else if (grpc != null) {
-Files.writeString(Path.of(client), grpc.text(), StandardOpenOption.CREATE_NEW);
-out.println("wrote " + client + " from " + grpc.origin() + ": check it");
-} else {
+            Files.writeString(Path.of(client), grpc.text(), StandardOpenOption.CREATE_NEW);
+            out.println("wrote " + client + " from " + grpc.origin() + ": check it");
+        } else {
             try (InputStream template =
                     InitCommand.class.getResourceAsStream((java ? JAVA_CLIENT : CLIENT) + ".txt")) {
                 Files.copy(Objects.requireNonNull(template), Path.of(client));
@@ -116,7 +116,9 @@ out.println("wrote " + client + " from " + grpc.origin() + ": check it");
                         + (compose == null && (run == null || port == null)
                                 ? ": correct --run and --port"
                                 : ""));
-        if (!java && grpc == null && Stream.of("pom.xml", "build.gradle", "build.gradle.kts")
+        if (!java
+                && grpc == null
+                && Stream.of("pom.xml", "build.gradle", "build.gradle.kts")
                         .map(Path::of)
                         .anyMatch(Files::exists)) {
             out.println(

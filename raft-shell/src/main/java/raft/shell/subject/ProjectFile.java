@@ -1,5 +1,7 @@
 package raft.shell.subject;
 
+import com.google.common.collect.Sets;
+
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.IParameterPreprocessor;
@@ -101,6 +103,14 @@ public final class ProjectFile implements IParameterPreprocessor, InSession {
         places.clear();
         Path file = Home.projectFile();
         Set<String> given = given(arguments, spec);
+        if (file != null
+                && knows(spec, "--system")
+                && !given.contains("--on")
+                && Sets.intersection(given, NAMING).equals(Set.of("--image"))) {
+            FileWarnings.warn(
+                    "--image alone needs a node with the lab's protocol, and ignores %s; to start the file's --run in this image, put --image into the file"
+                            .formatted(shown(file)));
+        }
         if (file == null || isComplete(given, spec)) {
             return false;
         }

@@ -105,8 +105,8 @@ final class MatrixOptions {
     /** What the user's client program can do, or null if that is unknown or there is none. */
     private @Nullable Offer offer;
 
-/** Whether there are more shards than a night with searches has combinations. */
-private boolean needsAllCells;
+    /** Whether there are more shards than a night with searches has combinations. */
+    private boolean needsAllCells;
 
     /**
      * Returns what is under test.
@@ -136,7 +136,10 @@ private boolean needsAllCells;
                 "--waive",
                 waive.waived().isEmpty() ? null : Promise.labels(waive.waived()));
         List<String> leftOut =
-                new ArrayList<>(subject.nodes().isEmpty() && !leavesSizeOpen(subject) ? List.of() : List.of("--nodes"));
+                new ArrayList<>(
+                        subject.nodes().isEmpty() && !leavesSizeOpen(subject)
+                                ? List.of()
+                                : List.of("--nodes"));
         // A test could miss a rate that it is given, although the user never asked for it.
         if (!isGiven("--rate")) {
             leftOut.add("--rate");
@@ -147,17 +150,23 @@ private boolean needsAllCells;
         return new NightOptions.Tested(
                 arguments,
                 subject.identity(),
-                searches(), leftOut,
+                searches(),
+                leftOut,
                 asked().stream().filter(workload -> !whyNot(subject, workload).isEmpty()).toList());
     }
 
     /** A search shows bugs sooner than a matrix of faults. */
-private boolean searches() { return !isGiven("--faults") && !needsAllCells; }
+    private boolean searches() {
+        return !isGiven("--faults") && !needsAllCells;
+    }
 
-/** A search tries more sizes than a matrix has. The test after it has its usual size. */
-private boolean leavesSizeOpen(Subject subject) {
-return searches() && !isGiven("--nodes") && subject.choice().bin() == null && subject.takesAnySize();
-}
+    /** A search tries more sizes than a matrix has. The test after it has its usual size. */
+    private boolean leavesSizeOpen(Subject subject) {
+        return searches()
+                && !isGiven("--nodes")
+                && subject.choice().bin() == null
+                && subject.takesAnySize();
+    }
 
     /**
      * Returns the kinds of cluster.
@@ -187,15 +196,19 @@ return searches() && !isGiven("--nodes") && subject.choice().bin() == null && su
 
     /** Returns the combinations that the subject supports. */
     List<Cell> matrix(Subject subject, List<String> kinds, int shardCount) {
-needsAllCells = false;
-needsAllCells = matrix(subject, kinds).size() < shardCount;
-return matrix(subject, kinds);
-}
+        needsAllCells = false;
+        needsAllCells = matrix(subject, kinds).size() < shardCount;
+        return matrix(subject, kinds);
+    }
 
-private List<Cell> matrix(Subject subject, List<String> kinds) {
+    private List<Cell> matrix(Subject subject, List<String> kinds) {
         require(subject.nodes().isEmpty() || !isGiven("--nodes"), Subjects.FIXED_NODES);
         List<Integer> sizes = subject.nodes().isEmpty() ? nodes : List.of(subject.nodes().size());
-        sizes = subject.nodes().isEmpty() && leavesSizeOpen(subject) ? List.of(sizes.getLast()) : sizes; for (int count : sizes) {
+        sizes =
+                subject.nodes().isEmpty() && leavesSizeOpen(subject)
+                        ? List.of(sizes.getLast())
+                        : sizes;
+        for (int count : sizes) {
             require(count >= 1 && count <= 9, "--nodes must be between 1 and 9, got " + count);
         }
         return Cell.matrix(workloads(subject), faults(subject), kinds, sizes).stream()

@@ -1,6 +1,5 @@
 package raft.shell.test;
 
-import raft.harness.plan.Scenario;
 import com.google.common.base.Suppliers;
 
 import org.jspecify.annotations.Nullable;
@@ -10,6 +9,7 @@ import raft.checker.history.TxnStep;
 import raft.harness.cluster.Cluster;
 import raft.harness.files.Secrets;
 import raft.harness.judge.Gate;
+import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
 import raft.harness.plan.SimOptions;
 import raft.harness.report.Results;
@@ -46,12 +46,15 @@ final class OneTest {
         this.subject = request.subject();
         this.program = request.program();
         int size = settings.members().size();
-        Scenario repeated = request.repeated(); this.run =
+        Scenario repeated = request.repeated();
+        this.run =
                 new SubjectRun(
                         subject,
                         settings,
                         program == null
-                                ? repeated == null ? SimOptions.defaults(settings.seed(), size) : repeated.options()
+                                ? repeated == null
+                                        ? SimOptions.defaults(settings.seed(), size)
+                                        : repeated.options()
                                 : program.simulated(settings, request.repeated()),
                         program == null
                                 ? null

@@ -133,9 +133,11 @@ final class ShardOptions {
     }
 
     /** Returns into how many parts the user splits the work. */
-int count() { return isLocal() || shards == null ? shard.of() : shards; }
+    int count() {
+        return isLocal() || shards == null ? shard.of() : shards;
+    }
 
-/** Returns whether the search runs on this machine. If it does not, call {@link #collect}. */
+    /** Returns whether the search runs on this machine. If it does not, call {@link #collect}. */
     boolean isLocal() {
         return parts.isEmpty() && on == null;
     }

@@ -1,6 +1,5 @@
 package raft.shell.test;
 
-import raft.harness.plan.episodes.OutlinePosition;
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine;
@@ -14,12 +13,12 @@ import picocli.CommandLine.Spec;
 import raft.harness.course.Course;
 import raft.harness.docker.engine.EngineException;
 import raft.harness.files.FileTools;
-import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.Gate;
 import raft.harness.plan.Asked;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Seed;
 import raft.harness.plan.Settings;
+import raft.harness.plan.episodes.OutlinePosition;
 import raft.harness.report.Comparison;
 import raft.harness.report.Results;
 import raft.harness.search.ClusterResults;
@@ -315,18 +314,20 @@ public final class TestCommand
             return request;
         }
         Subject subject = request.subject();
-        
+
         subject.prepare(request.members());
         SearchOptions options = SearchConsole.options(subject, root());
         String workload = request.asked().workload();
         options.workload = workload.equals(Scenario.REGISTER) ? null : workload;
         options.nodes = keepsSize() || subject.isVirtual() ? request.members().size() : 0;
-        if (!subject.nodes().isEmpty() || (subject.isVirtual() && request.program() == null)) { options.nodes = 0; }
-options.waived = request.asked().waived();
+        if (!subject.nodes().isEmpty() || (subject.isVirtual() && request.program() == null)) {
+            options.nodes = 0;
+        }
+        options.waived = request.asked().waived();
         options.firstSeed = firstSeed;
         options.budget = budget;
         // In a night, a known bug must not hide the next one.
-options.failsFast = subject.isVirtual() || OutlinePosition.read(root()) == null;
+        options.failsFast = subject.isVirtual() || OutlinePosition.read(root()) == null;
         options.isSaved = false;
         if (subject.isVirtual()) {
             options.jobs = Runtime.getRuntime().availableProcessors();
@@ -355,7 +356,12 @@ options.failsFast = subject.isVirtual() || OutlinePosition.read(root()) == null;
         }
         status = ExitStatus.VIOLATION;
         if (output == OutputForm.JSON) {
-            printer().printFindings(options.failsFast ? clusters.findings().subList(0, 1) : clusters.findings(), result.totals());
+            printer()
+                    .printFindings(
+                            options.failsFast
+                                    ? clusters.findings().subList(0, 1)
+                                    : clusters.findings(),
+                            result.totals());
         } else {
             SimOutput.printWrapped(
                     spec.commandLine().getOut(), SearchReport.conclusion(result, clusters));
@@ -372,7 +378,15 @@ options.failsFast = subject.isVirtual() || OutlinePosition.read(root()) == null;
             return request;
         }
         long failed = result.failures().getFirst().seed();
-        tell(count + "seed " + failed + " failed, and runs again"); searchGates = List.of(new Gate("search", false, "seed " + failed + " failed in the search, but not in its repetition"));
+        tell(count + "seed " + failed + " failed, and runs again");
+        searchGates =
+                List.of(
+                        new Gate(
+                                "search",
+                                false,
+                                "seed "
+                                        + failed
+                                        + " failed in the search, but not in its repetition"));
         return request.repeating(ScenarioFile.read(result.folder().wholeScenario(failed)));
     }
 

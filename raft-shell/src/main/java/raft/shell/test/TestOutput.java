@@ -1,6 +1,5 @@
 package raft.shell.test;
 
-import raft.harness.search.Finding;
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine;
@@ -20,6 +19,7 @@ import raft.harness.report.Results;
 import raft.harness.report.ShortPath;
 import raft.harness.report.Summary;
 import raft.harness.search.CoverageAdvisor;
+import raft.harness.search.Finding;
 import raft.harness.search.ScenarioFile;
 import raft.harness.search.SearchTotals;
 import raft.harness.subject.Subject;
@@ -80,7 +80,11 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
         PrintWriter out = command.getOut();
         ProgramTest program = test.request.program();
         if (form == OutputForm.JSON) {
-            printJson(results, searched, CoverageTotals.of(results.messages()), searched == null ? null : Finding.nameOf(results));
+            printJson(
+                    results,
+                    searched,
+                    CoverageTotals.of(results.messages()),
+                    searched == null ? null : Finding.nameOf(results));
         } else {
             Explained explained = explained(results, command.getErr());
             int width = columns();
@@ -180,8 +184,15 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
     /**
      * @param ofTest what the messages have shown after the search
      */
-    private void printJson(Results results, @Nullable SearchTotals searched, CoverageTotals ofTest, @Nullable String finding) { ObjectNode json = JsonMapper.shared().valueToTree(results);
-if (finding != null) { json.put("finding", finding); }
+    private void printJson(
+            Results results,
+            @Nullable SearchTotals searched,
+            CoverageTotals ofTest,
+            @Nullable String finding) {
+        ObjectNode json = JsonMapper.shared().valueToTree(results);
+        if (finding != null) {
+            json.put("finding", finding);
+        }
         Explained explained = explained(results, command.getErr());
         if (explained != null) {
             json.set("diagnosis", JsonMapper.shared().valueToTree(explained.diagnosis()));
@@ -199,13 +210,17 @@ if (finding != null) { json.put("finding", finding); }
     }
 
     /** Prints one line of JSON for each finding of a search. The first has the totals. */
-void printFindings(List<Finding> findings, SearchTotals searched) {
-for (int i = 0; i < findings.size(); i++) {
-printJson(findings.get(i).run().results(), i == 0 ? searched : null, CoverageTotals.NONE, findings.get(i).name());
-}
-}
+    void printFindings(List<Finding> findings, SearchTotals searched) {
+        for (int i = 0; i < findings.size(); i++) {
+            printJson(
+                    findings.get(i).run().results(),
+                    i == 0 ? searched : null,
+                    CoverageTotals.NONE,
+                    findings.get(i).name());
+        }
+    }
 
-/** Prints the results of two systems or images in one table. */
+    /** Prints the results of two systems or images in one table. */
     void compare(String one, Results first, String other, Results second) {
         if (form == OutputForm.TEXT) {
             Comparison.lines(one, first, other, second).forEach(command.getOut()::println);

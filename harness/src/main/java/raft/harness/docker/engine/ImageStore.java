@@ -1,6 +1,5 @@
 package raft.harness.docker.engine;
 
-import java.util.concurrent.locks.ReentrantLock;
 import com.github.dockerjava.api.command.BuildImageCmd;
 import com.github.dockerjava.api.command.BuildImageResultCallback;
 import com.github.dockerjava.api.exception.NotFoundException;
@@ -25,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -37,8 +37,8 @@ import java.util.stream.Stream;
  * @param progress receives one sentence about each step that takes time
  */
 record ImageStore(Engine engine, Path project, Path cache, Consumer<String> progress) {
-/** The lock of a file keeps out only other processes. */
-private static final ReentrantLock IN_PROCESS = new ReentrantLock();
+    /** The lock of a file keeps out only other processes. */
+    private static final ReentrantLock IN_PROCESS = new ReentrantLock();
 
     private static final long BUILD_SECONDS = 300;
 
@@ -84,14 +84,23 @@ private static final ReentrantLock IN_PROCESS = new ReentrantLock();
      * lock file, so a long build does not hold up runs that need other images.
      */
     Closeable lock(String tag) throws IOException {
-IN_PROCESS.lock();
-try {
-Closeable file = lockFile(tag);
-return () -> { try { file.close(); } finally { IN_PROCESS.unlock(); } };
-} catch (IOException | RuntimeException e) { IN_PROCESS.unlock(); throw e; }
-}
+        IN_PROCESS.lock();
+        try {
+            Closeable file = lockFile(tag);
+            return () -> {
+                try {
+                    file.close();
+                } finally {
+                    IN_PROCESS.unlock();
+                }
+            };
+        } catch (IOException | RuntimeException e) {
+            IN_PROCESS.unlock();
+            throw e;
+        }
+    }
 
-private Closeable lockFile(String tag) throws IOException {
+    private Closeable lockFile(String tag) throws IOException {
         Files.createDirectories(cache);
         FileChannel channel =
                 FileChannel.open(

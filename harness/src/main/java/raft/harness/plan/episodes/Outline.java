@@ -1,9 +1,9 @@
 package raft.harness.plan.episodes;
 
-import java.util.Set;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The shape of most bugs in mature Rafts: an operation begins, and is interrupted at one of its
@@ -52,9 +52,11 @@ record Outline(RaftOperation operation, Phase phase, Interruption interruption, 
                     && (phase == Phase.ANSWERS_HELD) == (interruption == Interruption.MUTE);
         }
         if (operation == RaftOperation.CATCH_UP) {
-return victim == Victim.LEADER && Set.of(Interruption.SPLIT, Interruption.ISOLATE, Interruption.CRASH).contains(interruption);
-}
-if (phase == Phase.UNSENT) {
+            return victim == Victim.LEADER
+                    && Set.of(Interruption.SPLIT, Interruption.ISOLATE, Interruption.CRASH)
+                            .contains(interruption);
+        }
+        if (phase == Phase.UNSENT) {
             return victim == Victim.LEADER
                     && interruption.cutsLinks()
                     && interruption != Interruption.MUTE;

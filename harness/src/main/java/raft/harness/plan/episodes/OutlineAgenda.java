@@ -88,7 +88,7 @@ public final class OutlineAgenda {
         long place = turn % 3 == 2 ? Long.numberOfTrailingZeros(turn / 3 + 1) : turn - turn / 3;
         List<Outline> list = chosen.getValue();
         Outline outline = list.get(Math.floorMod(place * shardCount + shardIndex, list.size()));
-played.put(chosen.getKey(), outline);
+        played.put(chosen.getKey(), outline);
         int writes = cluster.hearsRaft() ? snapshotWrites : SNAPSHOT_WRITES_BLIND;
         return new Turn(
                 outline,

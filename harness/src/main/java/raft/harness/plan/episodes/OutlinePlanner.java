@@ -43,7 +43,8 @@ final class OutlinePlanner {
     /** A leader with such a clock does not step down before its successor has taken a write. */
     private static final long SLOW_CLOCK_PERCENT = 10;
 
-    private static final long CATCH_ALL_MILLIS = 60_000; private static final int MISSED_WRITES = 20;
+    private static final long CATCH_ALL_MILLIS = 60_000;
+    private static final int MISSED_WRITES = 20;
 
     /** The elections that a slow sync or round trip takes. With more, leaders would step down. */
     private static final double SLOWNESS = 0.3;
@@ -69,15 +70,14 @@ final class OutlinePlanner {
     private int straggler;
 
     /** Their nodes return as soon as the leader is hit. */
-private List<Integer> laggards = List.of();
+    private List<Integer> laggards = List.of();
 
-private int slowness;
+    private int slowness;
     private int slowClock;
     private int heldAnswers;
 
-/** Keeps a node away until the next leader must serve it. */
-private int absentee;
-
+    /** Keeps a node away until the next leader must serve it. */
+    private int absentee;
 
     /** How long an entry is on its way to a follower. */
     private double travelElections = SLOWNESS / 10;
@@ -114,7 +114,12 @@ private int absentee;
             case SPLIT, ISOLATE, MUTE, PAUSE -> separate();
         }
         plan.end(slowness);
-        plan.end(slowClock); if (absentee != 0) { plan.end(absentee); plan.idle(1); relyOnPeer(); }
+        plan.end(slowClock);
+        if (absentee != 0) {
+            plan.end(absentee);
+            plan.idle(1);
+            relyOnPeer();
+        }
         if (!hitsLeader && straggler == 0 && !operation.changesMembers() && size >= 3) {
             relyOnPeer();
         }
@@ -129,7 +134,8 @@ private int absentee;
                 slowDown(true);
                 leaveOneBehind(interruption == Interruption.CRASH && size >= 3);
             }
-            case READ -> beginRead(); case CATCH_UP -> beginCatchUp();
+            case READ -> beginRead();
+            case CATCH_UP -> beginCatchUp();
             case ELECTION ->
                     straggler =
                             plan.begin(
@@ -174,33 +180,39 @@ private int absentee;
     }
 
     /**
- * After a split, three different logs must elect a leader. Otherwise the second node returns early
- * enough to lead, and must pass on what it has only just received.
- */
-private void beginCatchUp() {
-peer = missWrites();
-int second = missWrites();
-plan.unlike(second, peer);
-if (interruption == Interruption.SPLIT) {
-laggards = List.of(peer, second);
-return;
-}
-absentee = peer;
-plan.end(second);
-plan.awaitAll(plan.lapse(1), new Trigger.Writes(MISSED_WRITES / 2));
-int rival = plan.begin(FaultKind.PARTITION_ONE, Target.NOT_LEADER);
-plan.unlike(rival, peer, second);
-laggards = List.of(rival);
-}
+     * After a split, three different logs must elect a leader. Otherwise the second node returns
+     * early enough to lead, and must pass on what it has only just received.
+     */
+    private void beginCatchUp() {
+        peer = missWrites();
+        int second = missWrites();
+        plan.unlike(second, peer);
+        if (interruption == Interruption.SPLIT) {
+            laggards = List.of(peer, second);
+            return;
+        }
+        absentee = peer;
+        plan.end(second);
+        plan.awaitAll(plan.lapse(1), new Trigger.Writes(MISSED_WRITES / 2));
+        int rival = plan.begin(FaultKind.PARTITION_ONE, Target.NOT_LEADER);
+        plan.unlike(rival, peer, second);
+        laggards = List.of(rival);
+    }
 
-private int missWrites() {
-int absence = plan.begin(interruption == Interruption.ISOLATE || !plan.cluster.faults().contains(FaultKind.KILL_ONE) ? FaultKind.PARTITION_ONE : FaultKind.KILL_ONE, Target.NOT_LEADER);
-plan.setClients(absence, ClientPattern.BURST);
-plan.await(new Trigger.Writes(MISSED_WRITES));
-return absence;
-}
+    private int missWrites() {
+        int absence =
+                plan.begin(
+                        interruption == Interruption.ISOLATE
+                                        || !plan.cluster.faults().contains(FaultKind.KILL_ONE)
+                                ? FaultKind.PARTITION_ONE
+                                : FaultKind.KILL_ONE,
+                        Target.NOT_LEADER);
+        plan.setClients(absence, ClientPattern.BURST);
+        plan.await(new Trigger.Writes(MISSED_WRITES));
+        return absence;
+    }
 
-private void beginRemoval() {
+    private void beginRemoval() {
         slowDown(true);
         leaveOneBehind(interruption == Interruption.CRASH && size >= 4);
         peer =
@@ -308,7 +320,11 @@ private void beginRemoval() {
         }
         if (phase == Phase.UNSENT) {
             begin();
-        } for (int laggard : laggards) { plan.unlike(fault, laggard); plan.end(laggard); }
+        }
+        for (int laggard : laggards) {
+            plan.unlike(fault, laggard);
+            plan.end(laggard);
+        }
         return fault;
     }
 
@@ -381,7 +397,10 @@ private void beginRemoval() {
         plan.unlike(crash, halves);
         plan.setClients(crash, ClientPattern.PROBE);
         speedUp();
-        if (absentee != 0) { awaitSuccessor(); } plan.end(crash);
+        if (absentee != 0) {
+            awaitSuccessor();
+        }
+        plan.end(crash);
         plan.end(straggler);
         if (halves == 0) {
             plan.awaitAll(plan.lapse(1), PlanBuilder.WRITTEN);

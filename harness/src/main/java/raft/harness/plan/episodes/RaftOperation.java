@@ -20,8 +20,8 @@ enum RaftOperation {
     /** An old leader with a stale tail gets a snapshot. */
     SNAPSHOT_OVER_TAIL(3, FaultKind.PARTITION_ONE, Phase.SNAPSHOT_SENT, Phase.DONE),
     /** Two nodes return that have missed different parts of the log. */
-CATCH_UP(5, FaultKind.PARTITION_ONE, Phase.DONE),
-TRANSFER(3, FaultKind.RAFT_ASK_TRANSFER, Phase.UNSENT, Phase.FIRST_ROUND, Phase.SECOND_ROUND),
+    CATCH_UP(5, FaultKind.PARTITION_ONE, Phase.DONE),
+    TRANSFER(3, FaultKind.RAFT_ASK_TRANSFER, Phase.UNSENT, Phase.FIRST_ROUND, Phase.SECOND_ROUND),
     REMOVE_LEADER(
             2,
             FaultKind.MEMBERSHIP_ASK_REMOVE,

@@ -114,9 +114,10 @@ final class OutlinesTest {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "REMOVE.*|ADD|TRANSFER|READ")
     void ourNodeSurvivesTheFirstOutlinesAndEachOfTheirFaultsHappens(RaftOperation operation) {
+        int size = operation == RaftOperation.CATCH_UP ? 5 : 3;
         ClusterCapabilities cluster =
                 cluster(
-                        3,
+                        size,
                         Sets.difference(
                                 OutlinePlanner.KINDS, SimulatedFaults.impossible().keySet()));
         for (Outline outline : Outline.of(operation, cluster).subList(0, 3)) {
@@ -124,7 +125,7 @@ final class OutlinesTest {
             SimRun.Result run =
                     SimRun.run(
                             new Scenario(
-                                    SimOptions.defaults(1, 3).calm(),
+                                    SimOptions.defaults(1, size).calm(),
                                     plan,
                                     30_000_000_000L,
                                     10,

@@ -50,7 +50,7 @@ final class StormsBench implements Callable<Integer> {
 
     @Option(
             names = "--compose",
-            description = "run T in five containers of $IMAGE (default: python:3-slim)")
+            description = "run T in three containers of $IMAGE (default: python:3-slim)")
     boolean compose;
 
     @Option(
