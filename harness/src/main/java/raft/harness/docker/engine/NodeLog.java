@@ -11,13 +11,11 @@ import raft.harness.files.OutputTimes;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.TimeUnit;
 
@@ -53,6 +51,7 @@ public final class NodeLog {
     public synchronized void follow() {
         stopFollowing();
         int sinceSeconds = (int) Math.max(0, lastSeen.getEpochSecond());
+        StampedLog log = new StampedLog(lastSeen);
         following =
                 logs(engine.streams().logContainerCmd(container))
                         .withFollowStream(true)
@@ -61,7 +60,7 @@ public final class NodeLog {
                                 new ResultCallback.Adapter<Frame>() {
                                     @Override
                                     public void onNext(Frame frame) {
-                                        append(frame.getPayload());
+                                        append(this, log, frame.getPayload());
                                     }
 
                                     @Override
@@ -77,11 +76,13 @@ public final class NodeLog {
         return command.withStdOut(true).withStdErr(true).withTimestamps(true);
     }
 
-    private synchronized void append(byte[] payload) {
-        byte[] line = withoutTime(payload, true);
-        if (line.length == 0 || !writable) {
+    private synchronized void append(
+            ResultCallback<Frame> follower, StampedLog log, byte[] payload) {
+        byte[] line = log.text(payload);
+        if (line.length == 0 || !writable || !follower.equals(following)) {
             return;
         }
+        lastSeen = log.newest();
         try {
             Files.write(file, line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
             stamp();
@@ -99,32 +100,6 @@ public final class NodeLog {
                     times.look(
                             ChronoUnit.NANOS.between(
                                     Instant.EPOCH, lastSeen.plusMillis(leadMillis)));
-        }
-    }
-
-    /**
-     * Returns the line without its time stamp, or nothing if {@code onlyNew} is set and the line is
-     * already in the file.
-     */
-    private byte[] withoutTime(byte[] payload, boolean onlyNew) {
-        String text = new String(payload, StandardCharsets.UTF_8);
-        int space = text.indexOf(' ');
-        Instant time = space < 0 ? null : instant(text.substring(0, space));
-        if (time == null) {
-            return payload; // The rest of a very long line has no time stamp.
-        }
-        if (onlyNew && !time.isAfter(lastSeen)) {
-            return new byte[0];
-        }
-        lastSeen = time;
-        return text.substring(space + 1).getBytes(StandardCharsets.UTF_8);
-    }
-
-    private static @Nullable Instant instant(String text) {
-        try {
-            return Instant.parse(text);
-        } catch (DateTimeParseException e) {
-            return null;
         }
     }
 
@@ -147,6 +122,7 @@ public final class NodeLog {
             stopFollowing();
         }
         Path whole = file.resolveSibling(file.getFileName() + ".part");
+        StampedLog log = new StampedLog(Instant.EPOCH);
         try (OutputStream out = Files.newOutputStream(whole)) {
             ResultCallback.Adapter<Frame> copy =
                     logs(engine.commands().logContainerCmd(container))
@@ -154,7 +130,7 @@ public final class NodeLog {
                                     new ResultCallback.Adapter<Frame>() {
                                         @Override
                                         public void onNext(Frame frame) {
-                                            copyLine(out, frame.getPayload());
+                                            copyLine(out, log.text(frame.getPayload()));
                                         }
                                     });
             if (!copy.awaitCompletion(20, TimeUnit.SECONDS)) {
@@ -171,13 +147,14 @@ public final class NodeLog {
         }
         Files.move(whole, file, StandardCopyOption.REPLACE_EXISTING);
         synchronized (this) {
+            lastSeen = log.newest();
             stamp();
         }
     }
 
-    private synchronized void copyLine(OutputStream out, byte[] payload) {
+    private static void copyLine(OutputStream out, byte[] text) {
         try {
-            out.write(withoutTime(payload, false));
+            out.write(text);
         } catch (IOException e) {
             throw new java.io.UncheckedIOException(e);
         }
