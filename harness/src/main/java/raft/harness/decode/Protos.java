@@ -34,15 +34,15 @@ public final class Protos {
     public Protos(List<Path> projects) {
         this.own =
                 Suppliers.memoize(
-                        () -> {
-                            List<ProtoFile> files =
-                                    projects.stream()
-                                            .map(ProtoSearch::in)
-                                            .flatMap(List::stream)
-                                            .toList();
-                            files.forEach(file -> byPath.put(file.path(), file));
-                            return files;
-                        });
+                        () ->
+                                projects.stream()
+                                        .map(ProtoSearch::in)
+                                        .flatMap(List::stream)
+                                        .filter(
+                                                file ->
+                                                        byPath.putIfAbsent(file.path(), file)
+                                                                == null)
+                                        .toList());
     }
 
     /** Returns the files of the projects. */

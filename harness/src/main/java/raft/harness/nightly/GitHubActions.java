@@ -38,10 +38,10 @@ public final class GitHubActions {
         summary.problems()
                 .forEach(problem -> annotate(out, "Problem in the nightly tests", problem));
         failures.forEach(
-                (failure, runs) ->
+                (_, runs) ->
                         annotate(
                                 out,
-                                title(failure, runs),
+                                title(runs),
                                 runs.getFirst().why() + "\n" + runs.getFirst().explain()));
         out.flush();
         String file = environment.getOrDefault("GITHUB_STEP_SUMMARY", "");
@@ -55,7 +55,7 @@ public final class GitHubActions {
         }
     }
 
-    private static String title(Finding failure, List<NightRun> runs) {
+    private static String title(List<NightRun> runs) {
         return (runs.getFirst().known() ? "Known" : "New") + " failure: " + runs.getFirst().cell();
     }
 
@@ -77,8 +77,8 @@ public final class GitHubActions {
         summary.problems()
                 .forEach(problem -> text.append("* ").append(plain(problem)).append('\n'));
         failures.forEach(
-                (failure, runs) -> {
-                    text.append("\n**").append(plain(title(failure, runs))).append("**\\\n");
+                (_, runs) -> {
+                    text.append("\n**").append(plain(title(runs))).append("**\\\n");
                     text.append(plain(runs.getFirst().why())).append("\n\n");
                     runs.forEach(run -> text.append("    ").append(run.explain()).append('\n'));
                 });

@@ -259,7 +259,7 @@ final class Command implements Subject {
             return DockerCluster.start(
                     DockerOptions.ofSystem(setup.runId(), nodes.size(), services)
                             .withStartupTimeout(startupMillis),
-                    Wiretaps.equipment(choice, setup, user, workingFolder),
+                    Wiretaps.equipment(choice, setup, user, List.of(workingFolder)),
                     mode,
                     setup.folder(),
                     setup.progress());
@@ -287,7 +287,7 @@ final class Command implements Subject {
                     new ClientSystem(system(), user),
                     mode,
                     startupMillis,
-                    Wiretaps.equipment(choice, setup, user, workingFolder),
+                    Wiretaps.equipment(choice, setup, user, List.of(workingFolder)),
                     setup.progress());
         } catch (IOException | RuntimeException e) {
             hosts.close();

@@ -97,14 +97,21 @@ final class Composed extends InContainers {
         UserClient user = new UserClient(compiledClient(), choice().client().leader(), false);
         ComposedSystem cluster = new ComposedSystem(services, user, drafts);
         cluster.record(setup.folder(), setup.functions(), setup.progress());
-        Path project = Objects.requireNonNull(file.toAbsolutePath().getParent());
+
         user.shareSecrets(setup.secrets());
         return DockerCluster.start(
                 options(cluster, setup),
-                Wiretaps.equipment(choice(), setup, user, project),
+                Wiretaps.equipment(choice(), setup, user, projects()),
                 null,
                 setup.folder(),
                 setup.progress());
+    }
+
+    /** A Compose file often lies in a subfolder. Then the working directory above it counts too. */
+    private List<Path> projects() {
+        Path folder = Objects.requireNonNull(file.toAbsolutePath().normalize().getParent());
+        Path working = Path.of("").toAbsolutePath();
+        return working.equals(folder.getParent()) ? List.of(folder, working) : List.of(folder);
     }
 
     private synchronized Program compiledClient() throws IOException {

@@ -26,11 +26,11 @@ final class Wiretaps {
     private Wiretaps() {}
 
     /**
-     * @param project the folder with the project's names and .proto files
+     * @param projects the folders with the project's names and .proto files
      */
-    static Equipment equipment(Choice choice, Setup setup, UserClient user, Path project)
+    static Equipment equipment(Choice choice, Setup setup, UserClient user, List<Path> projects)
             throws IOException {
-        return equipment(choice, setup, List.of(project), user.decoder(), user::isToldRoles);
+        return equipment(choice, setup, projects, user.decoder(), user::isToldRoles);
     }
 
     /**

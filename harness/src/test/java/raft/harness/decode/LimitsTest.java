@@ -119,8 +119,12 @@ final class LimitsTest {
                         new Wire()
                                 .call(
                                         isHttp
-                                                ? "POST / HTTP/1.1\r\n"
-                                                        + "Transfer-Encoding: chunked\r\n\r\n"
+                                                ?
+"""
+POST / HTTP/1.1\r
+Transfer-Encoding: chunked\r
+\r
+"""
                                                 : "\0\377\0\0{\"a\":\"");
                 for (int count = 0; count < 12; count++) {
                     wire.call(isHttp ? "100000\r\n" : "")

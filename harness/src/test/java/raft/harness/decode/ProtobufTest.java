@@ -151,8 +151,11 @@ final class ProtobufTest {
             Wire wire =
                     new Wire(Wire.PLAIN, seed)
                             .call(
-                                    "GET /raft/stream/msgapp/1 HTTP/1.1\r\n"
-                                            + "X-Etcd-Cluster-ID: 1\r\n\r\n")
+"""
+GET /raft/stream/msgapp/1 HTTP/1.1\r
+X-Etcd-Cluster-ID: 1\r
+\r
+""")
                             .answer("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n");
             for (String chunk : List.of(stream.substring(0, 13), stream.substring(13))) {
                 wire.answer("%x\r\n%s\r\n".formatted(chunk.length(), chunk));

@@ -253,4 +253,10 @@ final class EtcdClientsTest {
         assertThat(run(txn).type()).isEqualTo(Type.INFO);
         assertThat(run(invocation("txn", Value.parse("[[:r 7 nil]]"))).type()).isEqualTo(Type.FAIL);
     }
+
+    @Test
+    void anErrorWithStatus200IsNoAcknowledgement() throws InterruptedException {
+        answer = "{\"error\":\"timeout\"}";
+        assertThat(run(invocation("write", Value.of(1))).type()).isEqualTo(Type.INFO);
+    }
 }
