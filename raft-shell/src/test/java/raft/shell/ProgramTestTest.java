@@ -379,7 +379,7 @@ final class ProgramTestTest {
         assertThat(commands.run("sim", "run", "--bin", RAFT, "-w", "queue").err())
                 .contains("does not support the workload 'queue'");
         assertThat(commands.run("sim", "run", "--bin", RAFT, "-w", "lin-kv", "--bug", "L1").err())
-                .contains("--bug changes the lab's own node");
+                .contains("--bin starts your own program", "cannot use it with", "--bug");
     }
 
     @Test

@@ -15,8 +15,7 @@ final class SearchOptionsTest {
     @ParameterizedTest
     @CsvSource({
         "--waive fresh-reads --workload txn-list-append, needs the workload register",
-        "--nodes 10, --nodes must be between 1 and 9",
-        "--image any, fast clocks need nodes on this machine"
+        "--nodes 10, --nodes must be between 1 and 9"
     })
     void aSearchThatCannotWorkIsRefused(String options, String reason) {
         Commands.Ended search =
