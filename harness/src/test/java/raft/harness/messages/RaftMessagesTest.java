@@ -190,6 +190,23 @@ one vote per term (§5.2): n3 voted for n2 in term 2, was killed, and then voted
     }
 
     @Test
+    void anEntryThatRepeatsTheMembersChangesNothing() {
+        assertThat(readingAfterMembers("5,4,3,2,1")).doesNotContain("did not check");
+        assertThat(readingAfterMembers("1,2,3")).contains("an entry may have changed the members");
+    }
+
+    private static String readingAfterMembers(String members) {
+        String append =
+                "{'term':1,'prevLogIndex':%d,'prevLogTerm':1,'leaderCommit':3,'entries':[{'term':1,'type':'CONFIGURATION','peers':[%s]}]}";
+        Scene configured = new Scene(Scene.SETTLED, true);
+        configured.beginCalmly();
+        configured.accept(configured.say(1, 2, append, 3, "1,2,3,4,5"));
+        configured.messages.endCalm();
+        configured.accept(configured.say(1, 2, append, 4, members));
+        return configured.reading();
+    }
+
+    @Test
     void aTermThatGoesBackIsNamed() {
         scene.elect(3, 5, 3, 1, 2);
         scene.restart(2);

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 @SuppressWarnings("AnnotateFormatMethod")
 final class Scene {
     /** A scene is too short for the program to refute other readings. */
-    private static final String SETTLED =
+    static final String SETTLED =
             """
             learners = none
             assume = majorities, whole-appends, plain-messages
