@@ -5,6 +5,7 @@ import raftlab.*;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.*;
 
 public class Client {
@@ -26,7 +27,7 @@ public class Client {
         int content = name + in.getShort(name - 8) + in.getShort(name - 6);
         int end = content + in.getInt(name - 4);
         if (data.length < end) return null;
-        String type = new String(data, name, in.getShort(name - 8), "UTF-8");
+        String type = new String(data, name, in.getShort(name - 8), StandardCharsets.UTF_8);
         if (!type.matches(".*RpcRequests.(RequestVote|AppendEntries|InstallSnapshot).*")) {
             return new RaftLab.Decoded(null, end);
         }
