@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
-import java.util.Arrays;
 
 /**
  * Removes Docker's time stamps from one reading of a log. A long line arrives in pieces, and only
@@ -17,6 +16,10 @@ final class StampedLog {
     private final Instant knownUntil;
     private Instant newest;
     private boolean isLineKnown;
+    private boolean isInLine;
+
+    /** The start of a line whose stamp is not complete yet. */
+    private String waiting = "";
 
     /**
      * @param knownUntil the lines up to this stamp are left out
@@ -28,21 +31,23 @@ final class StampedLog {
 
     /** Returns the bytes of the piece that the node printed, or none if their line is known. */
     byte[] text(byte[] piece) {
-        String head =
-                new String(
-                        piece,
-                        0,
-                        Math.min(piece.length, STAMP_BYTES_MAX),
-                        StandardCharsets.ISO_8859_1);
-        int space = head.indexOf(' ');
-        Instant stamp = space < 0 ? null : instant(head.substring(0, space));
+        String text = waiting + new String(piece, StandardCharsets.ISO_8859_1);
+        int space = text.indexOf(' ');
+        if (!isInLine && space < 0 && text.length() < STAMP_BYTES_MAX) {
+            waiting = text;
+            return new byte[0];
+        }
+        waiting = "";
+        isInLine = !text.endsWith("\n");
+        Instant stamp = space < 0 ? null : instant(text.substring(0, space));
         if (stamp != null) {
             isLineKnown = !stamp.isAfter(knownUntil);
             newest = stamp.isAfter(newest) ? stamp : newest;
         }
         return isLineKnown
                 ? new byte[0]
-                : Arrays.copyOfRange(piece, stamp == null ? 0 : space + 1, piece.length);
+                : text.substring(stamp == null ? 0 : space + 1)
+                        .getBytes(StandardCharsets.ISO_8859_1);
     }
 
     Instant newest() {

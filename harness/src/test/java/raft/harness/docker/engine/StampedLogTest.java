@@ -41,4 +41,12 @@ class StampedLogTest {
                         "2026-01-01T00:00:02Z c\n"));
         assertEquals(Instant.parse("2026-01-01T00:00:03Z"), log.newest());
     }
+
+    @Test
+    void aLineMayBeSplitAnywhere() {
+        String line = "2026-01-01T00:00:02.000000000Z two words\n";
+        for (int cut = 1; cut < line.length(); cut++) {
+            assertEquals("two words\n", read(line.substring(0, cut), line.substring(cut)));
+        }
+    }
 }
