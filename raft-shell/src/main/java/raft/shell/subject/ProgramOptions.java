@@ -57,7 +57,7 @@ public final class ProgramOptions {
      *
      * @param bug the value of --bug, which must be null
      */
-    public Programs prepared(@Nullable String bug) throws IOException, InterruptedException {
+    private Programs prepared(@Nullable String bug) throws IOException, InterruptedException {
         if (bug != null) {
             throw new UsageException("--bug changes the lab's own node; leave it out with --bin");
         }
