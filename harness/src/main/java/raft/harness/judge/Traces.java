@@ -15,9 +15,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds the exceptions in the text output of a program in Python, Java, Go, Rust, Node.js, Ruby or
- * C. Of each report it keeps the words that name the cause: Python prints them last, Java and Go
- * first, and Rust in the second line.
+ * Finds the exceptions in the text output of a program in Python, Java, Go, Rust, Node.js, Ruby, C
+ * or C++. Of each report it keeps the words that name the cause: Python prints them last, Java and
+ * Go first, and Rust in the second line.
  */
 public final class Traces {
     /** How far an exception got. */
@@ -47,11 +47,18 @@ public final class Traces {
 
     private static final Pattern FATAL =
             Pattern.compile(
-                    "^(?:panic: |fatal error: |Exception in thread \"main\"|Segmentation fault"
-                            + "|# A fatal error has been detected|terminate called ).*"
-                            + "|\"level\":\"(?:panic|fatal)\".*|AddressSanitizer: .*");
+                    "^(?:panic: |fatal error: |Exception in thread \"main\"|Segmentation fault|# A"
+                            + " fatal error has been detected|terminate called |libc\\+\\+abi:"
+                            + " ).*|^\\S+ \\S+:\\d+: .*Assertion .*"
+                            + " failed.*|\"level\":\"(?:panic|fatal)\".*|AddressSanitizer: .*");
 
     private static final Pattern JAVA_THREAD = Pattern.compile("Exception in thread \".*");
+    private static final Pattern GO_HANDLER = Pattern.compile("http2?: panic serving \\S+ (.*)");
+    private static final String CPP_THROW = "terminate called after throwing";
+
+    /** Node.js marks the place of an uncaught error, and Python that of a syntax error. */
+    private static final Pattern CARET = Pattern.compile(" *\\^+");
+
     private static final Pattern PYTHON_THREAD =
             Pattern.compile(
                     "Exception (?:in thread [^\"]|occurred during processing|ignored in).*");
@@ -71,6 +78,7 @@ public final class Traces {
 
     private boolean inPython;
     private boolean inThread;
+    private boolean followsCaret;
 
     private Traces(Consumer<Trace> found) {
         this.found = found;
@@ -133,6 +141,9 @@ public final class Traces {
         Matcher bug = BUG.matcher(line);
         Matcher fatal = FATAL.matcher(line);
         Matcher rust = RUST.matcher(line);
+        Matcher handler = GO_HANDLER.matcher(line);
+        boolean isMarked = followsCaret;
+        followsCaret = line.isEmpty() ? followsCaret : !inPython && CARET.matcher(line).matches();
         if (line.startsWith("Traceback (most recent call last)")) {
             // The threads of a server may print their reports into each other.
             boolean ofThread = inThread || (inPython && open != null && open.reach == Reach.THREAD);
@@ -143,6 +154,11 @@ public final class Traces {
             inThread = true;
         } else if (bug.find()) {
             report(bug.group(), Reach.BUG, offset);
+        } else if (line.startsWith(CPP_THROW)) {
+            close();
+            open = new Trace(line, Reach.PROCESS, offset);
+        } else if (line.contains("panic serving") && handler.find()) {
+            report("panic in an HTTP handler: " + handler.group(1), Reach.THREAD, offset);
         } else if (fatal.find()) {
             report(fatal.group(), Reach.PROCESS, offset);
         } else if (rust.matches()) {
@@ -155,7 +171,7 @@ public final class Traces {
         } else if (JAVA_THREAD.matcher(line).matches()) {
             report(line, Reach.THREAD, offset);
         } else if (!inPython && LOGGED.matcher(line).matches()) {
-            report(line, Reach.LOGGED, offset);
+            report(line, isMarked ? Reach.PROCESS : Reach.LOGGED, offset);
         }
     }
 
@@ -164,8 +180,12 @@ public final class Traces {
         if (inPython && !PYTHON_CAUSE.matcher(line).matches()) {
             return false;
         }
+        if (trace.words.startsWith(CPP_THROW) && !line.contains("what():")) {
+            close();
+            return false;
+        }
         open = null;
-        report(inPython ? line : trace.words + " " + line, trace.reach, trace.offset);
+        report(inPython ? line : trace.words + " " + line.strip(), trace.reach, trace.offset);
         inPython = false;
         return true;
     }

@@ -55,7 +55,12 @@ public final class Contact {
             return answer.get(INIT_MILLIS, TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             throw new IOException(
-                    program.name() + " did not answer init within " + INIT_MILLIS / 1000 + " s", e);
+                    program.name()
+                            + " did not answer init within "
+                            + INIT_MILLIS / 1000
+                            + " s"
+                            + process.output.unfinishedLine(),
+                    e);
         } catch (ExecutionException e) {
             @Nullable Throwable cause = e.getCause();
             throw new IOException(

@@ -18,11 +18,21 @@ public final class MessageReader {
     private int from;
     private int to;
 
+    /** Whether the reader waits for the rest of a line. Another thread may read this. */
+    private volatile boolean isInLine;
+
     /** Messages of the current line that were not returned yet. */
     private final ArrayDeque<Message> more = new ArrayDeque<>();
 
     MessageReader(InputStream in) {
         this.in = in;
+    }
+
+    /** Returns a clause for the message about a missing answer, or "". */
+    public String unfinishedLine() {
+        return isInLine
+                ? ": it printed a message without a newline; end each message with one"
+                : "";
     }
 
     /** Returns the next message, or null at the end of the output. */
@@ -61,7 +71,9 @@ public final class MessageReader {
                 }
             }
             from = 0;
+            isInLine = begun != null;
             to = Math.max(0, in.read(buffer));
+            isInLine = false;
             if (to == 0) {
                 return null;
             }

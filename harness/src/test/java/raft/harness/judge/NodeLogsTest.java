@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 final class NodeLogsTest {
     private static final List<Exit> ENDED = List.of(new Exit("db1", 0, Long.MAX_VALUE));
@@ -50,6 +51,14 @@ final class NodeLogsTest {
                         + " \"pool-1\" java.io.EOFException",
                 "thread 'worker' panicked at a.rs:4:5:#reset | thread 'worker' panicked at"
                         + " a.rs:4:5: reset",
+                "12:00 http: panic serving 10.0.0.2:4711: nil map#goroutine 7 [running]: | panic in"
+                        + " an HTTP handler: nil map",
+                "/a.js:3#  b.c();#    ^##TypeError: b is null#    at f (/a.js:3:5) | TypeError: b"
+                        + " is null",
+                "terminate called after throwing an instance of X#  what():  at | terminate called"
+                        + " after throwing an instance of X what():  at",
+                "node: raft.cc:7: void f(): Assertion `a' failed. | node: raft.cc:7: void f():"
+                        + " Assertion `a' failed.",
                 "panic: recovered#goroutine 7 [running]: | panic: recovered"
             })
     void anExceptionOfAProcessThatKeepsServingIsAWarning(String log, String quoted)
@@ -96,5 +105,15 @@ final class NodeLogsTest {
         assertThat(NodeLogs.read(folder, List.of(), List.of(), true).findings())
                 .extracting(Judgment::rule)
                 .containsExactly(Rules.CRASH);
+    }
+
+    @Test
+    void theStacksThatTheLabAskedForAreNotJudged() throws IOException {
+        assertThat(read("ok\npanic: quit\n", ENDED, "quit").findings()).hasSize(2);
+
+        assertThat(
+                        NodeLogs.read(folder, List.of("quit"), ENDED, false, Map.of("db1", 3L))
+                                .findings())
+                .isEmpty();
     }
 }
