@@ -234,7 +234,7 @@ watch("receive", lambda now, source, body: journal(source=source, body=brief(bod
     private Map<String, Predicate<Words>> ofSteps(double at) {
         Map<String, Predicate<Words>> claims = new LinkedHashMap<>();
         claims.put(
-                "NODE answered the read as if it were still the leader\\.",
+                "NODE answered the read as if it were still the leader\\..*",
                 w -> near(w.text(1), at, leads(0)));
         claims.put(
                 "NODE got the read before it had shown the commit of any entry of its term"
@@ -342,7 +342,7 @@ watch("receive", lambda now, source, body: journal(source=source, body=brief(bod
                                         .noneMatch(node -> near(node, at, leads(w.number(2)))));
         claims.put(
                 "NODE refused its vote to NODE, although it had given none in term NUMBER, and its"
-                        + " own log ends with ENTRY, which is not newer\\.",
+                        + " own log ends with ENTRY, which is not newer\\..*",
                 w ->
                         !once(
                                         w.text(1),

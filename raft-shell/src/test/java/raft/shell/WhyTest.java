@@ -183,4 +183,68 @@ TypeError: expected str\
                         "Also: 1 more stale read.")
                 .doesNotContain("partition-ring", "Traceback", "\u001b");
     }
+
+    private void message(long millis, String from, String to, String raft) throws IOException {
+        Files.writeString(
+                run.resolve("messages.jsonl"),
+                "{\"sent\":%d,\"arrives\":[%1$d],\"message\":{\"src\":\"%s\",\"dest\":\"%s\"},\"raft\":{\"number\":%1$d,\"isSure\":true,%s}}\n"
+                        .formatted(BEGIN_MILLIS + millis, from, to, raft),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
+    }
+
+    @Test
+    void aLostWriteThatWasAcknowledgedAtASnapshotIsBlamedOnThatStep() throws IOException {
+        fault(1_000, "inject", "partition-leader-mute", "cut [n1->n2, n1->n3]");
+        message(1_101, "n2", "n1", "\"kind\":\"SNAPSHOT\",\"term\":2");
+        operation(1_100, "n1", "write", "5");
+        operation(1_600, "n2", "read", "null");
+
+        assertThat(why())
+                .contains("n1 at 1.102 s, commit index", "just after it got a snapshot of n2");
+    }
+
+    @Test
+    void aLeaderThatServesAloneAfterTwoRemovalsIsNamed() throws IOException {
+        fault(1_000, "inject", "partition-one", "cut [n1->n2, n1->n3]");
+        fault(1_010, "inject", "membership-ask-remove", "ask n1 to remove n2");
+        fault(1_050, "inject", "second", "ask n1 to remove n3");
+        operation(1_100, "n1", "write", "5");
+        operation(1_600, "n2", "read", "null");
+
+        assertThat(why())
+                .contains("configurations", "n1 was asked to remove n2, and 40 ms later n3 too.");
+    }
+
+    @Test
+    void aReadRightAfterAKillMayOnlyBeEarly() throws IOException {
+        operation(900, "n1", "write", "5");
+        fault(1_000, "inject", "kill-all", "kill [n1, n2, n3]");
+        fault(2_000, "heal", "kill-all", "");
+        operation(2_500, "n1", "read", "null");
+        operation(2_600, "n1", "write", "6");
+
+        assertThat(why())
+                .startsWith("Stale read")
+                .contains("Either it had not applied its log yet, or it has lost the write.");
+    }
+
+    @Test
+    void aStallIsBlamedNeitherOnTheCutOffNodeNorOnARoutineException() throws IOException {
+        print(100, "n2", "Exception in thread \"stats\" java.lang.ArithmeticException");
+        operation(500, "n2", "write", "5");
+        message(600, "n1", "n2", "\"kind\":\"VOTE_REQUEST\",\"term\":1");
+        fault(1_000, "inject", "partition-bare-majority", "cut [n1->n2, n1->n3]");
+        Files.writeString(
+                run.resolve("results.json"),
+"""
+{"verdict": "violation", "brokenRules": [
+  {"rule": "liveness", "finding": "Stuck without n1", "millis": 31000}]}
+""");
+
+        String why = why();
+        assertThat(why)
+                .startsWith("Stuck without n1. The records do not show which node")
+                .contains("Exceptions: n2 threw");
+    }
 }

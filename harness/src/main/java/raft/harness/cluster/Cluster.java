@@ -209,6 +209,16 @@ public interface Cluster extends AutoCloseable {
         return List.of();
     }
 
+    /**
+     * Makes the nodes print the stacks of their threads. That ends a Go program, so only {@link
+     * #close} may follow.
+     *
+     * @return false if no node could be asked
+     */
+    default boolean askForStacks() {
+        return false;
+    }
+
     /** Ends the cluster and removes everything that belongs to it. */
     @Override
     void close();

@@ -13,11 +13,12 @@ import java.util.Map;
  *
  * @param number identifies the message in its run
  * @param index in an append, the previous entry; in a request for a vote, the last entry; in the
- *     answer to an append, the index that it names
+ *     answer to an append, the index that it names; in a snapshot, its last entry
  * @param indexTerm the term of the entry at {@code index}
  * @param terms the term of each entry of an append; 0 if it is unknown
  * @param commit the index of the last entry that the sender of an append calls committed
  * @param yes whether a vote is granted, or an append accepted
+ * @param next the index from which a follower that rejects an append wants entries
  * @param answers the number of the request, if that is certain
  * @param isSure whether the lab had confirmed its reading of logs, had missed no message, and knew
  *     of no change of members or damaged disk
@@ -34,6 +35,7 @@ public record Gist(
         List<Long> terms,
         @Nullable Long commit,
         @Nullable Boolean yes,
+        @Nullable Long next,
         @Nullable Long answers,
         boolean isSure,
         Map<Long, String> entries,
@@ -60,6 +62,7 @@ public record Gist(
             @Nullable List<Long> terms,
             @Nullable Long commit,
             @Nullable Boolean yes,
+            @Nullable Long next,
             @Nullable Long answers,
             boolean isSure,
             @Nullable Map<Long, String> entries,
@@ -72,6 +75,7 @@ public record Gist(
         this.terms = terms == null ? List.of() : terms;
         this.commit = commit;
         this.yes = yes;
+        this.next = next;
         this.answers = answers;
         this.isSure = isSure;
         this.entries = entries == null ? Map.of() : entries;

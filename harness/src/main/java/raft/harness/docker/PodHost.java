@@ -21,6 +21,8 @@ import raft.harness.host.Shell;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 /** A pod as the host of a node. The Docker engine controls the node's container. */
@@ -153,6 +155,36 @@ final class PodHost implements NodeHost, NodeControl {
     @Override
     public void resume() {
         run(engine.commands().unpauseContainerCmd(pod.nodeContainer()));
+    }
+
+    @Override
+    public boolean askForStacks() {
+        String script =
+                "cd /proc; for pid in [0-9]*; do grep -q '"
+                        + HANDLES_QUIT
+                        + "' $pid/status && kill -QUIT $pid; done";
+        try {
+            // With the processes of another container or of the machine, the signal would reach
+            // those too.
+            if (!List.of("", "private")
+                    .contains(
+                            Objects.requireNonNullElse(
+                                    inspect().getHostConfig().getPidMode(), ""))) {
+                return false;
+            }
+            String exec =
+                    run(engine.commands()
+                                    .execCreateCmd(pod.nodeContainer())
+                                    .withCmd("sh", "-c", script))
+                            .getId();
+            engine.commands().execStartCmd(exec).withDetach(true).start().awaitCompletion();
+            return true;
+        } catch (RuntimeException e) {
+            return false; // The container has ended, or has no shell.
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 
     @Override

@@ -1,9 +1,12 @@
 package raft.harness.faults;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.faults.FaultEffect.Sort;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -28,7 +31,32 @@ public final class RecordedAction {
                     "restart",
                     Sort.RESTART);
 
+    private static final Pattern REMOVAL =
+            Pattern.compile("(?:ask (\\S+) to )?(?:remove|replace) (\\S+)");
+    private static final Pattern ON_NODES = Pattern.compile("\\[([^\\]>]*)\\]");
+
+    /**
+     * A request to remove a member.
+     *
+     * @param via the node that was asked, or "" if the action does not name it
+     */
+    public record Removal(String via, String node) {}
+
     private RecordedAction() {}
+
+    /** Returns null unless the action removes a member. */
+    public static @Nullable Removal removal(String action) {
+        Matcher removal = REMOVAL.matcher(action);
+        return removal.matches()
+                ? new Removal(Objects.requireNonNullElse(removal.group(1), ""), removal.group(2))
+                : null;
+    }
+
+    /** Returns the nodes that an action lists; none if it lists links. */
+    public static List<String> nodes(String action) {
+        Matcher listed = ON_NODES.matcher(action);
+        return listed.find() ? List.of(listed.group(1).split(", ")) : List.of();
+    }
 
     /** Returns the action's effect. The action of another tool affects no known node or link. */
     public static FaultEffect effect(String action) {

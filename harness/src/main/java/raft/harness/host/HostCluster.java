@@ -474,6 +474,15 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
     }
 
     @Override
+    public boolean askForStacks() {
+        boolean hasAsked = false;
+        for (NodeHost host : hosts.all()) {
+            hasAsked |= host.process().askForStacks();
+        }
+        return hasAsked;
+    }
+
+    @Override
     public void healAll() {
         injector.healAll();
     }

@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
  * fails throws an unchecked exception.
  */
 public interface NodeControl {
+    /** Matches a line of /proc/PID/status if the process has a handler for SIGQUIT. */
+    String HANDLES_QUIT = "^SigCgt:.*[4-7c-f]$";
+
     /**
      * @param running also true while the process is paused
      * @param exitCode of the last process; 128 plus the signal's number if a signal ended it
@@ -35,6 +38,13 @@ public interface NodeControl {
     void pause();
 
     void resume();
+
+    /**
+     * Sends SIGQUIT to the processes that handle it. Any other one would dump its core.
+     *
+     * @return false if no process has got the signal
+     */
+    boolean askForStacks();
 
     /** Returns a clause, beginning with a comma, with what the kernel says about a pause; or "". */
     String pauseEvidence();

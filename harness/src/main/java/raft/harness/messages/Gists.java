@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -21,6 +22,10 @@ final class Gists {
     private static final int KNOWN_MAX = 200_000;
     private static final int ENTRY_CHARS_MAX = 200;
     private static final int ENTRY_DEPTH_MAX = 6;
+
+    private static final Pattern NEXT_INDEX =
+            Pattern.compile("(?:conflict\\w*|next\\w*|first\\w*|x)(?:index|idx)");
+    private static final Pattern SNAPSHOT_INDEX = Pattern.compile("(?:last|snap)\\w*(?:index|idx)");
 
     private record Place(long index, long term) {}
 
@@ -37,16 +42,43 @@ final class Gists {
                         ? Gist.Kind.SNAPSHOT
                         : Gist.Kind.valueOf(rpc.kind.name()),
                 known(rpc.term),
-                known(asks ? rpc.lastIndex : rpc.isAppend() ? rpc.prevIndex : rpc.match),
+                rpc.kind == Kind.SNAPSHOT
+                        ? snapshotIndex(rpc)
+                        : known(asks ? rpc.lastIndex : rpc.isAppend() ? rpc.prevIndex : rpc.match),
                 known(asks ? rpc.lastTerm : rpc.prevTerm),
                 Arrays.stream(rpc.entryTerms).mapToObj(term -> Math.max(0, term)).toList(),
                 rpc.commit == Rpc.NONE ? null : check.calibration.committedIndex(rpc),
                 rpc.yes,
+                rpc.kind == Kind.APPEND_ANSWER && rpc.isNo() ? named(rpc, NEXT_INDEX) : null,
                 request == null ? null : request.seenAt,
                 Stream.of(Aspect.LOGS, Aspect.COMPLETE, Aspect.MEMBERS, Aspect.MEMORY)
                         .allMatch(check.reading::isOn),
                 newEntries(rpc),
                 newNames(rpc));
+    }
+
+    private static @Nullable Long snapshotIndex(Rpc snapshot) {
+        return snapshot.lastIndex == Rpc.NONE
+                ? named(snapshot, SNAPSHOT_INDEX)
+                : known(snapshot.lastIndex);
+    }
+
+    /** Returns the only positive number with such a name, or null. No rule relies on this guess. */
+    private static @Nullable Long named(Rpc rpc, Pattern name) {
+        List<Long> fitting =
+                rpc.numbers.entrySet().stream()
+                        .filter(
+                                field ->
+                                        name.matcher(
+                                                        Fields.plain(
+                                                                field.getKey()
+                                                                        .replaceFirst(
+                                                                                ".*[./]", "")))
+                                                .matches())
+                        .map(Map.Entry::getValue)
+                        .filter(number -> number > 0)
+                        .toList();
+        return fitting.size() == 1 ? fitting.getFirst() : null;
     }
 
     private static @Nullable Long known(long number) {

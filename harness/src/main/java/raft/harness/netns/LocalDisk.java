@@ -50,7 +50,7 @@ mount -n -t tmpfs -o mode=1777,$limit none /dev/shm &&
 mkdir -p $RAFT_SCRATCH/{originals,disk,tools} && mkdir -m 777 $RAFT_SCRATCH/launcher && originals=$RAFT_SCRATCH/originals &&
 mount -n --rbind / $originals && umount -n -l "$originals$(realpath /dev/shm)" &&
 : >$RAFT_SCRATCH/began && export TMPDIR=$RAFT_SCRATCH && printf %s "$RAFT_HOSTS" >$RAFT_SCRATCH/hosts &&
-cp "$originals$RAFT_SCRIPTS"/{damage,power} ${RAFT_TOOLS:+"$originals$RAFT_TOOLS"/*} $RAFT_SCRATCH/tools &&
+cp -RL "$originals$RAFT_SCRIPTS"/{damage,power,python} ${RAFT_TOOLS:+"$originals$RAFT_TOOLS"/*} $RAFT_SCRATCH/tools &&
 chmod -R a+rX $RAFT_SCRATCH/{tools,hosts} && chmod a+rx $RAFT_SCRATCH\
 """;
 

@@ -106,6 +106,11 @@ exit $status\
         builder.environment().putIfAbsent("PYTHONUNBUFFERED", "1");
         builder.environment().putAll(user.variables());
         builder.environment().putAll(node.environment());
+        builder.environment()
+                .merge(
+                        "PYTHONPATH",
+                        LocalDisk.TOOLS + "/python",
+                        (own, hook) -> own.isEmpty() ? hook : hook + ":" + own);
         try {
             process = builder.start();
             OutputTimes.follow(log, clock::utcNanos, process::isAlive);
@@ -241,6 +246,25 @@ exit $status\
     public synchronized void resume() {
         own().forEach(one -> Signals.send(one.pid(), Signal.CONT));
         stopped = List.of();
+    }
+
+    @Override
+    public boolean askForStacks() {
+        List<ProcessHandle> able = own().stream().filter(LocalProcess::handlesQuit).toList();
+        able.forEach(one -> Signals.send(one.pid(), Signal.QUIT));
+        return !able.isEmpty();
+    }
+
+    private static boolean handlesQuit(ProcessHandle process) {
+        try {
+            return Files.readAllLines(
+                            Path.of("/proc", Long.toString(process.pid()), "status"),
+                            StandardCharsets.ISO_8859_1)
+                    .stream()
+                    .anyMatch(line -> line.matches(HANDLES_QUIT));
+        } catch (IOException e) {
+            return false; // It has ended.
+        }
     }
 
     @Override

@@ -31,6 +31,7 @@ final class Linux implements OperatingSystem {
     @Override
     public int number(Signal signal) {
         return switch (signal) {
+            case QUIT -> 3;
             case KILL -> 9;
             case TERM -> 15;
             case CONT -> 18;

@@ -45,6 +45,7 @@ public final class MacOs implements OperatingSystem {
     @Override
     public int number(Signal signal) {
         return switch (signal) {
+            case QUIT -> 3;
             case KILL -> 9;
             case TERM -> 15;
             case STOP -> 17;

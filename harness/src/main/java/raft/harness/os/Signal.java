@@ -4,6 +4,7 @@ package raft.harness.os;
 public enum Signal {
     KILL,
     TERM,
+    QUIT,
     STOP,
     CONT
 }

@@ -18,7 +18,8 @@ final class DiagnosisPart {
                 paragraphs(
                         diagnosis.words(),
                         diagnosis.others(),
-                        step == null ? diagnosis.situation() : ""));
+                        step == null ? diagnosis.situation() : "",
+                        diagnosis.withoutStep()));
         out.append("</div>");
         if (step != null) {
             out.append(heading(step.title()));
@@ -33,6 +34,12 @@ final class DiagnosisPart {
                 part(
                         "Where to look (a pointer, not a proof)",
                         diagnosis.pointers().stream().map(DiagnosisPart::pointer).toList()));
+        out.append(
+                part(
+                        "Its threads in your code",
+                        diagnosis.stacks().stream()
+                                .map(stack -> Html.text(stack.words()))
+                                .toList()));
         out.append(SequencePicture.of(diagnosis));
         Diagnosis.Life entry = diagnosis.entry();
         if (entry != null) {

@@ -9,6 +9,7 @@ import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryIndex;
 import raft.checker.model.Models;
+import raft.harness.cluster.ThreadDumps;
 import raft.harness.faults.FaultKind;
 import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
@@ -223,6 +224,7 @@ public record Explained(
                                                                         line.text())))
                         .toList(),
                 lanes.stream().flatMap(lane -> lane.exceptions().stream()).toList(),
+                ThreadDumps.read(run.folder(), roles.keySet()),
                 new Facts.Coverage(
                         !messages.startsLate() && lastNanos > failureMicros * 1000 - 1_000_000_000,
                         isProgram && !changes.isEmpty() && !run.results().has("messages"),
@@ -249,7 +251,7 @@ public record Explained(
     }
 
     /** Returns null unless the nodes are a program of the user. */
-    private static @Nullable Project project(JsonNode source) {
+    static @Nullable Project project(JsonNode source) {
         List<String> arguments =
                 source.path("arguments").valueStream().map(word -> word.asString("")).toList();
         Path folder = Path.of(source.path("folder").asString("").replace("\0", ""));

@@ -45,6 +45,11 @@ public final class Summary {
             lines.addAll(wrap.apply(indented));
         }
         results.warnings().forEach(warning -> lines.add("  WARNING: " + warning));
+        if (List.of(Outcome.ERROR, Outcome.INSUFFICIENT_EVIDENCE)
+                .contains(Outcome.of(results.verdict()))) {
+            lines.addAll(
+                    wrap.apply(FirstWords.of(Path.of(results.run())).lines(results.reasons())));
+        }
         if (!results.selfTest().isEmpty()) {
             lines.add("The last operations of the self-test:");
             lines.addAll(results.selfTest());

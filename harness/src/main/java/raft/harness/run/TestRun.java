@@ -21,6 +21,8 @@ import raft.harness.cluster.Exit;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Offer;
 import raft.harness.cluster.SlowStep;
+import raft.harness.cluster.ThreadDumps;
+import raft.harness.cluster.UnservedException;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.GoalCounts;
@@ -49,6 +51,7 @@ import raft.harness.plan.Policy;
 import raft.harness.plan.Policy.Trait;
 import raft.harness.plan.Settings;
 import raft.harness.report.Counterexample;
+import raft.harness.report.FirstWords;
 import raft.harness.report.RawAnswers;
 import raft.harness.report.ReportPage;
 import raft.harness.report.Results;
@@ -68,6 +71,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -180,6 +184,10 @@ public final class TestRun {
 
     private GoalCounts goals = new GoalCounts();
     private List<Exit> exits = List.of();
+
+    /** Where the output of each node ended before it was asked for its stacks. */
+    private Map<String, Long> outputEnds = Map.of();
+
     private List<String> warnings = List.of();
 
     private List<String> selfTest = List.of();
@@ -298,8 +306,15 @@ public final class TestRun {
                     var answers = new RawAnswers(folder.path())) {
                 interpret(cluster, event -> write(event, history), answers);
             }
+            if (record.stuckNanos > 0 && !stopRequested.getAsBoolean()) {
+                outputEnds = ThreadDumps.record(cluster, folder.path());
+            }
         } catch (ClusterException e) {
-            fail(String.valueOf(e.getMessage()));
+            failAtStart(
+                    String.valueOf(e.getMessage()),
+                    e.getCause() instanceof UnservedException unserved
+                            ? unserved.failure()
+                            : String.valueOf(e.getMessage()));
         } catch (IOException e) {
             historyFailed(e);
         } catch (Interpreter.RecordingFailedException e) {
@@ -441,7 +456,7 @@ public final class TestRun {
 
         HistoryWriter.write(saved, new History(header(cluster), result.events()));
         if (result.isSlow()) {
-            fail(result.wrong());
+            failAtStart(result.wrong(), "the self-test got no answer in time");
             return false;
         }
         selfTest = result.lastLines();
@@ -664,6 +679,17 @@ public final class TestRun {
                 .orElse(-1.0);
     }
 
+    /**
+     * An exception of the nodes says more than advice about the set-up.
+     *
+     * @param symptom the reason without that advice, or ""
+     */
+    private void failAtStart(String reason, String symptom) {
+        String cause = FirstWords.of(folder.path()).cause();
+        (cause.isEmpty() ? List.of(reason) : List.of(cause, symptom))
+                .stream().filter(one -> !one.isEmpty()).forEach(this::fail);
+    }
+
     private void fail(String reason) {
         judgments.add(Judgment.error(reason));
     }
@@ -806,7 +832,8 @@ public final class TestRun {
                     folder.path(),
                     origin.logFailures(),
                     exits,
-                    policy.has(Trait.NEEDS_ALL_THREADS));
+                    policy.has(Trait.NEEDS_ALL_THREADS),
+                    outputEnds);
         } catch (IOException | UncheckedIOException e) {
             fail("the nodes' logs could not be read: " + e.getMessage());
             return null;

@@ -4,11 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.WrongAnswer;
 import raft.checker.WrongAnswer.Call;
-import raft.checker.history.HistoryEvent;
 import raft.harness.cluster.Gist.Kind;
 import raft.harness.judge.Rules;
 import raft.harness.why.Logs.Deed;
-import raft.harness.why.Logs.Event;
 
 import java.util.List;
 import java.util.Objects;
@@ -45,23 +43,71 @@ final class ClientSteps {
     /** Tries the suspects in the order of how much the facts prove. Returns null if none fits. */
     @Nullable Step find() {
 
-        return Stream.<Supplier<@Nullable Step>>of(
-                        this::refusedWrite,
-                        this::uncommittedWrite,
-                        this::repeatedWrite,
-                        new LogSteps(evidence, nanos)::find,
-                        this::isolatedWrite,
-                        this::forgottenWrite,
-                        this::answeredAfterDeposition,
-                        this::unconfirmedRead,
-                        this::earlyAcknowledgement,
-                        () -> new AppendSteps(evidence, nanos).ofFollower(node),
-                        this::unappliedWrite,
-                        this::localRead)
-                .map(Supplier::get)
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse(null);
+        return suspects().map(Supplier::get).filter(Objects::nonNull).findFirst().orElse(null);
+    }
+
+    private Stream<Supplier<@Nullable Step>> suspects() {
+        Call write = write();
+        Membership members =
+                new Membership(
+                        evidence,
+                        (write == null ? answer : write).invocation().timeNanos(),
+                        (write == null ? answer : write).end().timeNanos());
+        if (members.isChanging() && wrong != null && wrong.kind() == WrongAnswer.Kind.LOST_WRITE) {
+            // The other suspects count majorities, which are unknown while the members change.
+            return Stream.of(this::writeAtSnapshot, members::overlappingChanges);
+        }
+        ReadSteps reads = new ReadSteps(evidence, answer, wrong, entry());
+        return Stream.of(
+                this::refusedWrite,
+                this::uncommittedWrite,
+                this::writeAtSnapshot,
+                this::repeatedWrite,
+                new LogSteps(evidence, nanos)::find,
+                this::isolatedWrite,
+                this::forgottenWrite,
+                () -> answeredAtSnapshot(answer, "answered the " + answer.invocation().f()),
+                this::answeredAfterDeposition,
+                reads::readOfSoleVoter,
+                reads::unconfirmedRead,
+                reads::readBeforeReplay,
+                this::earlyAcknowledgement,
+                () -> new AppendSteps(evidence, nanos).ofFollower(node),
+                reads::unappliedWrite,
+                reads::localAnswer);
+    }
+
+    private @Nullable Step writeAtSnapshot() {
+        Call write = write();
+        return write != null
+                        && wrong != null
+                        && write.isAcknowledged()
+                        && wrong.kind() == WrongAnswer.Kind.LOST_WRITE
+                ? answeredAtSnapshot(write, "acknowledged " + Writes.words(write))
+                : null;
+    }
+
+    /** A request was waiting when a snapshot came, and got its answer right away. */
+    private @Nullable Step answeredAtSnapshot(Call call, String deed) {
+        long at = call.end().timeNanos();
+        Sent snapshot =
+                evidence.messages().lastReceived(call.node(), at, sent -> sent.is(Kind.SNAPSHOT));
+        if (snapshot == null
+                || snapshot.arrivedNanos() < call.invocation().timeNanos()
+                || at - snapshot.arrivedNanos() > RuleSteps.DELIVERY_LAG_NANOS) {
+            return null;
+        }
+        String words =
+                "%s %s just after it got a snapshot of %s, or a part of one. That message says nothing about the entries that %1$s had before."
+                        .formatted(call.node(), deed, snapshot.from());
+        return Step.likely(
+                        call.node(),
+                        at,
+                        Rules.COMMIT_INDEX,
+                        words,
+                        Concern.FOLLOWER_COMMIT,
+                        Concern.INSTALL_SNAPSHOT)
+                .shownBy(List.of(snapshot));
     }
 
     private @Nullable Call write() {
@@ -117,6 +163,10 @@ final class ClientSteps {
             }
             String fate = evidence.uncommitted(write);
             if (!fate.isEmpty()) {
+                Step snapshot = answeredAtSnapshot(write, "acknowledged " + Writes.words(write));
+                if (snapshot != null) {
+                    return snapshot;
+                }
                 // A deposed leader that accepts an unchecked append commits its own entries.
                 Step append =
                         new AppendSteps(evidence, write.end().timeNanos()).ofFollower(write.node());
@@ -261,93 +311,5 @@ final class ClientSteps {
                                 accepted.request().term());
         return Step.likely(node, nanos, Rules.ANSWERS_AFTER_COMMIT, words, Concern.ANSWER_CLIENT)
                 .shownBy(List.of(accepted.request()));
-    }
-
-    /** A leader has answered although it was deposed, or before it knew what is committed. */
-    private @Nullable Step unconfirmedRead() {
-        Role role = facts.role(node, nanos);
-        // An old state has only values that were written.
-        boolean isInvented = wrong != null && wrong.kind() == WrongAnswer.Kind.INVENTED_VALUE;
-        if (!answer.isRead() || isInvented || role == null || !role.isLeader()) {
-            return null;
-        }
-        if (evidence.isOutOfTouch(answer)) {
-            return read(node + " answered the read as if it were still the leader.")
-                    .shownBy(lastConfirmation());
-        }
-        boolean hasCommitted =
-                logs.events()
-                        .anyMatch(
-                                event ->
-                                        event.deed() == Deed.COMMITS
-                                                && event.node().equals(node)
-                                                && event.entry().term() == role.term()
-                                                && event.nanos()
-                                                        <= answer.invocation().timeNanos());
-        Entry entry = entry();
-        boolean lacksEntry = entry != null && !logs.has(node, entry, nanos);
-        return hasCommitted || lacksEntry || logs.events().findAny().isEmpty() || knewOfCommit()
-                ? null
-                : read(
-                        "%s got the read before it had shown the commit of any entry of its term %d. Until then, a leader may lag behind."
-                                .formatted(node, role.term()));
-    }
-
-    private List<Sent> lastConfirmation() {
-        return Stream.ofNullable(
-                        evidence.messages()
-                                .lastReceived(node, nanos, sent -> sent.is(Kind.APPEND_ANSWER)))
-                .toList();
-    }
-
-    /** Returns whether the node had committed the write in its present life, before the request. */
-    private boolean knewOfCommit() {
-        Entry entry = entry();
-        Event commit =
-                entry == null
-                        ? null
-                        : logs.first(
-                                entry,
-                                event -> event.deed() == Deed.COMMITS && event.node().equals(node));
-        return commit != null
-                && commit.nanos() < answer.invocation().timeNanos()
-                && !facts.restarted(node, commit.nanos(), nanos);
-    }
-
-    private @Nullable Step unappliedWrite() {
-        Entry entry = entry();
-        if (entry == null || !knewOfCommit()) {
-            return null;
-        }
-        String words =
-                "%s had committed the write as %s, but its answer lacks the effect."
-                        .formatted(node, entry);
-        return Step.likely(node, nanos, Rules.APPLY, words, Concern.APPLY, Concern.READ)
-                .about(entry);
-    }
-
-    private @Nullable Step localRead() {
-        Role role = facts.role(node, nanos);
-        if (role == null || role.role().isEmpty() || role.isSilence()) {
-            return null;
-        }
-        if (!role.isLeader() && answer.isRead() && write() != null) {
-            return read(node + " answered the read itself.");
-        }
-        HistoryEvent call = answer.invocation();
-        return role.isLeader() && logs.events().findAny().isPresent()
-                ? Step.likely(
-                        node,
-                        nanos,
-                        Rules.ANSWERS,
-                        "%s gave the wrong answer to this %s, and the logs show no cause."
-                                .formatted(node, call.f()),
-                        Concern.APPLY,
-                        Concern.READ)
-                : null;
-    }
-
-    private Step read(String words) {
-        return Step.likely(node, nanos, Rules.READS, words, Concern.READ).about(entry());
     }
 }

@@ -249,6 +249,20 @@ enum Concern {
             function(4, "snap"),
             line(1, "<commit>|applied"),
             line(-4, "<next>")),
+    SNAPSHOT_ANSWER(
+            "handles the answer to a snapshot",
+            7,
+            sets(4, "<next>", ""),
+            function(3, "snap"),
+            line(3, "lastincluded|snap").in(Scope.SAME_LINE)),
+    CHANGE_MEMBERS(
+            "begins a change of members",
+            7,
+            line(3, "^if\\b"),
+            function(
+                    4,
+                    "change(?:cluster|config|member|peer)|(?:config|conf|member\\w*)change|remove(?:server|peer|member|voter)"),
+            line(1, "pending|inprogress|applied|<commit>")),
     DROPPED_SNAPSHOT(
             "saves the state without the snapshot",
             4,

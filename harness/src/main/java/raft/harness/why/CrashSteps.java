@@ -45,11 +45,19 @@ final class CrashSteps {
     }
 
     Step find() {
+        long workedNanos = evidence.lastWorkNanos(node, nanos);
+        FaultSpan ending = evidence.facts().ending(node, workedNanos, nanos);
         Step hidden = new AppendSteps(evidence, nanos).beforeCrash(node);
         if (hidden != null) {
             return hidden;
         }
-        Sent last = messages.lastReceived(node, nanos, this::isRecent);
+        // A node that has sent nothing since its restart has not handled a message either.
+        boolean isStarting =
+                ending != null
+                        && messages.lastSent(
+                                        node, nanos, sent -> sent.nanos() > ending.healAskedNanos())
+                                == null;
+        Sent last = isStarting ? null : messages.lastReceived(node, nanos, this::isRecent);
         return Step.likely(
                         node,
                         nanos,
@@ -57,7 +65,8 @@ final class CrashSteps {
                         crash.claim(),
                         indexSources().toArray(Concern[]::new))
                 .proven()
-                .shownBy(Stream.ofNullable(last).toList());
+                .shownBy(Stream.ofNullable(last).toList())
+                .after(ending);
     }
 
     private boolean isRecent(Sent sent) {

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /**
  * The explanation of a violation, as the field "diagnosis" of JSON output. Times are seconds since
@@ -19,6 +20,7 @@ import java.util.Locale;
  * @param messages those around the step
  * @param output the lines that the involved nodes printed around the step
  * @param exceptions all different ones, the most suspicious first
+ * @param stacks the threads of a silent node that are in the user's code, the most suspicious first
  * @param pointers the most likely first
  * @param surroundings the leaders and the active faults, one sentence each
  * @param missing what would tell more, one sentence each
@@ -33,6 +35,7 @@ public record Diagnosis(
         List<Message> messages,
         List<Line> output,
         List<Trace> exceptions,
+        List<Stack> stacks,
         List<Pointer> pointers,
         List<String> surroundings,
         List<String> missing) {
@@ -57,6 +60,33 @@ public record Diagnosis(
         }
     }
 
+    /** What a node does while a stuck cluster waits for it. */
+    public enum Behaviour {
+        SILENT("is silent"),
+        REPEATS("repeats one exchange"),
+        REFUSES("refuses");
+
+        private final String words;
+
+        Behaviour(String words) {
+            this.words = words;
+        }
+
+        @JsonValue
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** Returns the sentence that stands in for a missing step, or "". */
+    public String withoutStep() {
+        return step != null
+                ? ""
+                : kind == Kind.STALL
+                        ? "The records do not show which node the cluster waits for."
+                        : "The records show no step that broke a rule.";
+    }
+
     /**
      * The first step that broke a rule.
      *
@@ -64,6 +94,7 @@ public record Diagnosis(
      * @param words what the node did; "" if {@link Diagnosis#words} says that
      * @param requirement what the rule asks for; "" if its name says that
      * @param knew the node's last known state before the step
+     * @param behaviour null unless a stuck cluster waits for the node
      */
     public record WrongStep(
             String node,
@@ -72,9 +103,13 @@ public record Diagnosis(
             String requirement,
             boolean isProven,
             String words,
-            String knew) {
+            String knew,
+            @Nullable Behaviour behaviour) {
         /** Names the node, the time and the rule. */
         public String title() {
+            if (behaviour != null) {
+                return "The cluster waits for %s, which %s".formatted(node, behaviour.words);
+            }
             if (requirement.isEmpty()) {
                 return "Its last step: " + node + " at " + time(seconds);
             }
@@ -132,8 +167,7 @@ public record Diagnosis(
      *
      * @param seconds when it first came; null if the output has no times
      * @param place file and line, or ""
-     * @param isSuspicious whether it was uncaught, came before the failure, and is not about the
-     *     network
+     * @param isSuspicious whether it may have caused the failure
      */
     public record Trace(
             @Nullable Double seconds,
@@ -153,11 +187,35 @@ public record Diagnosis(
     }
 
     /**
+     * Threads of one node that stand at the same place.
+     *
+     * @param holdsLock whether the source suggests that they hold a lock
+     * @param frames those in the user's source, the innermost first
+     */
+    public record Stack(int count, boolean awaitsLock, boolean holdsLock, List<Pointer> frames) {
+        /** Says how many threads stand where. */
+        public String words() {
+            return count
+                    + (awaitsLock ? " waiting for a lock at " : " at ")
+                    + frames.getFirst().place()
+                    + frames.stream()
+                            .skip(1)
+                            .filter(frame -> !frame.function().isEmpty())
+                            .map(frame -> " ← " + frame.function() + "()")
+                            .collect(Collectors.joining());
+        }
+    }
+
+    /**
      * A place in the user's source that may have the mistake. It is a guess from names.
      *
      * @param reason what the code there does
      */
     public record Pointer(String file, int line, String function, String text, String reason) {
+        Pointer because(String other) {
+            return new Pointer(file, line, function, text, other);
+        }
+
         /** Names the file, the line and the function. */
         public String place() {
             return file + ":" + line + (function.isEmpty() ? "" : " " + function + "()");

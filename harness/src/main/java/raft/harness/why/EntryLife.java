@@ -1,6 +1,7 @@
 package raft.harness.why;
 
 import raft.checker.WrongAnswer.Call;
+import raft.harness.cluster.Gist;
 import raft.harness.why.Diagnosis.Line;
 import raft.harness.why.Logs.Deed;
 import raft.harness.why.Logs.Event;
@@ -10,10 +11,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Tells the life of one entry, and nothing of the others except its rivals. */
 final class EntryLife {
-    private static final int LINES_MAX = 8;
+    private static final int LINES_MAX = 12;
     private static final int CONTENT_CHARS_MAX = 40;
 
     /** Later events still show how the story ended. */
@@ -66,6 +68,8 @@ final class EntryLife {
         logs.rivals(entry)
                 .filter(rival -> rival.term() > entry.term() || logs.isCommitted(rival))
                 .forEach(rival -> addRival(logs, rival, lines));
+        addSnapshots(evidence, entry, failureNanos, lines);
+        addMembers(evidence, entry, failureNanos, lines);
         String content = Words.harmless(Writes.readable(logs.content(entry)));
         return new Diagnosis.Life(
                 entry.index(),
@@ -78,6 +82,98 @@ final class EntryLife {
                         .sorted(Comparator.comparingDouble(Line::seconds))
                         .limit(LINES_MAX)
                         .toList());
+    }
+
+    /** Adds the first snapshot of each node that may cover the entry. */
+    private static void addSnapshots(
+            Evidence evidence, Entry entry, long untilNanos, List<Line> lines) {
+        long bornNanos = evidence.logs().of(entry).getFirst().nanos();
+        for (String node : evidence.facts().nodes()) {
+            evidence.messages().stream()
+                    .filter(sent -> sent.is(Gist.Kind.SNAPSHOT) && sent.to().equals(node))
+                    .filter(
+                            sent ->
+                                    sent.arrivedNanos() >= bornNanos
+                                            && sent.arrivedNanos() <= untilNanos)
+                    .filter(sent -> sent.index() == Sent.NONE || sent.index() >= entry.index())
+                    .findFirst()
+                    .ifPresent(
+                            sent ->
+                                    lines.add(
+                                            new Line(
+                                                    sent.arrivedNanos() / 1e9,
+                                                    node,
+                                                    node
+                                                            + " got a snapshot from "
+                                                            + sent.from()
+                                                            + (sent.index() == Sent.NONE
+                                                                    ? ""
+                                                                    : ", up to index "
+                                                                            + sent.index()))));
+            reports(evidence, node, "snapshot", bornNanos, untilNanos)
+                    .filter(change -> Logs.index(change) >= entry.index())
+                    .findFirst()
+                    .ifPresent(
+                            change ->
+                                    lines.add(
+                                            new Line(
+                                                    change.micros() / 1e6,
+                                                    node,
+                                                    node
+                                                            + " had a snapshot up to index "
+                                                            + Logs.index(change))));
+        }
+    }
+
+    /**
+     * Adds the changes of members, and the copies that each leader had when it committed at this
+     * index.
+     */
+    private static void addMembers(
+            Evidence evidence, Entry entry, long untilNanos, List<Line> lines) {
+        Logs logs = evidence.logs();
+        long bornNanos = logs.of(entry).getFirst().nanos();
+        for (String node : evidence.facts().nodes()) {
+            reports(evidence, node, "config", bornNanos, untilNanos)
+                    .findFirst()
+                    .ifPresent(
+                            change ->
+                                    lines.add(
+                                            new Line(
+                                                    change.micros() / 1e6,
+                                                    node,
+                                                    node
+                                                            + " reported "
+                                                            + Words.harmless(change.words()))));
+        }
+        Membership members = new Membership(evidence, bornNanos, untilNanos);
+        lines.addAll(members.lines());
+        for (Entry one : Stream.concat(Stream.of(entry), logs.rivals(entry)).toList()) {
+            Event commit = logs.first(one, event -> event.deed() == Deed.COMMITS);
+            if (commit != null && members.isChanging()) {
+                List<String> holders =
+                        evidence.facts().nodes().stream()
+                                .filter(node -> logs.has(node, one, commit.nanos() + 1))
+                                .toList();
+                lines.add(
+                        new Line(
+                                commit.nanos() / 1e9,
+                                commit.node(),
+                                commit.node()
+                                        + " could count the copies of "
+                                        + Words.list(holders)));
+            }
+        }
+    }
+
+    private static Stream<Change> reports(
+            Evidence evidence, String node, String topic, long fromNanos, long toNanos) {
+        return evidence.facts().changes().getOrDefault(node, List.of()).stream()
+                .filter(
+                        change ->
+                                change.topic().equals(topic)
+                                        && change.micros() * 1000 >= fromNanos
+                                        && change.micros() * 1000 <= toNanos);
     }
 
     private static boolean isOfAuthor(Facts facts, Event event) {

@@ -68,6 +68,10 @@ final class Exchanges {
         return all.stream().anyMatch(sent -> sent.is(Kind.APPEND) || sent.is(Kind.VOTE_REQUEST));
     }
 
+    boolean areHeartbeatsAnswered() {
+        return accepted.stream().anyMatch(one -> one.request().isHeartbeat());
+    }
+
     /** Returns the program's own words for each of the paper's. */
     Map<String, Set<String>> names() {
         return names;

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /**
  * All that was recorded about a failed run. Every list may be empty, except the failures.
@@ -21,6 +22,7 @@ import java.util.SortedMap;
  * @param messages in the order in which they were sent
  * @param changes empty if the messages say more about the logs
  * @param starts when each node's process was started
+ * @param threadDumps what each node printed when it was asked for its stacks after a stall
  * @param project null if the source of the nodes is not the user's
  */
 public record Facts(
@@ -36,6 +38,7 @@ public record Facts(
         Map<String, List<Long>> starts,
         List<Printed> output,
         List<Thrown> exceptions,
+        Map<String, String> threadDumps,
         Coverage coverage,
         @Nullable Project project) {
     /**
@@ -94,6 +97,33 @@ public record Facts(
                 .filter(FaultSpan::isPowerLoss)
                 .findFirst()
                 .orElse(all.isEmpty() ? null : all.getLast());
+    }
+
+    /** Returns the operations that succeeded between two moments. */
+    Stream<HistoryEvent> successes(long fromNanos, long toNanos) {
+        return events.stream()
+                .dropWhile(event -> event.timeNanos() <= fromNanos)
+                .takeWhile(event -> event.timeNanos() <= toNanos)
+                .filter(
+                        event ->
+                                event.type() == HistoryEvent.Type.OK
+                                        && event.process() != HistoryEvent.NEMESIS);
+    }
+
+    boolean tookWrite(long fromNanos, long toNanos) {
+        return successes(fromNanos, toNanos).anyMatch(event -> !event.f().equals("read"));
+    }
+
+    /** Returns whether a fault may have kept two nodes from talking at a moment. */
+    boolean maySeparate(String one, String other, long nanos) {
+        return faults.stream()
+                .anyMatch(fault -> fault.mayBeActive(nanos, nanos) && fault.separates(one, other));
+    }
+
+    /** Unlike {@link #isCutOff}, this counts unproven faults, and all nodes as members. */
+    boolean mayLackMajority(String node, long nanos) {
+        return 2 * nodes().stream().filter(other -> !maySeparate(node, other, nanos)).count()
+                <= roles.size();
     }
 
     /** Returns whether a node was started again between two moments. */

@@ -82,14 +82,19 @@ public record FaultSpan(
 
     /** Returns whether the cluster may have had other members at some moment between two others. */
     boolean mayChangeMembers(long fromNanos, long toNanos) {
-        return askedNanos <= toNanos
-                && !isHealedAt(fromNanos)
-                && !status.equals("skipped")
-                && Stream.of(FaultKind.values())
-                        .anyMatch(
-                                kind ->
-                                        kind.family() == FaultKind.Family.MEMBERSHIP
-                                                && kind.label().equals(kind()));
+        return mayBeActive(fromNanos, toNanos) && isOf(FaultKind.Family.MEMBERSHIP);
+    }
+
+    /**
+     * Returns whether the fault may have had an effect between two moments, with or without proof.
+     */
+    boolean mayBeActive(long fromNanos, long toNanos) {
+        return askedNanos <= toNanos && !isHealedAt(fromNanos) && !status.equals("skipped");
+    }
+
+    boolean isOf(FaultKind.Family family) {
+        return Stream.of(FaultKind.values())
+                .anyMatch(kind -> kind.family() == family && kind.label().equals(kind()));
     }
 
     /** Returns whether the fault lets no request and answer pass between two nodes. */

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -21,7 +20,6 @@ import java.util.stream.Stream;
 public final class Inquiry {
     public static final String DURING_START = "This happened during the start, without any fault.";
 
-    private static final int POINTERS_MAX = 3;
     private static final int RULES_NAMED = 2;
     private static final int MESSAGES_AROUND = 8;
 
@@ -43,11 +41,12 @@ public final class Inquiry {
         this.evidence = Evidence.of(facts);
         this.symptom = Symptom.of(evidence);
         this.failure = symptom.failure();
-        this.step = findStep();
+
         this.pointers =
                 facts.project() == null
                         ? null
                         : new Pointers(facts.project(), evidence.messages().names());
+        this.step = findStep();
     }
 
     /** Returns the failure that the diagnosis starts from. */
@@ -73,7 +72,7 @@ public final class Inquiry {
                     answer != null && !answer.node().isEmpty()
                             ? new ClientSteps(evidence, answer, symptom.wrong()).find()
                             : failure.rule().isLiveness()
-                                    ? new StallSteps(evidence, failure.toNanos()).find()
+                                    ? ofStall()
                                     : failure.isOfProcess() ? beforeCrash() : null;
             if (step != null || broken == null) {
                 return step;
@@ -106,32 +105,91 @@ public final class Inquiry {
 
     /** Returns the explanation. */
     public Diagnosis diagnosis() {
-        List<OwnWords.Found> exceptions = OwnWords.exceptions(facts, failure, pointers);
+        List<Exceptions.Found> exceptions = new Exceptions(evidence, failure, node()).all(pointers);
+        List<Diagnosis.Stack> stacks = stacks();
+        Background background = new Background(evidence, failure, step);
+        boolean usesLibrary =
+                pointers != null
+                        && (!facts.messages().isEmpty()
+                                || !Leadership.upTo(facts.roles(), Long.MAX_VALUE).isEmpty())
+                        && !pointers.hasRaft();
         long nanos = step == null ? failure.toNanos() : step.nanos();
         Entry entry = entry();
-        List<Pointer> places = pointers(exceptions);
+        List<Pointer> places =
+                pointers == null
+                        ? List.of()
+                        : new Leads(pointers, failure, step, usesLibrary).best(exceptions, stacks);
         return new Diagnosis(
                 symptom.kind(),
                 symptom.words(),
                 (symptom.others() + " " + otherRules()).strip(),
                 step == null ? null : wrongStep(step),
-                situation(),
+                background.words(),
                 entry == null
                         ? null
                         : EntryLife.of(evidence, entry, Math.max(nanos, failure.toNanos())),
                 messages(nanos),
                 failure.hasMoment() ? OwnWords.around(facts, involved(), nanos) : List.of(),
-                exceptions.stream().map(OwnWords.Found::trace).toList(),
+                exceptions.stream().map(Exceptions.Found::trace).toList(),
+                stacks,
                 places,
-                Surroundings.of(facts, failure),
-                missing(places));
+                Surroundings.of(facts, failure, background.ending()),
+                missing(places, usesLibrary));
+    }
+
+    /**
+     * Returns the node in question, or "". The finding of a stall names the nodes that were cut
+     * off.
+     */
+    private String node() {
+        return step != null
+                ? step.node()
+                : failure.rule().equals(Rules.LIVENESS) ? "" : failure.node();
+    }
+
+    private List<Diagnosis.Stack> stacks() {
+        return pointers == null || step == null || step.behaviour() != Diagnosis.Behaviour.SILENT
+                ? List.of()
+                : Stacks.of(facts.threadDumps().getOrDefault(step.node(), ""), pointers);
+    }
+
+    /** The stacks may show a deadlock where the messages show nothing. */
+    private @Nullable Step ofStall() {
+        Step shown = new StallSteps(evidence, failure.toNanos()).find();
+        if (shown != null || pointers == null) {
+            return shown;
+        }
+        for (String node : new Standstill(evidence, failure.toNanos()).present) {
+            List<Diagnosis.Stack> stacks =
+                    Stacks.of(facts.threadDumps().getOrDefault(node, ""), pointers);
+            int count =
+                    stacks.stream()
+                            .filter(Diagnosis.Stack::awaitsLock)
+                            .mapToInt(Diagnosis.Stack::count)
+                            .sum();
+            if (count >= Standstill.REPEATS_MIN && !Stacks.blockers(stacks).isEmpty()) {
+                return Step.likely(
+                                node,
+                                failure.toNanos(),
+                                Rules.LIVENESS,
+                                "%d threads of %s wait for a lock.".formatted(count, node))
+                        .stalling(Diagnosis.Behaviour.SILENT);
+            }
+        }
+        return null;
     }
 
     private String otherRules() {
         List<String> names =
                 facts.failures().stream()
                         .filter(one -> !one.isOfHistory() && !one.rule().equals(failure.rule()))
-                        .filter(one -> step == null || !one.claim().equals(step.words()))
+                        .filter(
+                                one ->
+                                        step == null
+                                                || !(one.claim().equals(step.words())
+                                                        || one.rule()
+                                                                .name()
+                                                                .equals(step.rule().name())))
                         .map(one -> one.rule().name())
                         .distinct()
                         .toList();
@@ -149,7 +207,8 @@ public final class Inquiry {
                 Rules.speaksForItself(step.rule()) ? "" : step.rule().requirement(),
                 step.isProven(),
                 step.words().equals(symptom.words()) ? "" : step.words(),
-                isAboutClient(step) ? "" : KnownState.before(evidence, step));
+                step.isAboutClient() ? "" : KnownState.before(evidence, step),
+                step.behaviour());
     }
 
     /** Returns the entry of the write that a client misses, or else that of the step. */
@@ -165,40 +224,8 @@ public final class Inquiry {
                 .orElse(null);
     }
 
-    /** For such a step, the node's role and the faults say more than its log. */
-    private static boolean isAboutClient(Step step) {
-        return List.of(Rules.READS, Rules.ANSWERS_AFTER_COMMIT, Rules.REFUSED_MEANS_NEVER)
-                .contains(step.rule());
-    }
-
-    /** Most steps are wrong whatever the network does. Then an active fault is only noise. */
-    private String situation() {
-        if (step != null && step.nanos() < 0) {
-            return DURING_START;
-        }
-        if (step != null && step.ending() != null) {
-            return step.ending().words() + ".";
-        }
-        if (step != null && !isAboutClient(step)) {
-            return "";
-        }
-        FaultSpan ending =
-                step == null
-                        ? facts.ending(failure.node(), failure.fromNanos(), failure.toNanos())
-                        : null;
-        if (ending != null) {
-            return ending.words() + ".";
-        }
-        return step != null
-                ? Situation.of(facts.roles(), facts.faults(), step.node(), step.nanos())
-                : failure.node().isEmpty() || !failure.hasMoment()
-                        ? ""
-                        : Situation.of(
-                                facts.roles(), facts.faults(), failure.node(), failure.toNanos());
-    }
-
     private Set<String> involved() {
-        Set<String> nodes = new TreeSet<>(List.of(step == null ? failure.node() : step.node()));
+        Set<String> nodes = new TreeSet<>(List.of(node()));
         if (step != null) {
             step.messages().forEach(sent -> nodes.addAll(List.of(sent.from(), sent.to())));
         }
@@ -210,7 +237,7 @@ public final class Inquiry {
 
     /** Returns the messages that show the step, and the node's last ones before it. */
     private List<Message> messages(long nanos) {
-        String node = step == null ? failure.node() : step.node();
+        String node = node();
         List<Sent> proof = step == null ? List.of() : step.messages();
         Set<String> seen = new HashSet<>();
         Stream<Sent> before =
@@ -220,7 +247,11 @@ public final class Inquiry {
                                         failure.hasMoment()
                                                 && sent.nanos() <= nanos + 999_999
                                                 && sent.nanos() > nanos - JUDGES_LAG_NANOS)
-                        .filter(sent -> sent.from().equals(node) || sent.to().equals(node))
+                        .filter(
+                                sent ->
+                                        node.isEmpty()
+                                                || sent.from().equals(node)
+                                                || sent.to().equals(node))
                         .filter(sent -> seen.add(sent.from() + sent.to() + sent.words()))
                         .limit(MESSAGES_AROUND);
         return Stream.concat(proof.stream(), before)
@@ -241,59 +272,7 @@ public final class Inquiry {
                 .toList();
     }
 
-    /**
-     * An exception is a better lead than a step that is only likely, unless it follows that step.
-     */
-    private List<Pointer> pointers(List<OwnWords.Found> exceptions) {
-        if (pointers == null) {
-            return List.of();
-        }
-        List<Pointer> ofStep =
-                step == null
-                        ? List.of()
-                        : step.concerns().stream()
-                                .map(pointers::of)
-                                .filter(Objects::nonNull)
-                                .toList();
-        List<Pointer> thrown =
-                exceptions.stream()
-                        .filter(one -> one.trace().isSuspicious())
-                        .map(OwnWords.Found::places)
-                        .filter(places -> !places.isEmpty())
-                        .findFirst()
-                        .orElse(List.of());
-        boolean stepLeads =
-                step != null
-                        && !(failure.isOfProcess() && step.rule().equals(failure.rule()))
-                        && (step.isProven()
-                                || failure.isOfProcess()
-                                || exceptions.stream()
-                                        .map(OwnWords.Found::trace)
-                                        .noneMatch(this::precedesStep));
-        Set<List<String>> functions = new HashSet<>();
-        return Stream.of(
-                        ofStep.stream().limit(stepLeads ? POINTERS_MAX - 1 : 0),
-                        thrown.stream(),
-                        ofStep.stream())
-                .flatMap(some -> some)
-                .filter(
-                        place ->
-                                functions.add(
-                                        List.of(
-                                                place.file(),
-                                                place.function(),
-                                                Integer.toString(place.line() / 40))))
-                .limit(POINTERS_MAX)
-                .toList();
-    }
-
-    private boolean precedesStep(Diagnosis.Trace trace) {
-        Double seconds = trace.seconds();
-        return trace.isSuspicious()
-                && (seconds == null || step == null || seconds < step.nanos() / 1e9);
-    }
-
-    private List<String> missing(List<Pointer> places) {
+    private List<String> missing(List<Pointer> places, boolean usesLibrary) {
         List<String> hints = new ArrayList<>();
         if (!facts.coverage().isOwnRun()) {
             return List.of(
@@ -312,6 +291,10 @@ public final class Inquiry {
             hints.add(
                     pointers.hasSource()
                             ? "No place in the source has the usual names for this step."
+                                    + (usesLibrary
+                                            ? " If a library does the work, put its source into the"
+                                                    + " test's working folder."
+                                            : "")
                             : "With the source of the nodes in the test's working folder, the lab"
                                     + " could point into it.");
         }

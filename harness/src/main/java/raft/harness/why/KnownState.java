@@ -35,6 +35,16 @@ final class KnownState {
         if (role == null || role.term() == 0 || role.role().isEmpty() || role.sampled()) {
             return "";
         }
+        // The lab does not see every change of role, but the messages may show that it has missed
+        // one.
+        if (evidence.messages()
+                        .lastSent(
+                                node,
+                                nanos,
+                                sent -> !sent.is(Kind.PRE_VOTE) && sent.term() > role.term())
+                != null) {
+            return "";
+        }
         // A refusal in a new term does not show whether its sender is a follower.
         boolean isShown =
                 !role.role().equals("follower")
@@ -62,9 +72,25 @@ final class KnownState {
             parts.add("voted for " + vote.to());
         }
         var last = evidence.logs().before(node, nanos).lastEntry();
-        if (last != null) {
+        if (last != null && last.getValue() > role.term()) {
+            return "";
+        }
+        if (last != null && !hasNewerSnapshot(evidence, node, nanos)) {
             parts.add("log up to " + new Entry(last.getKey(), last.getValue()));
         }
         return isShown || parts.size() > 1 ? String.join(", ", parts) : "";
+    }
+
+    private static boolean hasNewerSnapshot(Evidence evidence, String node, long nanos) {
+        Sent snapshot =
+                evidence.messages().lastReceived(node, nanos, sent -> sent.is(Kind.SNAPSHOT));
+        return snapshot != null
+                && evidence.logs()
+                        .events()
+                        .noneMatch(
+                                event ->
+                                        event.node().equals(node)
+                                                && event.nanos() > snapshot.arrivedNanos()
+                                                && event.nanos() < nanos);
     }
 }

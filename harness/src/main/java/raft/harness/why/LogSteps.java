@@ -68,8 +68,16 @@ final class LogSteps {
         String words =
                 "%s had the committed %s, but restarted without it."
                         .formatted(event.node(), event.entry());
-        FaultSpan ending =
-                facts.ending(event.node(), event.nanos() - 2_000_000, event.nanos() + 1_000_000);
+        long aliveNanos =
+                logs.events()
+                        .filter(
+                                one ->
+                                        one.node().equals(event.node())
+                                                && one.nanos() < event.nanos())
+                        .mapToLong(Event::nanos)
+                        .max()
+                        .orElse(0);
+        FaultSpan ending = facts.ending(event.node(), aliveNanos, event.nanos() + 1_000_000);
         boolean lostPower = ending != null && ending.isPowerLoss();
         return Step.likely(
                         event.node(),
@@ -218,7 +226,7 @@ final class LogSteps {
                     messages.lastReceived(candidate, vote.nanos(), sent -> sent.is(Kind.SNAPSHOT))
                             != null;
             Entry claimed = request.named();
-            if (hadSnapshot && (claimed == null || Entry.BY_AGE.compare(claimed, entry) >= 0)) {
+            if (claimed == null ? hadSnapshot : Entry.BY_AGE.compare(claimed, entry) >= 0) {
                 continue;
             }
             if (wins

@@ -151,10 +151,15 @@ final class Logs {
                 later.stream()
                         .takeWhile(change -> change.micros() * 1000 == nanos)
                         .filter(change -> List.of("log", "snapshot").contains(change.topic()))
-                        .mapToLong(change -> number(change.value().split("/", -1)[0]))
+                        .mapToLong(Logs::index)
                         .max()
                         .orElse(0);
         drop(node, end + 1, Deed.FORGETS, nanos);
+    }
+
+    /** Returns the index of a reported entry, or the last one of a reported snapshot. */
+    static long index(Change change) {
+        return number(change.value().split("/", -1)[0]);
     }
 
     private static @Nullable Entry entry(Change change) {

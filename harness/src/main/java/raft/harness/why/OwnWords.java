@@ -1,18 +1,11 @@
 package raft.harness.why;
 
-import org.jspecify.annotations.Nullable;
-
 import raft.harness.why.Diagnosis.Line;
-import raft.harness.why.Diagnosis.Pointer;
-import raft.harness.why.Diagnosis.Trace;
 import raft.harness.why.Facts.Printed;
-import raft.harness.why.Facts.Thrown;
 
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,11 +14,11 @@ import java.util.stream.Collectors;
 /** Chooses what to quote from the nodes' output. */
 final class OwnWords {
     private static final int LINES_MAX = 8;
-    private static final int EXCEPTIONS_MAX = 20;
+
     private static final long BEFORE_NANOS = 2_000_000_000L;
 
     /** A line is stamped a little after it was printed, and fast clocks stretch that. */
-    private static final long AFTER_NANOS = 100_000_000;
+    static final long AFTER_NANOS = 100_000_000;
 
     private static final Pattern OWN_TIME =
             Pattern.compile(
@@ -38,17 +31,6 @@ final class OwnWords {
             Pattern.compile(
                     "(?i)leader|primary|vot|elect|candidate|error|warn|fail|trunc|roll"
                             + " ?back|recover|start");
-
-    /** Faults provoke these in every program. */
-    private static final Pattern OF_NETWORK =
-            Pattern.compile(
-                    "(?i)connect|socket|broken ?pipe|timeout|timed"
-                        + " out|EOF|unavailable|unreachable|refused|deadline|cancel|interrupt|ECONN");
-
-    /**
-     * @param places its frames in the user's source, the innermost first
-     */
-    record Found(Trace trace, List<Pointer> places) {}
 
     private OwnWords() {}
 
@@ -100,62 +82,5 @@ final class OwnWords {
         return line.startsWith("{") && message.find()
                 ? Words.harmless(message.group(1))
                 : OWN_TIME.matcher(Words.harmless(line)).replaceFirst("");
-    }
-
-    /**
-     * Returns the different exceptions. Suspicious ones come first, above all those of one node.
-     *
-     * @param pointers null if there is no source
-     */
-    static List<Found> exceptions(Facts facts, Failure failure, @Nullable Pointers pointers) {
-        Map<List<Object>, List<Thrown>> groups =
-                facts.exceptions().stream()
-                        .sorted(
-                                Comparator.comparing(
-                                                (Thrown one) -> !one.node().equals(failure.node()))
-                                        .thenComparingLong(Thrown::nanos))
-                        .collect(
-                                Collectors.groupingBy(
-                                        OwnWords::likeness,
-                                        LinkedHashMap::new,
-                                        Collectors.toList()));
-        return groups.values().stream()
-                .map(same -> found(same, failure, pointers))
-                .sorted(Comparator.comparing(found -> !found.trace.isSuspicious()))
-                .limit(EXCEPTIONS_MAX)
-                .toList();
-    }
-
-    private static List<Object> likeness(Thrown thrown) {
-        return List.of(
-                thrown.words().replaceAll("\\d+", ""),
-                Frames.of(thrown.trace()).stream().limit(1).toList());
-    }
-
-    private static Found found(List<Thrown> same, Failure failure, @Nullable Pointers pointers) {
-        Thrown first = same.getFirst();
-        List<Frames.Frame> frames = Frames.of(first.trace());
-        List<Pointer> places = pointers == null ? List.of() : pointers.of(frames);
-        String place =
-                !places.isEmpty()
-                        ? places.getFirst().file() + ":" + places.getFirst().line()
-                        : frames.stream()
-                                .min(Comparator.comparing(Frames.Frame::isOfLibrary))
-                                .map(Frames.Frame::toString)
-                                .orElse("");
-        boolean isSuspicious =
-                first.isUncaught()
-                        && first.nanos() <= failure.toNanos() + AFTER_NANOS
-                        && (failure.isOfProcess() || !OF_NETWORK.matcher(first.words()).find());
-        Double seconds = first.nanos() == Thrown.UNKNOWN_TIME ? null : first.nanos() / 1e9;
-        return new Found(
-                new Trace(
-                        seconds,
-                        first.node(),
-                        Words.harmless(first.words()),
-                        Words.harmless(place),
-                        same.size(),
-                        isSuspicious),
-                places);
     }
 }

@@ -8,6 +8,7 @@ import raft.harness.why.SourceFile.Line;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,10 +33,23 @@ final class Pointers {
 
     private record Place(SourceFile file, Line line, double score) {}
 
+    /** Source without any of these only wraps a library. */
+    private static final List<Concern> CORE =
+            List.of(
+                    Concern.START_ELECTION,
+                    Concern.COMPARE_LOGS,
+                    Concern.GRANT_VOTE,
+                    Concern.COUNT_VOTES,
+                    Concern.MATCH_CHECK,
+                    Concern.APPEND_ANSWER,
+                    Concern.SEND_APPEND,
+                    Concern.COMMIT);
+
     private final Project project;
     private final Map<String, Set<String>> names;
     private final List<Path> files;
     private final List<SourceFile> sources;
+    private final Map<Path, SourceFile> parsed = new HashMap<>();
 
     /**
      * @param names the program's own words for each of the paper's
@@ -49,6 +63,11 @@ final class Pointers {
 
     boolean hasSource() {
         return !sources.isEmpty();
+    }
+
+    /** Returns whether the source seems to implement Raft itself. */
+    boolean hasRaft() {
+        return CORE.stream().anyMatch(concern -> of(concern) != null);
     }
 
     /** Returns the best place of a concern, or null if none is good enough. */
@@ -148,13 +167,9 @@ final class Pointers {
      */
     List<Pointer> of(List<Frames.Frame> frames) {
         List<Pointer> found = new ArrayList<>();
-        for (Frames.Frame frame : frames) {
-            Path path = frame.isOfLibrary() ? null : frame.among(files, project.root());
-            SourceFile file = path == null ? null : SourceFile.of(path, Project.text(path));
-            if (file == null || frame.line() > file.lines().size()) {
-                continue;
-            }
-            Line line = file.lines().get(frame.line() - 1);
+        for (Place place : places(frames)) {
+            SourceFile file = place.file;
+            Line line = place.line;
             String reason = found.isEmpty() ? "threw the exception" : "is further up its stack";
             found.add(pointer(file, line, reason));
             if (!isInHelper(file, line)) {
@@ -162,6 +177,52 @@ final class Pointers {
             }
         }
         return found.stream().limit(2).toList();
+    }
+
+    /** Returns all frames of a stack that lie in the project. */
+    List<Pointer> all(List<Frames.Frame> frames) {
+        return places(frames).stream().map(place -> pointer(place.file, place.line, "")).toList();
+    }
+
+    /** Returns whether a function of a stack seems to have taken a lock before its present line. */
+    boolean holdsLock(List<Frames.Frame> frames) {
+        return places(frames).stream().anyMatch(place -> isLocked(place.file, place.line));
+    }
+
+    /** Only the lines on the way to this one count, and not those of a finished block. */
+    private static boolean isLocked(SourceFile file, Line line) {
+        int indent = line.indent();
+        for (Line other : near(file, line, line.number(), -1).reversed()) {
+            String code = other.code();
+            if (code.isEmpty() || other.indent() > indent) {
+                continue;
+            }
+            boolean encloses = other.indent() < indent;
+            if (UNLOCK.matcher(code).find() || (encloses && code.startsWith("go func"))) {
+                return false;
+            }
+            if (LOCK.matcher(code).find() && (encloses || !code.matches(".*[:{]"))) {
+                return true;
+            }
+            indent = other.indent();
+        }
+        return false;
+    }
+
+    private List<Place> places(List<Frames.Frame> frames) {
+        List<Place> places = new ArrayList<>();
+        for (Frames.Frame frame : frames) {
+            Path path = frame.isOfLibrary() ? null : frame.among(files, project.root());
+            SourceFile file =
+                    path == null
+                            ? null
+                            : parsed.computeIfAbsent(
+                                    path, one -> SourceFile.of(one, Project.text(one)));
+            if (file != null && frame.line() <= file.lines().size()) {
+                places.add(new Place(file, file.lines().get(frame.line() - 1), 0));
+            }
+        }
+        return places;
     }
 
     private static boolean isInHelper(SourceFile file, Line line) {

@@ -83,6 +83,14 @@ final class RuleSteps {
                     Rules.COMMITTED_STAY,
                     Rules.ACKNOWLEDGED_WRITES);
 
+    /** The side of {@link Rules#ELECTION} that a leader without a candidacy has broken. */
+    private static final Rule STEP_DOWN =
+            new Rule(
+                    Rules.ELECTION.name(),
+                    "A leader that adopts a higher term must step down. It may send appends of that"
+                        + " term only if it wins its election (Raft paper, sections 5.1 and 5.2).",
+                    false);
+
     private final Evidence evidence;
     private final Facts facts;
     private final Exchanges messages;
@@ -122,8 +130,12 @@ final class RuleSteps {
 
     /** Returns whether an earlier step may be the cause of this failure. */
     static boolean mayBeConsequence(Failure failure) {
-        return CONSEQUENCES.contains(failure.rule())
+        return mayBeConsequence(failure.rule())
                 || (failure.rule().equals(Rules.LOG_MATCHING) && failure.proof().isEmpty());
+    }
+
+    static boolean mayBeConsequence(Rule rule) {
+        return CONSEQUENCES.contains(rule);
     }
 
     private Step step() {
@@ -141,6 +153,19 @@ final class RuleSteps {
                         : Math.max(
                                 shown.getLast().nanos(),
                                 failure.proof().isEmpty() ? failure.toNanos() : Long.MIN_VALUE);
+        Sent earlier = appendBeforeAdoption();
+        if (earlier != null) {
+            String words =
+                    "%s never asked for votes in term %d. It had led term %d, adopted the new term, and %s."
+                            .formatted(
+                                    node,
+                                    ledTerm(),
+                                    earlier.term(),
+                                    hasStopped(ledTerm())
+                                            ? "still sent an append"
+                                            : "did not step down");
+            return new Step(node, at, STEP_DOWN, words, true, shown, concerns(), null, null, null);
+        }
         return new Step(
                 node,
                 at,
@@ -154,7 +179,36 @@ final class RuleSteps {
                                 ? List.of(Concern.COMPARE_LOGS, Concern.UNSYNCED, SAVE)
                                 : concerns(),
                 entry(),
-                forgot || mayHaveLost ? ending : null);
+                forgot || failure.rule().equals(Rules.UP_TO_DATE) ? ending : null,
+                null);
+    }
+
+    /**
+     * Returns the last append of the node's earlier term, if it leads now without a candidacy; or
+     * null.
+     */
+    private @Nullable Sent appendBeforeAdoption() {
+        long term = ledTerm();
+        return isUnelected()
+                ? messages.lastSent(node, nanos, sent -> sent.is(Kind.APPEND) && sent.term() < term)
+                : null;
+    }
+
+    private boolean isUnelected() {
+        return failure.rule().equals(Rules.ELECTION)
+                && messages.areUnderstood()
+                && sentIn(ledTerm(), Kind.VOTE_REQUEST) == 0;
+    }
+
+    private long ledTerm() {
+        Role role = facts.role(node, nanos);
+        return !shown.isEmpty() && shown.getLast().is(Kind.APPEND)
+                ? shown.getLast().term()
+                : role == null ? Sent.NONE : role.term();
+    }
+
+    private boolean hasStopped(long term) {
+        return sentIn(term, Kind.APPEND) <= (long) STRAY_APPENDS_PER_NODE * facts.nodes().size();
     }
 
     /** Returns when the node made the promise that it broke; the breach, if that is unknown. */
@@ -232,12 +286,12 @@ final class RuleSteps {
         Rule rule = failure.rule();
         Role role = facts.role(node, nanos);
         long term = role == null ? Sent.NONE : role.term();
-        if (rule.equals(Rules.ELECTION) && messages.areUnderstood()) {
-            boolean endsWithAppend = !shown.isEmpty() && shown.getLast().is(Kind.APPEND);
-            long led = endsWithAppend ? shown.getLast().term() : term;
-            if (sentIn(led, Kind.VOTE_REQUEST) == 0) {
-                return ofUnelected(led);
-            }
+        if (isUnelected()) {
+            return ofUnelected(ledTerm());
+        }
+        if ((rule.equals(Rules.ONE_LEADER) || mayBeConsequence(failure))
+                && new Membership(evidence, nanos, nanos).isChanging()) {
+            return List.of(Concern.CHANGE_MEMBERS, Concern.MAJORITY, COUNT_VOTES);
         }
         if (rule.equals(Rules.UP_TO_DATE) && mayHaveTruncated()) {
             return facts.failures().stream()
@@ -312,9 +366,7 @@ final class RuleSteps {
 
     /** A node that leads without a candidacy has a faulty sender, or has not stepped down. */
     private List<Concern> ofUnelected(long term) {
-        boolean stopped =
-                sentIn(term, Kind.APPEND) <= (long) STRAY_APPENDS_PER_NODE * facts.nodes().size();
-        return stopped
+        return hasStopped(term)
                 ? List.of(
                         Concern.UNCHECKED_SENDER,
                         Concern.KEPT_ROLE,

@@ -7,6 +7,7 @@ import raft.harness.cluster.Gist.Kind;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.IntStream;
 
 /**
@@ -56,6 +57,19 @@ public record Sent(
         return gist == null ? NONE : number(gist.index());
     }
 
+    /** See {@link Gist#next}. */
+    long next() {
+        return gist == null ? NONE : number(gist.next());
+    }
+
+    boolean isHeartbeat() {
+        return is(Kind.APPEND) && end() == index();
+    }
+
+    boolean hasArrived() {
+        return arrivedNanos != LOST;
+    }
+
     long commit() {
         return gist == null ? NONE : number(gist.commit());
     }
@@ -97,6 +111,9 @@ public record Sent(
             return Words.harmless(type + " " + content);
         }
         List<String> parts = new ArrayList<>();
+        if (is(Kind.SNAPSHOT) && !type.toLowerCase(Locale.ROOT).contains("snap")) {
+            parts.add("a snapshot");
+        }
         if (gist.yes() != null) {
             parts.add(isYes() ? "yes" : "no");
         }
@@ -105,6 +122,9 @@ public record Sent(
         }
         if (index() != NONE) {
             parts.add(place(gist));
+        }
+        if (next() != NONE && index() == NONE) {
+            parts.add("next index " + next());
         }
         if (commit() != NONE) {
             parts.add("commit " + commit());

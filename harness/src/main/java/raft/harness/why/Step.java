@@ -1,8 +1,10 @@
 package raft.harness.why;
 
+import raft.harness.why.Diagnosis.Behaviour;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.judge.Rule;
+import raft.harness.judge.Rules;
 
 import java.util.List;
 
@@ -15,6 +17,7 @@ import java.util.List;
  * @param concerns the parts of a Raft that can have this mistake, the most likely first
  * @param entry the entry in question, if there is one
  * @param ending a fault after which the node had forgotten something
+ * @param behaviour null unless a stuck cluster waits for the node
  */
 record Step(
         String node,
@@ -25,24 +28,41 @@ record Step(
         List<Sent> messages,
         List<Concern> concerns,
         @Nullable Entry entry,
-        @Nullable FaultSpan ending) {
+        @Nullable FaultSpan ending,
+        Diagnosis.@Nullable Behaviour behaviour) {
     static Step likely(String node, long nanos, Rule rule, String words, Concern... concerns) {
-        return new Step(node, nanos, rule, words, false, List.of(), List.of(concerns), null, null);
+        return new Step(
+                node, nanos, rule, words, false, List.of(), List.of(concerns), null, null, null);
+    }
+
+    Step stalling(Diagnosis.Behaviour instead) {
+        return new Step(
+                node, nanos, rule, words, isProven, messages, concerns, entry, ending, instead);
+    }
+
+    /** For such a step, the node's role and the faults say more than its log. */
+    boolean isAboutClient() {
+        return List.of(Rules.READS, Rules.ANSWERS_AFTER_COMMIT, Rules.REFUSED_MEANS_NEVER)
+                .contains(rule);
     }
 
     Step proven() {
-        return new Step(node, nanos, rule, words, true, messages, concerns, entry, ending);
+        return new Step(
+                node, nanos, rule, words, true, messages, concerns, entry, ending, behaviour);
     }
 
     Step shownBy(List<Sent> shown) {
-        return new Step(node, nanos, rule, words, isProven, shown, concerns, entry, ending);
+        return new Step(
+                node, nanos, rule, words, isProven, shown, concerns, entry, ending, behaviour);
     }
 
     Step about(@Nullable Entry other) {
-        return new Step(node, nanos, rule, words, isProven, messages, concerns, other, ending);
+        return new Step(
+                node, nanos, rule, words, isProven, messages, concerns, other, ending, behaviour);
     }
 
     Step after(@Nullable FaultSpan fault) {
-        return new Step(node, nanos, rule, words, isProven, messages, concerns, entry, fault);
+        return new Step(
+                node, nanos, rule, words, isProven, messages, concerns, entry, fault, behaviour);
     }
 }

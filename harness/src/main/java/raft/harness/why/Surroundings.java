@@ -1,5 +1,7 @@
 package raft.harness.why;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.checker.history.Value;
 import raft.harness.faults.FaultWords;
 
@@ -10,7 +12,10 @@ import java.util.List;
 final class Surroundings {
     private Surroundings() {}
 
-    static List<String> of(Facts facts, Failure failure) {
+    /**
+     * @param behind an earlier fault that mattered, or null
+     */
+    static List<String> of(Facts facts, Failure failure, @Nullable FaultSpan behind) {
         if (!failure.hasMoment()) {
             return List.of();
         }
@@ -20,11 +25,12 @@ final class Surroundings {
                                 facts.roles(),
                                 failure.fromNanos() / 1000,
                                 failure.toNanos() / 1000));
-        words.addAll(activeFaults(facts, failure.fromNanos(), failure.toNanos()));
+        words.addAll(activeFaults(facts, failure.fromNanos(), failure.toNanos(), behind));
         return words;
     }
 
-    private static List<String> activeFaults(Facts facts, long fromNanos, long toNanos) {
+    private static List<String> activeFaults(
+            Facts facts, long fromNanos, long toNanos, @Nullable FaultSpan behind) {
         List<String> words = new ArrayList<>();
         FaultSpan lastEvent = null;
         for (FaultSpan fault : facts.faults()) {
@@ -35,7 +41,7 @@ final class Surroundings {
             }
             if (fault.isSingleEvent()) {
                 lastEvent = fault;
-            } else if (!fault.isHealedAt(fromNanos) || !fault.healed()) {
+            } else if (!fault.isHealedAt(fromNanos) || !fault.healed() || fault.equals(behind)) {
                 words.add(
                         sentences(
                                 fault,

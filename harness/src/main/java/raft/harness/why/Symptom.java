@@ -181,9 +181,13 @@ record Symptom(
                                                         answer.node(),
                                                         entry,
                                                         answer.end().timeNanos()));
+        FaultSpan ending = evidence.wipedOut(write, answer);
         boolean isLost =
                 (evidence.wasIsolated(write) && staysIsolated)
-                        || (seenAgain == null && evidence.wipedOut(write, answer) != null);
+                        || (seenAgain == null
+                                && ending != null
+                                && (ending.isPowerLoss()
+                                        || evidence.restartBeforeReplay(write, answer) == null));
         return isLost && !isKept ? wrong.as(WrongAnswer.Kind.LOST_WRITE) : wrong;
     }
 }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 
 /** Writes times, lists and quotes in the same way in all sentences. */
-final class Words {
+public final class Words {
     private Words() {}
 
     /** Joins names, for example "n1, n2 and n3". */
@@ -40,7 +40,7 @@ final class Words {
     }
 
     /** Returns a program's text without colours, and without what could steer a terminal. */
-    static String harmless(String text) {
+    public static String harmless(String text) {
         return text.replaceAll("\u001b\\[[0-9;]*[A-Za-z]", "").replaceAll("\\p{Cc}", " ").strip();
     }
 }

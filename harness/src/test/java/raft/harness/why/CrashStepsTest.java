@@ -40,7 +40,10 @@ func (rf *Raft) onAnswer() {
     private final List<Sent> messages = new ArrayList<>();
 
     private void send(int second, Kind kind, Boolean yes) {
-        Gist gist = new Gist(second, kind, 2L, null, null, null, null, yes, null, true, null, null);
+        Gist gist =
+                new Gist(
+                        second, kind, 2L, null, null, null, null, yes, null, null, true, null,
+                        null);
         messages.add(new Sent(second * SECOND, second * SECOND, "n1", "n2", "", "", gist));
     }
 
@@ -63,6 +66,7 @@ func (rf *Raft) onAnswer() {
                         Map.of("n1", List.of(3 * SECOND)),
                         List.of(),
                         List.of(new Facts.Thrown(9 * SECOND, "n1", exception, true, "raft.go:2")),
+                        Map.of(),
                         new Facts.Coverage(true, false, true, true),
                         Project.of(folder, "./node", ""));
         return new Inquiry(facts)

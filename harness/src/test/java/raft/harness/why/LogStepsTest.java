@@ -30,6 +30,7 @@ final class LogStepsTest {
                         place.index() + entryTerms.length,
                         true,
                         null,
+                        null,
                         true,
                         Map.of(),
                         Map.of());

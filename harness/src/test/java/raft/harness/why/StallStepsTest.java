@@ -3,6 +3,8 @@ package raft.harness.why;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import raft.harness.cluster.Gist;
 import raft.harness.cluster.Gist.Kind;
@@ -18,8 +20,11 @@ final class StallStepsTest {
 
     private final List<Sent> messages = new ArrayList<>();
 
+    private long now = END_NANOS - 1_000_000;
+    private Long hint;
+
     private void send(String from, String to, Kind kind, long term, Long index, Boolean yes) {
-        long nanos = END_NANOS - 1_000_000 + messages.size();
+        long nanos = now + messages.size();
         Gist gist =
                 new Gist(
                         messages.size(),
@@ -30,6 +35,7 @@ final class StallStepsTest {
                         List.of(),
                         null,
                         yes,
+                        hint,
                         null,
                         true,
                         Map.of(),
@@ -57,6 +63,7 @@ final class StallStepsTest {
                         Map.of(),
                         List.of(),
                         List.of(),
+                        Map.of(),
                         new Facts.Coverage(true, true, true, false),
                         null);
         return Evidence.of(facts);
@@ -100,5 +107,68 @@ final class StallStepsTest {
                 .isEqualTo(
                         "n2 refused its vote in the last 6 terms, but never started an election"
                                 + " itself.");
+    }
+
+    @Test
+    void aFollowerOfALaterTermIsRightToRejectTheLeader() {
+        for (int round = 0; round < 7; round++) {
+            send("n1", "n2", Kind.APPEND, 2, 9L, null);
+            send("n2", "n1", Kind.APPEND_ANSWER, 16, 9L, false);
+        }
+
+        assertThat(step().node()).isEqualTo("n1");
+        assertThat(step().words())
+                .startsWith("n1 sent 6 more appends of term 2, although n2 had shown it term 16.");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"9, n1, REPEATS", "10, n2, REFUSES"})
+    void theHintOfARejectionDecidesWhoIsStuck(
+            long next, String node, Diagnosis.Behaviour behaviour) {
+        hint = next;
+        for (int round = 0; round < 6; round++) {
+            reject(9);
+        }
+
+        assertThat(step().node()).isEqualTo(node);
+        assertThat(step().behaviour()).isEqualTo(behaviour);
+        assertThat(step().messages()).hasSize(2);
+    }
+
+    private void speakOnlyOnceAndGet(Kind kind) {
+        now = 1_000_000_000;
+        send("n2", "n1", Kind.VOTE_REQUEST, 1, null, null);
+        now = END_NANOS - 1_000_000;
+        for (int term = 2; term < 8; term++) {
+            send("n1", "n2", kind, term, null, null);
+        }
+    }
+
+    @Test
+    void aNodeThatSendsNothingIsSilentAndNoPlaceIsGuessed() {
+        speakOnlyOnceAndGet(Kind.VOTE_REQUEST);
+
+        assertThat(step().words())
+                .isEqualTo("n2 has sent nothing since 1.000 s, although 6 messages reached it.");
+        assertThat(step().concerns()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"APPEND", "OTHER"})
+    void aMessageThatNoNodeHasEverAnsweredNeedsNoAnswer(Kind kind) {
+        speakOnlyOnceAndGet(kind);
+
+        assertThat(step()).isNull();
+    }
+
+    @Test
+    void aSnapshotThatIsSentAgainAndAgainIsAStall() {
+        send("n1", "n2", Kind.APPEND, 4, 3L, null);
+        for (int round = 0; round < 6; round++) {
+            send("n1", "n2", Kind.SNAPSHOT, 4, 50L, null);
+            send("n2", "n1", Kind.SNAPSHOT_ANSWER, 4, null, null);
+        }
+
+        assertThat(step().words()).isEqualTo("n1 sent the same snapshot to n2 6 times.");
     }
 }

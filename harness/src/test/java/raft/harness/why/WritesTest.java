@@ -60,6 +60,7 @@ final class WritesTest {
                                 Map.of(),
                                 List.of(),
                                 List.of(),
+                                Map.of(),
                                 new Facts.Coverage(true, true, true, false),
                                 null))
                 .writes();

@@ -5,6 +5,7 @@ import raft.harness.why.Diagnosis;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Shows a {@link Diagnosis} in a terminal: first the answer, on one screen, and then details. */
 public final class DiagnosisView {
@@ -12,6 +13,7 @@ public final class DiagnosisView {
     public static final int SCREEN_LINES = 24;
 
     private static final int EXCEPTIONS_ON_SCREEN = 2;
+    private static final int STACKS_ON_SCREEN = 3;
 
     /**
      * @param need 0 if the lines must stay. If the screen is full, the highest numbers go first
@@ -42,6 +44,9 @@ public final class DiagnosisView {
         Diagnosis.WrongStep step = diagnosis.step();
         if (step == null) {
             say(1, "", diagnosis.situation());
+            blocks.add(new Block(6, List.of("")));
+            say(0, "", diagnosis.withoutStep());
+            blocks.add(new Block(0, life().stream().skip(1).toList()));
         } else {
             addStep(step);
         }
@@ -49,6 +54,7 @@ public final class DiagnosisView {
         for (int i = 0; i < suspicious.size(); i++) {
             blocks.add(new Block(3 * i, exception(suspicious.get(i), "", i == 0)));
         }
+        addStacks();
         addPointers();
         while (blocks.stream().mapToInt(block -> block.lines.size()).sum() > SCREEN_LINES) {
             Block least =
@@ -78,7 +84,10 @@ public final class DiagnosisView {
                 .filter(Diagnosis.Message::isProof)
                 .forEach(message -> blocks.add(new Block(2, List.of(line(message)))));
         say(4, "  ", step.knew().isEmpty() ? "" : "Last known state: " + step.knew() + ".");
-        say(0, "  ", step.requirement().isEmpty() ? "" : "The rule: " + step.requirement());
+        say(
+                step.behaviour() == null ? 0 : 4,
+                "  ",
+                step.requirement().isEmpty() ? "" : "The rule: " + step.requirement());
     }
 
     private List<Diagnosis.Trace> suspicious() {
@@ -97,6 +106,31 @@ public final class DiagnosisView {
         String text = trace.origin() + (isKnown ? "." : ": " + TextLines.fit(trace.words(), width));
         List<String> lines = new ArrayList<>(isFirst ? List.of("") : List.of());
         lines.addAll(TextLines.wrap(indent, text, width));
+        return lines;
+    }
+
+    private void addStacks() {
+        List<String> lines = new ArrayList<>();
+        part("Its threads in your code:", stacks().limit(STACKS_ON_SCREEN).toList(), lines);
+        blocks.add(new Block(0, lines));
+    }
+
+    private Stream<String> stacks() {
+        return diagnosis.stacks().stream().map(stack -> "  " + stack.words());
+    }
+
+    /** Returns the life of the entry, behind an empty line. */
+    private List<String> life() {
+        List<String> lines = new ArrayList<>();
+        Diagnosis.Life life = diagnosis.entry();
+        if (life != null) {
+            part(
+                    life.title() + ":",
+                    life.events().stream()
+                            .map(event -> time(event.seconds()) + " " + event.words())
+                            .toList(),
+                    lines);
+        }
         return lines;
     }
 
@@ -155,16 +189,8 @@ public final class DiagnosisView {
 
     /** Returns what follows the first screen. Each part begins with an empty line. */
     public List<String> details() {
-        List<String> lines = new ArrayList<>();
-        Diagnosis.Life entry = diagnosis.entry();
-        if (entry != null) {
-            part(
-                    entry.title() + ":",
-                    entry.events().stream()
-                            .map(event -> time(event.seconds()) + " " + event.words())
-                            .toList(),
-                    lines);
-        }
+        List<String> lines = new ArrayList<>(diagnosis.step() == null ? List.of() : life());
+        part("Its other threads:", stacks().skip(STACKS_ON_SCREEN).toList(), lines);
         part(
                 "What the nodes printed:",
                 diagnosis.output().stream()

@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
  * @param witnessShare the share of the nodes on which it had taken effect
  */
 record Blame(
+        boolean hasStep,
         boolean isRightNode,
         boolean isRightRule,
         boolean isRightFunction,
@@ -36,7 +37,7 @@ record Blame(
         Explained explained = Explained.of(run);
         Diagnosis.WrongStep step = explained == null ? null : explained.diagnosis().step();
         if (explained == null || step == null) {
-            return new Blame(false, false, false, 0, "no step");
+            return new Blame(false, false, false, false, 0, "no step");
         }
         long untilNanos = Math.round((step.seconds() + SLACK_SECONDS) * 1e9);
         Set<String> witnesses =
@@ -50,19 +51,23 @@ record Blame(
         int at = program.indexOf(mistake.line());
         at = at >= 0 ? at : program.indexOf("eval(bytes.fromhex(");
         int faulty = (int) program.substring(0, at + 1).lines().count();
+        String behaviour = step.behaviour() == null ? "" : step.behaviour().label();
         long nodeCount;
         try (var nodes = Files.list(run.resolve("nodes"))) {
             nodeCount = nodes.count();
         }
         return new Blame(
+                true,
                 witnesses.contains(step.node()),
-                mistake.rules().contains(step.rule()),
+                mistake.rules().contains(step.rule())
+                        && (mistake.behaviours().isEmpty()
+                                || mistake.behaviours().contains(behaviour)),
                 !pointers.isEmpty()
                         && function(lines, pointers.getFirst().line()) == function(lines, faulty),
                 (double) witnesses.size() / nodeCount,
                 step.node()
                         + ", "
-                        + step.rule()
+                        + (step.rule() + " " + behaviour).strip()
                         + (pointers.isEmpty() ? "" : ", " + pointers.getFirst().function()));
     }
 
@@ -75,13 +80,25 @@ record Blame(
         return head;
     }
 
+    /**
+     * Returns whether the first screen names a step with a wrong node or rule, and no pointer makes
+     * up for it.
+     */
+    boolean isMisleading() {
+        return hasStep && !(isRightNode && isRightRule) && !isRightFunction;
+    }
+
     @Override
     public String toString() {
+        if (!hasStep) {
+            return "why: silent";
+        }
         return "why: "
                 + words
                 + (isRightNode ? "" : "; WRONG NODE")
                 + (isRightRule ? "" : "; WRONG RULE")
-                + (isRightFunction ? "" : "; WRONG FUNCTION");
+                + (isRightFunction ? "" : "; WRONG FUNCTION")
+                + (isMisleading() ? "; MISLEADING" : "");
     }
 
     /** Returns the score of the mistakes that were found. */
@@ -91,12 +108,14 @@ record Blame(
         return String.format(
                 Locale.ROOT,
                 "Of %d found: right node and rule %d (%.0f %%), right function %d (%.0f %%). A"
-                        + " random node would be right for %.0f %%.",
+                        + " random node would be right for %.0f %%. Silent: %d. Misleading: %d.",
                 all.size(),
                 named,
                 100.0 * named / Math.max(1, all.size()),
                 pointed,
                 100.0 * pointed / Math.max(1, all.size()),
-                100 * all.stream().mapToDouble(Blame::witnessShare).average().orElse(0));
+                100 * all.stream().mapToDouble(Blame::witnessShare).average().orElse(0),
+                all.stream().filter(one -> !one.hasStep).count(),
+                all.stream().filter(Blame::isMisleading).count());
     }
 }

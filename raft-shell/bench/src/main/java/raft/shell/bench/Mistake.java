@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  *
  * @param id begins with "OK" for a correct variant, which must not be reported
  * @param rules those that the node with the mistake breaks itself
+ * @param behaviours for a stall, what that node may be seen to do; otherwise empty
  * @param line a text that begins in the faulty line
  * @param witness a condition ("when") that holds before a statement ("before") if the mistake is
  *     about to take effect
@@ -29,11 +30,18 @@ record Mistake(
         String title,
         JsonNode edits,
         List<String> rules,
+        List<String> behaviours,
         String line,
         JsonNode witness) {
     static final Mistake NONE =
             new Mistake(
-                    "OK", "", MissingNode.getInstance(), List.of(), "", MissingNode.getInstance());
+                    "OK",
+                    "",
+                    MissingNode.getInstance(),
+                    List.of(),
+                    List.of(),
+                    "",
+                    MissingNode.getInstance());
 
     /** What a node prints when its mistake takes effect. */
     static final String WITNESS = "the mistake takes effect";
@@ -75,6 +83,10 @@ record Mistake(
                                             json.path("title").asString(),
                                             json.path("edits"),
                                             json.path("rules")
+                                                    .valueStream()
+                                                    .map(JsonNode::asString)
+                                                    .toList(),
+                                            json.path("behaviour")
                                                     .valueStream()
                                                     .map(JsonNode::asString)
                                                     .toList(),

@@ -1,0 +1,98 @@
+package raft.harness.why;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+final class StacksTest {
+    @TempDir private Path folder;
+
+    private List<Diagnosis.Stack> stacks(String file, String source, String dump)
+            throws IOException {
+        Files.writeString(folder.resolve(file), source);
+        return Stacks.of(dump, new Pointers(Project.of(folder, "./node", ""), Map.of()));
+    }
+
+    @Test
+    void aGoroutineThatSendsUnderTheLockBlocksTheOthers() throws IOException {
+        String source =
+"""
+func (rf *Raft) apply() {
+\trf.mu.Lock()
+\tif rf.done {
+\t\trf.mu.Unlock()
+\t}
+\trf.applyCh <- message
+}
+func (rf *Raft) Vote() {
+\trf.mu.Lock()
+}
+func (rf *Raft) idle() {
+\trf.mu.Lock()
+\trf.cond.Wait()
+}
+""";
+        String waiter =
+"""
+goroutine 9 [sync.Mutex.Lock]:
+sync.(*Mutex).Lock(...)
+\t/usr/lib/go/src/sync/mutex.go:90
+main.(*Raft).Vote(0x1)
+\traft.go:9 +0x1
+created by main.apply
+\traft.go:6 +0x1
+
+""";
+        String others =
+                "goroutine 2 [sync.Cond.Wait]:\n"
+                        + "\traft.go:13\n\n"
+                        + "goroutine 3 [chan send]:\n"
+                        + "\traft.go:6\n";
+
+        List<Diagnosis.Stack> stacks =
+                stacks("raft.go", source, "SIGQUIT: quit\n" + waiter + waiter + others);
+
+        assertThat(stacks)
+                .extracting(Diagnosis.Stack::words)
+                .containsExactly(
+                        "1 at raft.go:6 apply()",
+                        "2 waiting for a lock at raft.go:9 Vote()",
+                        "1 at raft.go:13 idle()");
+        assertThat(Stacks.blockers(stacks)).extracting(Diagnosis.Pointer::line).containsExactly(6);
+    }
+
+    @Test
+    void aDeadlockOfJavaCountsOnce() throws IOException {
+        String source =
+"""
+class Node {
+  synchronized void vote() {
+    synchronized (log) {
+    }
+  }
+}
+""";
+        String stack = "\tat Node.vote(Node.java:3)\n\t- waiting to lock <0x1>\n\n";
+
+        List<Diagnosis.Stack> stacks =
+                stacks(
+                        "Node.java",
+                        source,
+                        "\"rpc\" #21 prio=5\n"
+                                + stack
+                                + "Found one Java-level deadlock:\n\"rpc\":\n"
+                                + stack);
+
+        assertThat(stacks)
+                .extracting(Diagnosis.Stack::words)
+                .containsExactly("1 waiting for a lock at Node.java:3 vote()");
+        assertThat(Stacks.blockers(stacks)).hasSize(1);
+    }
+}
