@@ -20,6 +20,7 @@ import raft.harness.judge.Outcome;
 import raft.harness.plan.NodeChoice;
 import raft.harness.report.Counterexample;
 import raft.harness.report.Explained;
+import raft.harness.report.FirstWords;
 import raft.harness.report.RunFiles;
 import raft.harness.report.RunSummary;
 import raft.harness.report.ShortPath;
@@ -137,6 +138,15 @@ public final class WhyCommand implements Callable<Integer> {
             return replays.ofSearch(named);
         }
         String name = run;
+        if (run != null && named == null && CampaignFolder.isOne(Path.of(run))) {
+            List<Path> findings = SearchedRuns.of(Path.of(run));
+            if (findings.isEmpty()) {
+                return nothing(
+                        CampaignFolder.isConclusive(Path.of(run)) ? Outcome.VALID : Outcome.UNKNOWN,
+                        "the search has no finding, so there is nothing to explain");
+            }
+            name = firstFinding(findings).toString();
+        }
         if (name == null) {
             List<RunSummary> runs = histories.runs().newest(RUNS_SEARCHED).runs();
             RunSummary newest =
@@ -214,6 +224,26 @@ public final class WhyCommand implements Callable<Integer> {
         }
     }
 
+    private Path firstFinding(List<Path> runs) {
+        if (!Files.isDirectory(runs.getFirst())) {
+            throw new UsageException(
+                    "the run of this search's finding is not at "
+                            + runs.getFirst()
+                            + "; copy it there, or search again");
+        }
+        runs.stream()
+                .skip(1)
+                .forEach(
+                        other ->
+                                histories
+                                        .err()
+                                        .println(
+                                                "Another finding: "
+                                                        + ShellWords.lab("why ")
+                                                        + ShortPath.argument(other)));
+        return runs.getFirst();
+    }
+
     private static boolean isNewer(CampaignFolder.Found searched, RunSummary recorded) {
         return RunFiles.started(searched.folder()).compareTo(recorded.started()) > 0;
     }
@@ -262,6 +292,7 @@ public final class WhyCommand implements Callable<Integer> {
                                 default -> "Nothing wrong was found, but too little was tested:";
                             });
             reasons.forEach(reason -> histories.out().println("  " + reason));
+            FirstWords.of(files.folder()).lines(reasons).forEach(histories.out()::println);
             printRepeat(files);
         }
         return verdict.exitStatus();
@@ -370,7 +401,8 @@ public final class WhyCommand implements Callable<Integer> {
     }
 
     private void printRepeat(RunFiles files) throws IOException {
-        String repeat = files.results().path("repeat").asString("");
+        String ofSearch = SearchedRuns.repeat(files.folder());
+        String repeat = ofSearch.isEmpty() ? files.results().path("repeat").asString("") : ofSearch;
         if (!repeat.isEmpty()) {
             histories.out().println();
             histories.out().println("To repeat: " + repeat);

@@ -185,6 +185,27 @@ public final class CampaignFolder {
      */
     public record Query(NodeChoice nodes, @Nullable String workload, int nodeCount, String words) {}
 
+    /**
+     * Returns the failures of a search in real time, the most serious first; none for any other
+     * folder.
+     */
+    public static List<Failure> failuresInRealTime(Path folder) throws IOException {
+        return new CampaignFolder(folder)
+                .failures().stream()
+                        .filter(one -> one.simulation.equals(Showed.REAL_TIME))
+                        .toList();
+    }
+
+    public static boolean isOne(Path folder) {
+        return Files.exists(folder.resolve("campaign.json"))
+                || Files.exists(folder.resolve("failures.jsonl"));
+    }
+
+    /** Returns whether a search has ended with a verdict for each of its seeds. */
+    public static boolean isConclusive(Path folder) throws IOException {
+        return new CampaignFolder(folder).totals().unknownSeeds().isEmpty();
+    }
+
     private CampaignFolder(Path path) {
         this.path = path;
     }
@@ -339,7 +360,7 @@ public final class CampaignFolder {
                         || ScenarioFile.read(file).options().nodeCount() <= query.nodeCount);
     }
 
-    static List<CampaignFolder> newestFirst(Path root) throws IOException {
+    public static List<CampaignFolder> newestFirst(Path root) throws IOException {
         Path searches = root.resolve("sim-seeds");
         if (!Files.isDirectory(searches)) {
             return List.of();

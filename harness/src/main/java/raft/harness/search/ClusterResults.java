@@ -63,7 +63,9 @@ public record ClusterResults(
                 statistics.nodeSeconds(),
                 seconds,
                 0,
-                statistics.stormCount() == 0 && statistics.coverage.goals().reached().isEmpty()
+                options.plan != null
+                                || (statistics.stormCount() == 0
+                                        && statistics.coverage.goals().reached().isEmpty())
                         ? null
                         : statistics.coverage,
                 messages);

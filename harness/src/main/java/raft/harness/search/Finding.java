@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.history.HistoryEvent;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.PlannedFault;
+import raft.harness.faults.Promise;
 import raft.harness.files.ShellWords;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rule;
@@ -12,10 +13,14 @@ import raft.harness.judge.Rules;
 import raft.harness.plan.Scenario;
 import raft.harness.report.Explained;
 import raft.harness.report.Results;
+import raft.harness.report.RunFiles;
 import raft.harness.report.ShortPath;
 import raft.harness.why.Diagnosis;
+import raft.harness.workload.Workloads;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Set;
@@ -293,9 +298,36 @@ public record Finding(
         return (int) episodes.stream().filter(one -> one.getFirst().id() <= lastId).count();
     }
 
-    /** Returns the command that repeats the run at true speed. */
+    /** Returns whether {@link #repeat} uses fast clocks. */
+    public boolean repeatsFast() {
+        return kind.countsAtAnySpeed && run.scenario().plan().isPaced() && !faults().isEmpty();
+    }
+
+    /** Returns the command for a regression test. */
     public String repeat() {
-        return run.results().repeat() + " --test-count 5";
+        if (!repeatsFast()) {
+            return run.results().repeat() + " --test-count 5";
+        }
+        List<String> words =
+                new ArrayList<>(List.of("--plan", ShortPath.of(run.folder().resolve("plan.json"))));
+        new RunFiles(run.folder())
+                .test()
+                .at("/source/arguments")
+                .forEach(word -> words.add(word.asString("")));
+        if (Collections.disjoint(
+                words,
+                List.of("--run", "--bin", "--system", "--compose", "--image", "--cluster"))) {
+            // A search of our own node is simulated by default.
+            ShellWords.add(words, "--cluster", "docker");
+        }
+        String workload = run.scenario().load().workload();
+        ShellWords.add(
+                words,
+                "--workload",
+                Workloads.parse(workload).name().equals(Scenario.REGISTER) ? null : workload);
+        ShellWords.add(
+                words, "--waive", run.waived().isEmpty() ? null : Promise.labels(run.waived()));
+        return ShellWords.lab("search ") + ShellWords.line(words);
     }
 
     public String explain() {

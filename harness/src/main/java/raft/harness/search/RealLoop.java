@@ -7,6 +7,7 @@ import raft.harness.plan.SimOptions;
 import raft.harness.plan.episodes.OutlineAgenda;
 import raft.harness.plan.episodes.OutlinePosition;
 import raft.harness.plan.episodes.StormGenerator;
+import raft.harness.report.FirstWords;
 import raft.harness.run.RunFolder;
 import raft.harness.subject.Subject;
 
@@ -109,20 +110,27 @@ final class RealLoop implements SearchLoop {
             throws IOException, InterruptedException {
         RetryFeed feed = new RetryFeed(saved, options, share);
         RunPool.Job job =
-                pool.start(
-                        feed.empty,
-                        feed,
-                        feed.conditions(),
-                        run -> Stream.ofNullable(feed.ended(run)).forEach(returned::add));
+                pool.start(feed.empty, feed, feed.conditions(), run -> retried(feed, run));
         while (pool.isRunning(job) && !listener.isStopped() && !end.plus(GRACE).hasPassed()) {
             if (end.hasPassed()) {
                 job.handle.finish();
             }
-            listener.progress("trying saved failure " + saved.failure().seed());
+            listener.progress("trying saved failure " + saved.seed());
             pool.poll();
         }
         pool.abortAll();
         return feed.retry;
+    }
+
+    private void retried(RetryFeed feed, RunResult run) throws IOException {
+        Stream.ofNullable(feed.ended(run)).forEach(returned::add);
+        if (options.plan != null) {
+            statistics.add(feed, run);
+            if (run.outcome() == Outcome.ERROR && !run.wasAborted()) {
+                failures.add(run);
+                failuresInARow++;
+            }
+        }
     }
 
     @Override
@@ -149,7 +157,9 @@ final class RealLoop implements SearchLoop {
                 && (hasGivenUp() || pool.startSeconds() == 0)) {
             RunResult last = failures.getLast();
             pool.keepOnly(List.of(last));
-            throw new IOException(String.join("; ", last.results().reasons()));
+            List<String> reasons = last.results().reasons();
+            FirstWords.of(last.folder()).lines(reasons).forEach(listener::tell);
+            throw new IOException(String.join("; ", reasons));
         }
         pool.keepOnly(result.runs());
         save(result);
@@ -227,7 +237,9 @@ final class RealLoop implements SearchLoop {
     private boolean mayStart() {
         int starts =
                 clusters.stream().allMatch(job -> job.equals(tiny)) ? 1 : StormFeed.STARTS_PER_LIFE;
-        return generator.hasNext() && budget.secondsLeft() > starts * pool.startSeconds();
+        return options.plan == null
+                && generator.hasNext()
+                && budget.secondsLeft() > starts * pool.startSeconds();
     }
 
     // ---- Clusters
@@ -384,7 +396,7 @@ final class RealLoop implements SearchLoop {
                 clusters.stream()
                         .map(job -> job.handle.isStarting() ? "starting" : "×" + job.handle.speed())
                         .collect(Collectors.joining(" "));
-        return "%d storms, %d leaders%s%s%s"
+        return "storm %d, %d leaders%s%s%s"
                 .formatted(
                         generator.stormCount(),
                         statistics.leaderCount()

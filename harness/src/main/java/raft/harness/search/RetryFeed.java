@@ -37,9 +37,11 @@ final class RetryFeed implements Runner.EpisodeSource {
                         .toList();
         this.waived = options.waived;
         this.share = share;
-        this.empty =
-                StormFeed.emptyCluster(
-                        saved.failure().seed(), scenario.options().nodeCount(), options);
+        this.empty = StormFeed.emptyCluster(saved.seed(), scenario.options().nodeCount(), options);
+    }
+
+    int roundCount() {
+        return Math.max(0, roundCount);
     }
 
     Runner.Conditions conditions() {
@@ -47,7 +49,7 @@ final class RetryFeed implements Runner.EpisodeSource {
                 plans.stream()
                         .flatMap(plan -> plan.faults().stream())
                         .anyMatch(fault -> fault.kind().family() == FaultKind.Family.DISK);
-        return new Runner.Conditions(waived, false, hasDiskFaults, saved.failure().staleRead());
+        return new Runner.Conditions(waived, false, hasDiskFaults, saved.finding().staleRead());
     }
 
     @Override
@@ -68,7 +70,7 @@ final class RetryFeed implements Runner.EpisodeSource {
             SavedFailure.Retry same =
                     seen.isCertain() ? SavedFailure.Retry.CAME_BACK : SavedFailure.Retry.SUSPECTED;
             retry =
-                    seen.rule().equals(saved.failure().rule())
+                    seen.rule().equals(saved.finding().rule())
                             ? same
                             : SavedFailure.Retry.OTHER_FAILURE;
         } else if (!run.wasAborted() && (roundCount > 0 || !run.isComplete())) {

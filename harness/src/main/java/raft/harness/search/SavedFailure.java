@@ -30,7 +30,7 @@ import java.util.Set;
  *
  * @param scenarios the smallest first. In real time, only their plans and their size count
  */
-record SavedFailure(CampaignFolder.Failure failure, List<Scenario> scenarios) {
+record SavedFailure(long seed, SavedFinding finding, List<Scenario> scenarios) {
     private static final int COUNT_MAX = 10;
     private static final int LAST_EPISODES = 3;
 
@@ -50,17 +50,42 @@ record SavedFailure(CampaignFolder.Failure failure, List<Scenario> scenarios) {
         }
     }
 
+    /**
+     * Reads the plan that the user has named.
+     *
+     * @throws IOException with one sentence, if a search cannot play it
+     */
+    static SavedFailure named(
+            Path file, Subject subject, SearchOptions options, CampaignFolder.Parameters wanted)
+            throws IOException {
+        Scenario whole = ofPlan(file, options.firstSeed, options);
+        SavedFinding finding = PlanFile.content(file, Scenario.members(whole.options())).finding();
+        if (finding == null
+                || !whole.plan().isPaced()
+                || whole.plan().faults().isEmpty()
+                || subject.isVirtual()) {
+            throw new IOException(
+                    file
+                            + " is not the plan of a finding in real time; play it with 'raft test"
+                            + " --plan'");
+        }
+        if (!fits(whole, options, wanted, subject)) {
+            throw new IOException(
+                    file
+                            + " has nodes or faults that these options rule out; leave out --nodes,"
+                            + " --faults and --waive");
+        }
+        return new SavedFailure(options.firstSeed, finding, List.of(whole));
+    }
+
     String words(Retry retry) {
-        return "Saved failure %d, %s: %s".formatted(failure.seed(), failure.rule(), retry.words);
+        return "Saved failure %d, %s: %s".formatted(seed, finding.rule(), retry.words);
     }
 
     /** Returns what a valid run of it means. */
     Retry passed(Overheard.@Nullable Reading messages, Set<Promise> waived) {
 
-        return new SavedFinding(failure.rule(), failure.staleRead()).failedGate(messages, waived)
-                        == null
-                ? Retry.PASSED
-                : Retry.UNCHECKED;
+        return finding.failedGate(messages, waived) == null ? Retry.PASSED : Retry.UNCHECKED;
     }
 
     /** Returns the newest failures that the options allow, each once. */
@@ -89,7 +114,10 @@ record SavedFailure(CampaignFolder.Failure failure, List<Scenario> scenarios) {
                     if (!scenarios.isEmpty()) {
                         all.putIfAbsent(
                                 failure.seed() + failure.rule(),
-                                new SavedFailure(failure, scenarios));
+                                new SavedFailure(
+                                        failure.seed(),
+                                        new SavedFinding(failure.rule(), failure.staleRead()),
+                                        scenarios));
                     }
                 }
             } catch (IOException | RuntimeException e) {

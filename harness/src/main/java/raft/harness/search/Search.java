@@ -49,6 +49,7 @@ public final class Search {
 
     private static final int USUAL_COUNT = 1_000;
     private static final Duration USUAL_BUDGET = Duration.ofMinutes(2);
+    private static final Duration PLAN_BUDGET = Duration.ofSeconds(45);
     private static final Duration NO_LIMIT = Duration.ofDays(365);
 
     /** Saved failures get a quarter of the budget. */
@@ -103,9 +104,11 @@ public final class Search {
         CampaignFolder.Parameters parameters = parameters(subject, options);
         tellUnusedFaults(subject, options, listener);
         List<SavedFailure> saved =
-                options.retries
-                        ? SavedFailure.all(subject, options, parameters, listener)
-                        : List.of();
+                options.plan != null
+                        ? List.of(SavedFailure.named(options.plan, subject, options, parameters))
+                        : options.retries
+                                ? SavedFailure.all(subject, options, parameters, listener)
+                                : List.of();
         CampaignFolder folder =
                 CampaignFolder.create(
                         options.isSaved ? options.root : ProcessGuard.LAB.temporaryFolder(),
@@ -115,13 +118,18 @@ public final class Search {
                 subject.isVirtual()
                         ? new VirtualLoop(subject, options, parameters, folder, listener)
                         : RealLoop.of(subject, options, folder, listener)) {
-            Duration time = options.budget.isZero() ? USUAL_BUDGET : options.budget;
+            Duration usual = options.plan == null ? USUAL_BUDGET : PLAN_BUDGET;
+            Duration time = options.budget.isZero() ? usual : options.budget;
             Deadline budget =
                     Deadline.after(
                             options.budget.isZero() && parameters.count() < Integer.MAX_VALUE
                                     ? NO_LIMIT
                                     : time);
-            retry(saved, loop, Deadline.after(time.dividedBy(BUDGET_PER_RETRIES)), listener);
+            if (options.plan == null) {
+                retry(saved, loop, Deadline.after(time.dividedBy(BUDGET_PER_RETRIES)), listener);
+            } else {
+                repeat(saved.getFirst(), loop, Deadline.after(time), listener);
+            }
 
             SearchTotals totals = loop.generate(budget);
 
@@ -174,6 +182,17 @@ public final class Search {
             listener.print(
                     one.words(hasTime ? loop.retry(one, share, end) : SavedFailure.Retry.NO_TIME));
         }
+    }
+
+    /** Plays one failure on cluster after cluster. A round that has begun comes to its end. */
+    private static void repeat(
+            SavedFailure saved, SearchLoop loop, Deadline end, SearchListener listener)
+            throws IOException, InterruptedException {
+        SavedFailure.Retry retry;
+        do {
+            retry = loop.retry(saved, end, Deadline.after(NO_LIMIT));
+        } while (retry == SavedFailure.Retry.PASSED && !end.hasPassed() && !listener.isStopped());
+        listener.print(saved.words(retry));
     }
 
     private static CampaignFolder.Parameters parameters(Subject subject, SearchOptions options) {

@@ -38,6 +38,9 @@ public final class SearchOptions {
     /** Limits the faults; written as in {@code --faults}. */
     public @Nullable String faults;
 
+    /** The plan of a finding, which is played instead of new storms. */
+    public @Nullable Path plan;
+
     public Set<Promise> waived = Set.of();
     public long firstSeed = 1;
 

@@ -68,6 +68,13 @@ public final class SearchStatistics {
         }
     }
 
+    /** Counts each round of the plan that the user has named as a storm. */
+    void add(RetryFeed feed, RunResult run) {
+        stormCount += feed.roundCount();
+        nodeSeconds += run.results().seconds();
+        hasCompleteStorm = feed.retry == SavedFailure.Retry.PASSED;
+    }
+
     /** Returns the true time since the search began. */
     double seconds() {
         return (System.nanoTime() - startNanos) / 1e9;

@@ -109,10 +109,10 @@ final class VirtualLoop implements SearchLoop {
             SimRun.Result result = run(scenario);
             Rule rule = result.judgment().rule();
             if (result.failed() && !rule.equals(Rules.SIMULATOR)) {
-                if (returned.putIfAbsent(saved.failure().seed(), scenario) == null) {
-                    note(saved.failure().seed(), scenario, result);
+                if (returned.putIfAbsent(saved.seed(), scenario) == null) {
+                    note(saved.seed(), scenario, result);
                 }
-                return rule.name().equals(saved.failure().rule())
+                return rule.name().equals(saved.finding().rule())
                         ? SavedFailure.Retry.CAME_BACK
                         : SavedFailure.Retry.OTHER_FAILURE;
             }

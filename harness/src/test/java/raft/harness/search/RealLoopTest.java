@@ -17,6 +17,7 @@ import raft.harness.judge.Overheard;
 import raft.harness.judge.Readings;
 import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
+import raft.harness.judge.SavedFinding;
 import raft.harness.plan.Scenario;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -466,7 +467,8 @@ final class RealLoopTest {
         CampaignFolder.Failure failure = first.failures().getFirst();
         SavedFailure saved =
                 new SavedFailure(
-                        failure,
+                        failure.seed(),
+                        new SavedFinding(failure.rule(), false),
                         SavedFailure.read(
                                 first, failure.seed(), false, new SearchOptions(first.path())));
         assertThat(saved.scenarios().getFirst().plan().faults()).hasSize(1);

@@ -56,7 +56,8 @@ final class SearchReport {
             out.println();
         }
         printFaults(finding, out);
-        if (finding.preconditions().contains(Precondition.WRONG_CLOCK)) {
+        if (finding.preconditions().contains(Precondition.WRONG_CLOCK)
+                && finding.kind() == Finding.Kind.STALE_READ) {
             say(
                     out,
                     "  ",
@@ -64,7 +65,11 @@ final class SearchReport {
                             + " do, add --waive wrong-clocks.");
         }
         out.println("  To explain: " + finding.explain());
-        out.println("  To repeat at true speed: " + finding.repeat());
+        out.println(
+                (finding.repeatsFast()
+                                ? "  To repeat with fast clocks: "
+                                : "  To repeat at true speed: ")
+                        + finding.repeat());
         out.println();
         out.flush();
     }
@@ -75,7 +80,7 @@ final class SearchReport {
         failure.what().lines().forEach(line -> lines.add("  " + line));
         lines.add(
                 "  repeat it: %s   (commit %s, java %s)".formatted(failure.repeat(), commit, java));
-        lines.add("  explain it: " + failure.explain());
+
         return lines;
     }
 
@@ -257,7 +262,8 @@ final class SearchReport {
                     "  ",
                     "It did not happen again in "
                             + finding.runCount()
-                            + " tries on new clusters, so it needs the long past of its cluster, or"
+                            + (finding.runCount() == 1 ? " try" : " tries")
+                            + " on new clusters, so it needs the long past of its cluster, or"
                             + " rare timing.");
         }
         if (count <= FAULTS_SHOWN_MAX) {
@@ -286,9 +292,10 @@ final class SearchReport {
                 };
         return String.format(
                 Locale.ROOT,
-                "%s in %d storms of %.0f s%s.%s",
+                "%s in %d storm%s of %.0f s%s.%s",
                 verdict,
                 totals.statistics().stormCount(),
+                totals.statistics().stormCount() == 1 ? "" : "s",
                 totals.seconds(),
                 totals.statistics().sawLeader()
                         ? ", with " + totals.statistics().leaderCount() + " changes of leader"

@@ -98,6 +98,13 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
     @Nullable String faults;
 
     @Option(
+            names = "--plan",
+            paramLabel = "FILE",
+            description =
+                    "play only the plan of a finding, with fast clocks (default --budget: 45s)")
+    @Nullable Path plan;
+
+    @Option(
             names = "--cluster",
             paramLabel = "docker|sim",
             description = "where our own node runs (default: sim)")
@@ -154,10 +161,10 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
         fromFile = line;
     }
 
-    /** A file for an earlier release may name faults that only {@code test} has. */
+    /** A file for an earlier release may name faults or a plan that only {@code test} has. */
     @Override
     public boolean takes(String option) {
-        return !option.equals("--faults");
+        return !Set.of("--faults", "--plan").contains(option);
     }
 
     /** In a project of containers, {@code sim run} still simulates our own node. */
@@ -216,6 +223,9 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
         require(
                 (count == null || count >= 1) && jobs >= 1 && jobs <= 256,
                 "--count and --jobs must be at least 1, --jobs at most 256");
+        require(
+                plan == null || (count == null && shards.isLocal()),
+                "--plan plays one plan on this machine; leave out --count and the shards");
         int secondsMin = isOfUser ? 1 : 5;
         require(
                 seconds >= secondsMin && seconds <= 3600,
@@ -239,6 +249,7 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
         options.workload = workload == null ? null : ProgramOptions.ownName(workload);
         options.time = isGiven("--time-limit") ? Duration.ofSeconds(seconds) : null;
         options.faults = faults;
+        options.plan = plan;
         options.waived = waive.waived();
         options.firstSeed = firstSeed;
         options.count = count == null ? 0 : count;
@@ -246,7 +257,7 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
         options.budget = Duration.ofSeconds(budget);
         options.jobs = isGiven("--jobs") ? jobs : 0;
         options.shrinking = shrinking();
-        options.failsFast = shards.failFast;
+        options.failsFast = shards.failFast || plan != null;
         // A command that names its seeds gets exactly those.
         options.retries = Stream.of("--seed", "--count", "--shard").noneMatch(this::isGiven);
         String refusal = Search.whyNot(subject, options);
@@ -256,7 +267,7 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
 
     /** Returns the time for shrinking each failure; null for the usual one. */
     protected @Nullable Duration shrinking() {
-        return noShrink ? Duration.ZERO : null;
+        return noShrink || plan != null ? Duration.ZERO : null;
     }
 
     private int merge(Path root, ShardFolders parts) throws IOException {
