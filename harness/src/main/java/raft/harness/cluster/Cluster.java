@@ -94,6 +94,13 @@ public interface Cluster extends AutoCloseable {
         return false;
     }
 
+    /**
+     * Returns whether the statuses come from messages, which need not show a follower's commits.
+     */
+    default boolean infersStatuses() {
+        return false;
+    }
+
     default ClientSide clientSide() {
         return ClientSide.NONE;
     }

@@ -439,6 +439,11 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
     }
 
     @Override
+    public boolean infersStatuses() {
+        return eavesdropper.showsRoles();
+    }
+
+    @Override
     public boolean mayHaveOtherVoters() {
         return eavesdropper.mayHaveOtherVoters();
     }

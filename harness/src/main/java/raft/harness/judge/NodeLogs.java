@@ -47,19 +47,6 @@ public final class NodeLogs {
     public static NodeLogs read(
             Path runFolder, List<String> failures, List<Exit> exits, boolean strict)
             throws IOException {
-        return read(runFolder, failures, exits, strict, Map.of());
-    }
-
-    /**
-     * @param ends for some nodes, the offset from which their output does not count
-     */
-    public static NodeLogs read(
-            Path runFolder,
-            List<String> failures,
-            List<Exit> exits,
-            boolean strict,
-            Map<String, Long> ends)
-            throws IOException {
         var logs = new NodeLogs(failures, strict);
         try (Stream<Path> nodes = Files.list(runFolder.resolve("nodes"))) {
             for (Path folder : nodes.sorted().toList()) {
@@ -69,7 +56,6 @@ public final class NodeLogs {
                     logs.scan(
                             node,
                             log,
-                            ends.getOrDefault(node, Long.MAX_VALUE),
                             exits.stream().filter(exit -> exit.node().equals(node)).toList());
                 }
             }
@@ -92,15 +78,12 @@ public final class NodeLogs {
         return Map.copyOf(lastExceptions);
     }
 
-    private void scan(String node, Path log, long end, List<Exit> exits) throws IOException {
+    private void scan(String node, Path log, List<Exit> exits) throws IOException {
         var uncaught = new Uncaught(node, exits);
         Map<Long, String> matching = new TreeMap<>();
         Traces.scan(
                 log,
                 trace -> {
-                    if (trace.offset() >= end) {
-                        return;
-                    }
                     lastExceptions.put(node, trace.words());
                     uncaught.add(trace);
                     // The first line of a traceback does not name the exception.
@@ -114,8 +97,7 @@ public final class NodeLogs {
                                                     : line + " … " + trace.words());
                 },
                 (line, offset) -> {
-                    if (offset < end
-                            && matches.size() + matching.size() < LINES_MAX
+                    if (matches.size() + matching.size() < LINES_MAX
                             && failures.stream().anyMatch(one -> one.matcher(line).find())) {
                         matching.put(offset, Traces.cut(line));
                     }

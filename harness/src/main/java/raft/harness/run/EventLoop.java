@@ -178,12 +178,14 @@ final class EventLoop {
                 && faults.hasLostNode()) {
             run.record.crashNanos = run.now();
         }
-        run.record
-                .laggards()
-                .observed(
-                        run.now(),
-                        nodes.stream().filter(node -> serving.contains(node.node())).toList(),
-                        !run.record.hasActiveFault());
+        if (!run.cluster.infersStatuses()) {
+            run.record
+                    .laggards()
+                    .observed(
+                            run.now(),
+                            nodes.stream().filter(node -> serving.contains(node.node())).toList(),
+                            !run.record.hasActiveFault());
+        }
         try {
             observer.observed(run.now(), nodes);
             if (run.state.awaitsLogLines()) {
