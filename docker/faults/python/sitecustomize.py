@@ -7,13 +7,13 @@ import signal
 import sys
 
 
-def print_stacks(_number: int, interrupted: object) -> None:
+def print_stacks(_number: int, _frame: object) -> None:
     for thread, top in sys._current_frames().items():
-        lines = []
-        frame = top.f_back if top.f_back is interrupted else top
-        while frame is not None:
-            lines.append('  File "%s", line %s, in %s\n' % (frame.f_code.co_filename, frame.f_lineno, frame.f_code.co_name))
-            frame = frame.f_back
+        frames = [top]
+        while frames[-1].f_back is not None:
+            frames.append(frames[-1].f_back)
+        lines = ['  File "%s", line %s, in %s\n' % (one.f_code.co_filename, one.f_lineno, one.f_code.co_name)
+                 for one in frames if one.f_code is not print_stacks.__code__]
         text = "\nThread %d (most recent call last):\n%s\n" % (thread, "".join(reversed(lines)))
         os.write(2, text.encode(errors="replace"))
 

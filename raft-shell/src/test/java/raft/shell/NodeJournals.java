@@ -310,7 +310,7 @@ watch("receive", lambda now, source, body: journal(source=source, body=brief(bod
                                         has(w.number(2), w.number(3)).and(commits(w.number(2)))));
         claims.put(
                 "NODE sent the last NUMBER appends to NODE behind the same index NUMBER, although"
-                        + " they were rejected\\.",
+                        + " they were rejected\\..*",
                 w ->
                         sent(w.text(1), w.text(3), "append_entries", w.number(2), at)
                                 .allMatch(

@@ -224,9 +224,7 @@ TypeError: expected str\
         operation(2_500, "n1", "read", "null");
         operation(2_600, "n1", "write", "6");
 
-        assertThat(why())
-                .startsWith("Stale read")
-                .contains("Either it had not applied its log yet, or it has lost the write.");
+        assertThat(why()).contains("or it read before it had applied its log.");
     }
 
     @Test

@@ -21,6 +21,9 @@ public record MessageProgress(
         boolean isNearlyFull,
         Set<String> constellations,
         GoalCounts goals) {
+    /** The file of captured messages ends after about this many characters. */
+    public static final long RECORDED_CHARS_MAX = 32 << 20;
+
     public static final MessageProgress NONE =
             new MessageProgress(0, 0, false, false, Set.of(), new GoalCounts());
 }

@@ -2,9 +2,12 @@ package raft.harness.cluster;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,11 +24,11 @@ public final class ThreadDumps {
     private ThreadDumps() {}
 
     /**
-     * Asks the nodes for their stacks, and saves these. That may end the nodes.
+     * Asks the nodes for their stacks, and waits for them. That may end the nodes.
      *
-     * @return the size of each node's output before that. What follows must not be judged
+     * @return the size of each node's output before that, for {@link #separate}
      */
-    public static Map<String, Long> record(Cluster cluster, Path runFolder)
+    public static Map<String, Long> request(Cluster cluster, Path runFolder)
             throws InterruptedException {
         Map<String, Long> before = sizes(cluster, runFolder);
         if (!cluster.askForStacks()) {
@@ -40,8 +43,23 @@ public final class ThreadDumps {
             }
             last = now;
         }
-        before.forEach((node, size) -> save(log(runFolder, node), size));
         return before;
+    }
+
+    /** Moves the stacks out of the output of nodes that have ended, so that no judge sees them. */
+    public static void separate(Path runFolder, Map<String, Long> starts) throws IOException {
+        for (Map.Entry<String, Long> start : starts.entrySet()) {
+            Path log = log(runFolder, start.getKey());
+            if (log.toFile().length() > start.getValue()) {
+                try (FileChannel output =
+                        FileChannel.open(log, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+                    Files.copy(
+                            Channels.newInputStream(output.position(start.getValue())),
+                            log.resolveSibling(FILE));
+                    output.truncate(start.getValue());
+                }
+            }
+        }
     }
 
     private static Map<String, Long> sizes(Cluster cluster, Path runFolder) {
@@ -53,18 +71,6 @@ public final class ThreadDumps {
 
     private static Path log(Path runFolder, String node) {
         return runFolder.resolve("nodes").resolve(node).resolve("node.log");
-    }
-
-    private static void save(Path log, long from) {
-        try (InputStream in = Files.newInputStream(log)) {
-            in.skipNBytes(from);
-            byte[] dump = in.readNBytes(BYTES_MAX);
-            if (dump.length > 0) {
-                Files.write(log.resolveSibling(FILE), dump);
-            }
-        } catch (IOException e) {
-            // The verdict does not need the stacks.
-        }
     }
 
     /** Returns the dumps that a run has saved, by node. */

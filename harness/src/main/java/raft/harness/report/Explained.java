@@ -9,6 +9,7 @@ import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryIndex;
 import raft.checker.model.Models;
+import raft.harness.cluster.MessageProgress;
 import raft.harness.cluster.ThreadDumps;
 import raft.harness.faults.FaultKind;
 import raft.harness.judge.Rule;
@@ -235,7 +236,10 @@ public record Explained(
                                                 NodeOutput.file(run.folder(), node)
                                                                 .toFile()
                                                                 .length()
-                                                        > 0)),
+                                                        > 0),
+                        messages.endsEarly()
+                                || run.folder().resolve(NodeMessages.FILE).toFile().length()
+                                        > MessageProgress.RECORDED_CHARS_MAX),
                 project(run.test().path("source")));
     }
 

@@ -307,7 +307,7 @@ public final class TestRun {
                 interpret(cluster, event -> write(event, history), answers);
             }
             if (record.stuckNanos > 0 && !stopRequested.getAsBoolean()) {
-                outputEnds = ThreadDumps.record(cluster, folder.path());
+                outputEnds = ThreadDumps.request(cluster, folder.path());
             }
         } catch (ClusterException e) {
             failAtStart(
@@ -827,13 +827,13 @@ public final class TestRun {
 
     private @Nullable NodeLogs nodeLogs() {
         try {
+            ThreadDumps.separate(folder.path(), outputEnds);
             addInOrder(deliveries.look());
             return NodeLogs.read(
                     folder.path(),
                     origin.logFailures(),
                     exits,
-                    policy.has(Trait.NEEDS_ALL_THREADS),
-                    outputEnds);
+                    policy.has(Trait.NEEDS_ALL_THREADS));
         } catch (IOException | UncheckedIOException e) {
             fail("the nodes' logs could not be read: " + e.getMessage());
             return null;

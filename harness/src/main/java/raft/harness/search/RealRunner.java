@@ -101,7 +101,7 @@ public final class RealRunner implements Runner {
             // A second try would only wait as long again.
             if (profile.startSeconds() == 0
                     && unserved.stream().anyMatch(UnservedException::isSilent)) {
-                throw unserved.getFirst();
+                throw new IOException(String.join("; ", results.reasons()), unserved.getFirst());
             }
             if (warm.hasBegun() || !handle.isFinishing()) {
                 return new RunResult(

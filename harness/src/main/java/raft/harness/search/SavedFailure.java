@@ -58,22 +58,24 @@ record SavedFailure(long seed, SavedFinding finding, List<Scenario> scenarios) {
     static SavedFailure named(
             Path file, Subject subject, SearchOptions options, CampaignFolder.Parameters wanted)
             throws IOException {
+        IOException refusal =
+                new IOException(
+                        file
+                                + " is not the plan of a finding in real time; play it with 'raft"
+                                + " test --plan'");
+        if (subject.isVirtual() || nodeCount(file) < 1 || nodeCount(file) > Search.NODES_MAX) {
+            throw refusal;
+        }
         Scenario whole = ofPlan(file, options.firstSeed, options);
         SavedFinding finding = PlanFile.content(file, Scenario.members(whole.options())).finding();
-        if (finding == null
-                || !whole.plan().isPaced()
-                || whole.plan().faults().isEmpty()
-                || subject.isVirtual()) {
-            throw new IOException(
-                    file
-                            + " is not the plan of a finding in real time; play it with 'raft test"
-                            + " --plan'");
+        if (finding == null || !whole.plan().isPaced()) {
+            throw refusal;
         }
         if (!fits(whole, options, wanted, subject)) {
             throw new IOException(
                     file
-                            + " has nodes or faults that these options rule out; leave out --nodes,"
-                            + " --faults and --waive");
+                            + " has nodes or faults that this search rules out; check --nodes,"
+                            + " --faults and --waive, or use 'raft test --plan'");
         }
         return new SavedFailure(options.firstSeed, finding, List.of(whole));
     }
@@ -158,9 +160,12 @@ record SavedFailure(long seed, SavedFinding finding, List<Scenario> scenarios) {
     }
 
     private static Scenario ofPlan(Path file, long seed, SearchOptions options) throws IOException {
-        int size = UserJson.read(file, "a fault plan").tree().at("/faults/0/order").size();
-        List<String> members = options.members(size);
+        List<String> members = options.members(nodeCount(file));
         return Scenario.ofRealNodes(seed, members, PlanFile.read(file, members), Load.USUAL);
+    }
+
+    private static int nodeCount(Path plan) throws IOException {
+        return UserJson.read(plan, "a fault plan").tree().at("/faults/0/order").size();
     }
 
     /** A file must not make the search do what it would not do by itself. */

@@ -272,7 +272,12 @@ final class ClientSteps {
                         node,
                         nanos,
                         Rules.PERSISTENT_STATE,
-                        node + " lacked the write after a restart.",
+                        node
+                                + " lacked the write after a restart."
+                                + (evidence.restartBeforeReplay(write, answer) == null
+                                        ? ""
+                                        : " Either it has lost the write, or it read before it had"
+                                                + " applied its log."),
                         first,
                         Concern.SAVE,
                         Concern.FRESH_STATE)

@@ -34,6 +34,7 @@ final class ElectionStalls {
                                 wrongRefusal(requests),
                                 silentVoter(),
                                 passiveVoter(requests),
+                                passivePreVoter(),
                                 endlessCandidate(requests))
                         .filter(Objects::nonNull)
                         .findFirst()
@@ -271,6 +272,27 @@ final class ElectionStalls {
                                 Concern.START_ELECTION,
                                 Concern.GRANT_VOTE)
                         .shownBy(List.of(answers.getLast()));
+            }
+        }
+        return null;
+    }
+
+    /** The same with pre-votes, which raise no term. */
+    private @Nullable Step passivePreVoter() {
+        for (String voter : stall.present) {
+            List<Sent> sent = stall.all(one -> one.from().equals(voter) && !one.is(Kind.OTHER));
+            if (sent.size() >= Standstill.REPEATS_MIN
+                    && sent.stream().allMatch(one -> one.is(Kind.PRE_VOTE) && one.isNo())) {
+                String words =
+                        "%s refused the last %d pre-votes, but never asked for one itself."
+                                .formatted(voter, sent.size());
+                return fails(
+                                voter,
+                                Behaviour.REFUSES,
+                                words,
+                                Concern.HANDLE_VOTE,
+                                Concern.START_ELECTION)
+                        .shownBy(List.of(sent.getLast()));
             }
         }
         return null;

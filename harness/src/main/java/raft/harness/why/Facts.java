@@ -48,9 +48,14 @@ public record Facts(
      * @param reportsLog whether a node reports its whole log, also after a restart
      * @param isOwnRun whether the lab itself has recorded the run, with all its faults
      * @param hasOutput whether any node has printed anything, with or without times
+     * @param isFull whether the record of messages may end before the nodes' last message
      */
     public record Coverage(
-            boolean hasAllMessages, boolean reportsLog, boolean isOwnRun, boolean hasOutput) {}
+            boolean hasAllMessages,
+            boolean reportsLog,
+            boolean isOwnRun,
+            boolean hasOutput,
+            boolean isFull) {}
 
     /** A line of a node's output. */
     public record Printed(long nanos, String node, String text) {}

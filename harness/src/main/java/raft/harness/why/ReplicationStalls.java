@@ -250,10 +250,11 @@ final class ReplicationStalls {
         String words =
                 "%s sent the last %d appends to %s behind the same index %d, although they were rejected."
                         .formatted(append.from(), appends.size(), append.to(), append.index());
+        boolean hasHint = answer.next() != Sent.NONE || answer.index() != Sent.NONE;
         return stalls(
                 append.from(),
                 Behaviour.REPEATS,
-                words,
+                hasHint ? words : words + " If the answers have a hint, that may be wrong instead.",
                 Concern.APPEND_ANSWER,
                 Concern.MATCH_CHECK);
     }

@@ -17,15 +17,28 @@ import java.util.stream.Stream;
 final class StallSteps {
     private final Evidence evidence;
     private final Standstill stall;
+    private final long endNanos;
 
     StallSteps(Evidence evidence, long endNanos) {
         this.evidence = evidence;
-        this.stall = new Standstill(evidence, endNanos);
+        this.endNanos = endNanos;
+        Facts facts = evidence.facts();
+        // A tight loop fills the record. What follows is no silence.
+        boolean endsEarly = facts.coverage().isFull() && !facts.messages().isEmpty();
+        this.stall =
+                new Standstill(
+                        evidence,
+                        endsEarly
+                                ? Math.min(endNanos, facts.messages().getLast().nanos())
+                                : endNanos);
     }
 
     @Nullable Step find() {
         if (!evidence.messages().areUnderstood() || !isRecorded()) {
             return null;
+        }
+        if (hasAbsentLeader()) {
+            return muteNode();
         }
         ReplicationStalls replication = new ReplicationStalls(evidence, stall);
         return Stream.<Supplier<@Nullable Step>>of(
@@ -39,10 +52,23 @@ final class StallSteps {
                 .orElse(null);
     }
 
+    /** A leader that is being removed, or that can only send, keeps the others from electing. */
+    private boolean hasAbsentLeader() {
+        return evidence.messages().stream()
+                .anyMatch(
+                        sent ->
+                                sent.is(Kind.APPEND)
+                                        && sent.nanos() >= stall.fromNanos
+                                        && sent.arrivedNanos()
+                                                < stall.endNanos - Inquiry.JUDGES_LAG_NANOS
+                                        && !stall.present.contains(sent.from())
+                                        && stall.present.contains(sent.to()));
+    }
+
     /** Writes that succeed long after the last message show that the recording has ended early. */
     private boolean isRecorded() {
         long lastNanos = evidence.facts().messages().getLast().nanos();
-        return !evidence.facts().tookWrite(lastNanos + Inquiry.JUDGES_LAG_NANOS, stall.endNanos);
+        return !evidence.facts().tookWrite(lastNanos + Inquiry.JUDGES_LAG_NANOS, endNanos);
     }
 
     /**

@@ -1,6 +1,5 @@
 package raft.harness.why;
 
-import raft.harness.why.Diagnosis.Behaviour;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.judge.Rule;

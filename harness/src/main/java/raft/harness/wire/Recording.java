@@ -1,6 +1,7 @@
 package raft.harness.wire;
 
 import raft.harness.cluster.Gist;
+import raft.harness.cluster.MessageProgress;
 import raft.harness.messages.MessageLog;
 import raft.harness.messages.Said;
 
@@ -14,7 +15,7 @@ import java.util.List;
 
 /** Writes the first messages of a run to its file, in order, each as soon as its fate is known. */
 final class Recording implements Closeable {
-    private static final long FILE_CHARS_MAX = 32 << 20;
+    private static final long FILE_CHARS_MAX = MessageProgress.RECORDED_CHARS_MAX;
     private static final long WAITING_CHARS_MAX = 8 << 20;
 
     /** A message that has not arrived after this time is recorded as lost. */

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 
 final class NodeLogsTest {
     private static final List<Exit> ENDED = List.of(new Exit("db1", 0, Long.MAX_VALUE));
@@ -105,15 +104,5 @@ final class NodeLogsTest {
         assertThat(NodeLogs.read(folder, List.of(), List.of(), true).findings())
                 .extracting(Judgment::rule)
                 .containsExactly(Rules.CRASH);
-    }
-
-    @Test
-    void theStacksThatTheLabAskedForAreNotJudged() throws IOException {
-        assertThat(read("ok\npanic: quit\n", ENDED, "quit").findings()).hasSize(2);
-
-        assertThat(
-                        NodeLogs.read(folder, List.of("quit"), ENDED, false, Map.of("db1", 3L))
-                                .findings())
-                .isEmpty();
     }
 }

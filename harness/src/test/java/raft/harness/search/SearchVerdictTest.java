@@ -2,8 +2,11 @@ package raft.harness.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import raft.harness.judge.Outcome;
 
 import java.nio.file.Path;
 
@@ -34,5 +37,14 @@ final class SearchVerdictTest {
         assertThat(verdict.outcome().exitStatus()).isEqualTo(status);
         assertThat(verdict.caveat()).matches(caveat);
         assertThat(verdict.failedGates()).hasSize(status == 0 ? 0 : 1);
+    }
+
+    @Test
+    void aNamedPlanNeedsAPassButNoElections() {
+        SearchOptions named = new SearchOptions(Path.of("."));
+        named.plan = Path.of("plan.json");
+
+        assertThat(SearchVerdict.of(named, true, true, 0).outcome()).isEqualTo(Outcome.VALID);
+        assertThat(SearchVerdict.of(named, false, true, 50).isInconclusive()).isTrue();
     }
 }

@@ -67,7 +67,7 @@ func (rf *Raft) onAnswer() {
                         List.of(),
                         List.of(new Facts.Thrown(9 * SECOND, "n1", exception, true, "raft.go:2")),
                         Map.of(),
-                        new Facts.Coverage(true, false, true, true),
+                        new Facts.Coverage(true, false, true, true, false),
                         Project.of(folder, "./node", ""));
         return new Inquiry(facts)
                 .diagnosis().pointers().stream().map(Diagnosis.Pointer::function).toList();

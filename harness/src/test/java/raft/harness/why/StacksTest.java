@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import raft.harness.docker.engine.ProjectFolder;
+import raft.testing.NeedsPrograms;
+
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -51,10 +55,13 @@ created by main.apply
 
 """;
         String others =
-                "goroutine 2 [sync.Cond.Wait]:\n"
-                        + "\traft.go:13\n\n"
-                        + "goroutine 3 [chan send]:\n"
-                        + "\traft.go:6\n";
+"""
+goroutine 2 [sync.Cond.Wait]:
+\traft.go:13
+
+goroutine 3 [chan send]:
+\traft.go:6
+""";
 
         List<Diagnosis.Stack> stacks =
                 stacks("raft.go", source, "SIGQUIT: quit\n" + waiter + waiter + others);
@@ -94,5 +101,34 @@ class Node {
                 .extracting(Diagnosis.Stack::words)
                 .containsExactly("1 waiting for a lock at Node.java:3 vote()");
         assertThat(Stacks.blockers(stacks)).hasSize(1);
+    }
+
+    @Test
+    @NeedsPrograms("python3")
+    void aPythonNodePrintsItsStackAndKeepsItsOwnSitecustomize() throws Exception {
+        String source =
+"""
+import os, signal, sitecustomize
+def vote():
+    signal.raise_signal(signal.SIGQUIT)
+print(sitecustomize.OWNER, flush=True)
+vote()
+""";
+        Path node = Files.writeString(folder.resolve("node.py"), source);
+        Files.writeString(folder.resolve("sitecustomize.py"), "OWNER = 'user'");
+        ProcessBuilder python =
+                new ProcessBuilder("python3", "-B", node.toString()).redirectErrorStream(true);
+        python.environment()
+                .put(
+                        "PYTHONPATH",
+                        ProjectFolder.find().resolve("docker/faults/python") + ":" + folder);
+
+        String output =
+                new String(python.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+        assertThat(output).startsWith("user");
+        assertThat(stacks("node.py", source, output))
+                .extracting(Diagnosis.Stack::words)
+                .containsExactly("1 at node.py:3 vote()");
     }
 }

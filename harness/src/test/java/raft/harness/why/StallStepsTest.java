@@ -64,7 +64,7 @@ final class StallStepsTest {
                         List.of(),
                         List.of(),
                         Map.of(),
-                        new Facts.Coverage(true, true, true, false),
+                        new Facts.Coverage(true, true, true, false, false),
                         null);
         return Evidence.of(facts);
     }
@@ -170,5 +170,16 @@ final class StallStepsTest {
         }
 
         assertThat(step().words()).isEqualTo("n1 sent the same snapshot to n2 6 times.");
+    }
+
+    @Test
+    void aNodeThatRefusesEveryPreVoteIsNamed() {
+        send("n1", "n2", Kind.APPEND, 1, 1L, null);
+        for (int round = 0; round < 6; round++) {
+            send("n1", "n2", Kind.PRE_VOTE, 2, null, null);
+            send("n2", "n1", Kind.PRE_VOTE, 1, null, false);
+        }
+
+        assertThat(step().words()).startsWith("n2 refused the last 6 pre-votes");
     }
 }

@@ -297,7 +297,10 @@ final class TrueClaimsTest {
                     to / 1e9);
             FaultSpan ending = facts.ending(answer.node(), from, to);
             truth.check(ending == null ? "" : ending.words() + ".", from / 1e9, to / 1e9);
-            Surroundings.of(facts, new Failure(Rules.NONE, "", answer.node(), from, to, List.of()))
+            Surroundings.of(
+                            facts,
+                            new Failure(Rules.NONE, "", answer.node(), from, to, List.of()),
+                            null)
                     .forEach(words -> truth.check(words, from / 1e9, to / 1e9));
         }
     }

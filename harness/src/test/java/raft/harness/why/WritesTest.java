@@ -61,7 +61,7 @@ final class WritesTest {
                                 List.of(),
                                 List.of(),
                                 Map.of(),
-                                new Facts.Coverage(true, true, true, false),
+                                new Facts.Coverage(true, true, true, false, false),
                                 null))
                 .writes();
     }

@@ -9,6 +9,7 @@ import raft.harness.files.ShellWords;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.episodes.OutlineAgenda;
 import raft.harness.report.Explained;
+import raft.harness.report.FirstWords;
 import raft.harness.report.Results;
 import raft.harness.report.ShortPath;
 import raft.harness.report.Summary;
@@ -163,6 +164,10 @@ final class SearchReport {
                             .formatted(OutlineAgenda.SNAPSHOT_WRITES_MAX));
         }
         SearchVerdict verdict = clusters.verdict();
+        if (verdict.isInconclusive() && !clusters.runs().isEmpty()) {
+            RunResult run = clusters.runs().getFirst();
+            lines.addAll(FirstWords.of(run.folder()).lines(run.results().reasons()));
+        }
         if (!verdict.caveat().isEmpty()) {
             lines.add((verdict.isInconclusive() ? "NOT ENOUGH: " : "Warning: ") + verdict.caveat());
         }
