@@ -21,8 +21,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Runs the commands of the README as they are printed, on a machine without Docker. The slow ones
- * run only at night; {@code DocumentsTest} parses them with each change.
+ * Runs the commands of the README and the examples of docs/programs.md as they are printed, on a
+ * machine without Docker. The slow ones run only at night; {@code DocumentsTest} parses them with
+ * each change.
  */
 @Tag("packaged")
 final class ReadmeTest {
@@ -36,9 +37,8 @@ final class ReadmeTest {
     private static final String SEARCH = "./raft search --bin examples/raft.py --count 100";
     private static final String SOCKETS = "(cd examples/sockets && ../../raft test)";
 
-    /** The first would run this test again, and the second needs Docker. */
-    private static final List<String> ONLY_PARSED =
-            List.of("./raft dev verify", "./raft test --system etcd");
+    /** It would run this test again. */
+    private static final List<String> ONLY_PARSED = List.of("./raft dev verify");
 
     @TempDir private Path clone;
 
@@ -77,7 +77,10 @@ final class ReadmeTest {
                         .filter(line -> line.contains("./raft"))
                         .map(line -> line.replaceAll("^\\$ | +# .*", ""));
         assertThat(printed.filter(line -> !ONLY_PARSED.contains(line)))
-                .containsExactlyInAnyOrder(FIRST, DOCTOR, BUG, WHY, STORE, RAFT, SEARCH, SOCKETS);
+                .containsExactlyInAnyOrder(FIRST, BUG, WHY, SOCKETS);
+        assertThat(CommandRun.HOME.resolve("docs/programs.md"))
+                .content()
+                .contains(STORE, RAFT, SEARCH);
     }
 
     @Test
