@@ -24,7 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
-@Timeout(60)
+@Timeout(300)
 class ClientConnectionTest {
     private static final long LONG_MILLIS = 30_000;
     private static final long SHORT_MILLIS = 50;

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
-@Timeout(60)
+@Timeout(300)
 class PipelinedClientTest {
     private static final long LONG_MILLIS = 30_000;
 

@@ -33,7 +33,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Checks that the example node in Python speaks the same protocol as the Java client. */
-@Timeout(60)
+@Timeout(300)
 class PythonExampleTest {
     private static final Path SCRIPT = Path.of("../docker/examples/python/node.py");
     private static final long LONG_MILLIS = 30_000;

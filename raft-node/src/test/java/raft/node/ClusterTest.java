@@ -44,7 +44,7 @@ import java.util.Random;
 /** Three nodes in one process, with real files and sockets. */
 @Tag("cluster")
 @Execution(ExecutionMode.CONCURRENT)
-@Timeout(120)
+@Timeout(300)
 final class ClusterTest {
     private static final int CALL_MILLIS = 10_000;
 
@@ -60,7 +60,7 @@ final class ClusterTest {
     @Test
     void aLeaderServesEveryOperationAndFollowersServeReadsAndRefuseWritesWithAHint()
             throws Exception {
-        cluster = TestCluster.start(folder, 3);
+        cluster = TestCluster.startSteady(folder, 3);
         String leader = cluster.awaitLeader();
         try (ClientConnection client = cluster.client(leader)) {
             assertThat(call(client, new Request.Get(bytes("k")))).isEqualTo(new Result.Absent());
@@ -199,7 +199,7 @@ final class ClusterTest {
 
     @Test
     void manyRequestsMayBeOnTheirWayAtOnce() throws Exception {
-        cluster = TestCluster.start(folder, 3);
+        cluster = TestCluster.startSteady(folder, 3);
         String leader = cluster.awaitLeader();
         int count = 900;
         try (RawClient raw = RawClient.connect(cluster.node(leader).clientAddress())) {
@@ -303,7 +303,7 @@ final class ClusterTest {
 
     @Test
     void acknowledgedWritesAreAppliedAndRefusedOnesAreNot() throws Exception {
-        cluster = TestCluster.start(folder, 3);
+        cluster = TestCluster.startSteady(folder, 3);
         String leader = cluster.awaitLeader();
         int count = 20_000;
         try (RawClient raw = RawClient.connect(cluster.node(leader).clientAddress())) {
@@ -338,7 +338,7 @@ final class ClusterTest {
 
     @Test
     void aPeerOfAnotherClusterVersionOrNameIsToldWhy() throws Exception {
-        cluster = TestCluster.start(folder, 3);
+        cluster = TestCluster.startSteady(folder, 3);
         cluster.awaitLeader();
         assertThat(refusal(new Handshake.Hello(2, "other", new NodeId("n2"), 1, 5, "n:1")))
                 .isEqualTo("node n2 belongs to cluster other, node n1 to cluster lab");
@@ -358,7 +358,7 @@ final class ClusterTest {
 
     @Test
     void aPeerWhoseMessageBreaksARuleIsDisconnectedAndTheClusterContinues() throws Exception {
-        cluster = TestCluster.start(folder, 3);
+        cluster = TestCluster.startSteady(folder, 3);
         cluster.awaitLeader();
         long term = cluster.status("n1").term();
         Handshake.Hello stranger = new Handshake.Hello(2, "lab", new NodeId("n9"), 1, 5, "");

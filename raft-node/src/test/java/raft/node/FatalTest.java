@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /** Checks that fatal errors end the process at once and are never retried. */
-@Timeout(60)
+@Timeout(300)
 final class FatalTest {
     private final List<String> stops = new ArrayList<>();
     private final Fatal fatal = (status, what, cause) -> stops.add(status + " " + cause);

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /** Checks that a node survives any input on its ports and still serves well-behaved clients. */
-@Timeout(120)
+@Timeout(300)
 @Isolated
 final class HostileClientsTest {
     private static final long CALL_MILLIS = 30_000;

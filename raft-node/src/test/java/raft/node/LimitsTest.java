@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Checks the limits for clients, and that a client is told when it exceeds one. */
-@Timeout(60)
+@Timeout(300)
 final class LimitsTest {
     @TempDir private Path folder;
     private final ByteArrayOutputStream log = new ByteArrayOutputStream();

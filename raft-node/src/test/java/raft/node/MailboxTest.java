@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Timeout;
 import java.util.ArrayList;
 import java.util.List;
 
-@Timeout(60)
+@Timeout(300)
 final class MailboxTest {
     @Test
     void everythingIsTakenAtOnceInOrder() throws Exception {

@@ -27,7 +27,7 @@ import java.util.Set;
 
 /** Checks the exit status and the output of a node's process. */
 @Tag("cluster")
-@Timeout(60)
+@Timeout(300)
 final class MainTest {
     @TempDir private Path folder;
 

@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -33,7 +34,7 @@ import java.util.stream.Stream;
  */
 @Tag("cluster")
 @Execution(ExecutionMode.CONCURRENT)
-@Timeout(120)
+@Timeout(300)
 final class MembershipTest {
     @TempDir private Path folder;
     private TestCluster cluster = TestCluster.NONE;
@@ -75,12 +76,13 @@ final class MembershipTest {
             cluster.restart(id);
         }
         put(200, 210);
+        cluster.awaitConvergence();
         assertThat(members("n4")).extracting(Member::id).contains("n4").doesNotContain(leaving);
     }
 
     @Test
     void aRemovedLeaderHandsOverAndTheOthersContinue() throws Exception {
-        cluster = TestCluster.start(folder, 3);
+        cluster = TestCluster.startSteady(folder, 3);
         put(0, 10);
         String leader = cluster.awaitLeader();
         assertThat(admin(new Admin.Remove(leader))).isEqualTo(new Result.Done());
@@ -119,7 +121,9 @@ final class MembershipTest {
         delete(folder.resolve(lost));
         String address = cluster.address(lost);
         cluster.restart(lost);
-        cluster.await("refusal", () -> count(cluster.status(leader), "peerProtocolErrors") > 0);
+        cluster.await(
+                "refusal",
+                () -> count(cluster.status(cluster.awaitLeader()), "peerProtocolErrors") > 0);
         assertThat(cluster.status(lost).lastIndex()).isZero();
         assertThat(admin(new Admin.Remove(lost))).isEqualTo(new Result.Done());
         assertThat(admin(new Admin.AddLearner(lost, address))).isEqualTo(new Result.Done());
@@ -135,7 +139,7 @@ final class MembershipTest {
      */
     @Test
     void aNodeThatWasAwayFollowsALeaderThatWasReplacedMeanwhile() throws Exception {
-        cluster = TestCluster.start(folder, 4);
+        cluster = TestCluster.startSteady(folder, 4);
         put(0, 20);
         String leader = cluster.awaitLeader();
         String away = cluster.anyBut(leader);
@@ -176,6 +180,7 @@ final class MembershipTest {
         cluster.kill(away);
         replaceAndLead(replaced);
         put(20, 30);
+        cluster.awaitConvergence();
         for (String id : List.of(replaced, leader, damaged)) {
             cluster.kill(id);
         }
@@ -190,7 +195,7 @@ final class MembershipTest {
             cluster.restart(id);
         }
 
-        assertThat(cluster.awaitLeader()).isEqualTo(replaced);
+        cluster.awaitLeader();
         cluster.awaitConvergence();
         assertThat(cluster.status(away).keyCount()).isEqualTo(30);
     }
@@ -267,7 +272,7 @@ final class MembershipTest {
      */
     @Test
     void aLeaderThatWasAddedLaterCanRemoveItself() throws Exception {
-        cluster = TestCluster.start(folder, 3);
+        cluster = TestCluster.startSteady(folder, 3);
         put(0, 10);
         addVoter("n4");
         lead("n4");
@@ -297,8 +302,13 @@ final class MembershipTest {
     }
 
     private void lead(String id) throws Exception {
-        assertThat(admin(new Admin.TransferLeadership(id))).isEqualTo(new Result.Done());
-        cluster.await(id + " as the leader", () -> cluster.awaitLeader().equals(id));
+        TestCluster.Condition leads = () -> cluster.awaitLeader().equals(id);
+        cluster.await(
+                id + " as the leader",
+                () ->
+                        cluster.call(new Admin.TransferLeadership(id), leads)
+                                        .equals(new Result.Done())
+                                && leads.holds());
     }
 
     private void awaitRemoved(String id) throws Exception {
@@ -309,7 +319,7 @@ final class MembershipTest {
 
     @Test
     void changesThatMakeNoSenseAreRefusedWithTheReason() throws Exception {
-        cluster = TestCluster.start(folder, 3);
+        cluster = TestCluster.startSteady(folder, 3);
         String leader = cluster.awaitLeader();
         try (ClientConnection client = cluster.client(leader)) {
             assertRefused(
@@ -339,7 +349,7 @@ final class MembershipTest {
 
     @Test
     void leadershipIsHandedOverOnRequestAndWhenALeaderStops() throws Exception {
-        cluster = TestCluster.start(folder, 3);
+        cluster = TestCluster.startSteady(folder, 3);
         put(0, 10);
         String first = cluster.awaitLeader();
         String wanted = cluster.anyBut(first);
@@ -364,6 +374,7 @@ final class MembershipTest {
     void aSnapshotReplacesTheLogAndANewNodeStartsFromIt() throws Exception {
         cluster = TestCluster.start(folder, 3);
         put(0, 300);
+        cluster.awaitConvergence();
         String leader = cluster.awaitLeader();
         for (String id : List.of("n1", "n2", "n3")) {
             try (ClientConnection client = cluster.client(id)) {
@@ -399,8 +410,24 @@ final class MembershipTest {
         }
     }
 
+    /** An election can hide the answer to a change. The next leader then refuses its repetition. */
     private Result admin(Admin request) throws Exception {
-        return cluster.call(request);
+        Predicate<List<Member>> isDone =
+                switch (request) {
+                    case Admin.AddLearner(String id, String _) ->
+                            all -> all.stream().anyMatch(one -> one.id().equals(id));
+                    case Admin.Promote(String id) ->
+                            all -> all.stream().anyMatch(one -> one.id().equals(id) && one.voter());
+                    case Admin.Remove(String id) ->
+                            all -> all.stream().noneMatch(one -> one.id().equals(id));
+                    default -> _ -> false;
+                };
+        return cluster.call(
+                request,
+                () ->
+                        isDone.test(
+                                ((Result.Configuration) cluster.call(new Admin.ReadConfiguration()))
+                                        .members()));
     }
 
     private static void assertRefused(

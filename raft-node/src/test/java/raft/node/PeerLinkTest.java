@@ -33,7 +33,7 @@ import java.util.List;
 
 /** Tests a link with a fake peer. */
 @Tag("cluster")
-@Timeout(60)
+@Timeout(300)
 final class PeerLinkTest {
     private static final Hello ME = new Hello(2, "lab", new NodeId("n1"), 11, 5, "n:1");
     private static final Hello PEER = new Hello(2, "lab", new NodeId("n2"), 22, 5, "n:1");

@@ -41,7 +41,7 @@ import java.util.stream.Stream;
 /** Tests the command that recovers a cluster after a majority of its nodes was lost for good. */
 @Tag("cluster")
 @Execution(ExecutionMode.CONCURRENT)
-@Timeout(120)
+@Timeout(300)
 final class RecoverCommandTest {
     @TempDir private Path folder;
     private TestCluster cluster = TestCluster.NONE;

@@ -38,7 +38,7 @@ import java.util.function.IntPredicate;
 
 /** Checks that no write runs twice, even if answers, sessions or the leader are lost. */
 @Execution(ExecutionMode.CONCURRENT)
-@Timeout(120)
+@Timeout(300)
 final class SessionClientTest {
     private static final long MILLIS = 30_000;
     private static final Bytes LIST = Bytes.ofText("list");

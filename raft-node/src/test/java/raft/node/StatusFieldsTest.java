@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
  * Checks that the status of real nodes has the fields listed below. Operators, the shell and the
  * harness rely on these fields.
  */
-@Timeout(60)
+@Timeout(300)
 final class StatusFieldsTest {
     /**
      * Paths of fields that do not depend on the node's role. "a.b" is the field b of the object a,
@@ -81,7 +81,7 @@ final class StatusFieldsTest {
 
     @BeforeEach
     void startCluster() throws Exception {
-        cluster = TestCluster.start(folder, 3);
+        cluster = TestCluster.startSteady(folder, 3);
         leader = cluster.awaitLeader();
         Bytes key = Bytes.ofText("k");
         cluster.call(new Request.Put(key, key));

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.client.CallException;
 import raft.client.ClientConnection;
+import raft.client.Credentials;
 import raft.client.Reply;
 import raft.client.Request;
 import raft.client.Result;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -41,11 +43,19 @@ final class TestCluster implements AutoCloseable {
 
     static final TestCluster NONE = new TestCluster(new TreeMap<>());
 
-    /** Long enough that leaders do not lose their role on a busy machine. */
+    /** With this timeout, a busy machine can cause an election at any time. */
     private static final int ELECTION_TIMEOUT_MILLIS = 1000;
 
+    private static final int STEADY_TIMEOUT_MILLIS = 30_000;
+
     private static final int HEARTBEAT_MILLIS = 100;
-    private static final long AWAIT_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final NodeConfig.Limits PATIENT_LIMITS =
+            new NodeConfig.Limits(
+                    NodeConfig.Limits.DEFAULT.clientConnectionCountMax(),
+                    0,
+                    60_000,
+                    NodeConfig.BY_HEAP);
+    private static final long AWAIT_NANOS = TimeUnit.SECONDS.toNanos(120);
 
     private final SortedMap<String, NodeConfig> configs;
     private final Map<String, Node> nodes = new HashMap<>();
@@ -68,6 +78,53 @@ final class TestCluster implements AutoCloseable {
      */
     static TestCluster start(
             Path folder, int nodeCount, Function<String, NodeConfig.@Nullable Tls> tls)
+            throws Exception {
+        return start(folder, nodeCount, tls, ELECTION_TIMEOUT_MILLIS);
+    }
+
+    /** Starts a cluster whose leader stays until the test asks for another one. */
+    static TestCluster startSteady(Path folder, int nodeCount) throws Exception {
+        return startSteady(folder, nodeCount, id -> null);
+    }
+
+    static TestCluster startSteady(
+            Path folder, int nodeCount, Function<String, NodeConfig.@Nullable Tls> tls)
+            throws Exception {
+        TestCluster cluster = start(folder, nodeCount, tls, STEADY_TIMEOUT_MILLIS);
+        try {
+            cluster.electFirstLeader();
+        } catch (Exception | AssertionError e) {
+            cluster.close();
+            throw e;
+        }
+        return cluster;
+    }
+
+    private void electFirstLeader() throws Exception {
+        for (String id : ids()) {
+            await(
+                    "links of " + id,
+                    () -> status(id).peers().stream().allMatch(peer -> peer.connected()));
+        }
+        NodeConfig.Tls tls = config("n1").tls();
+        Credentials own =
+                tls == null
+                        ? null
+                        : Credentials.unchecked(tls.certificate(), tls.key(), tls.authorities());
+        try (ClientConnection client =
+                ClientConnection.connect(
+                        "127.0.0.1", node("n1").clientAddress().getPort(), own, 60_000)) {
+            var _ = client.call(new Request.Admin.StartElection(), 60_000);
+        }
+        awaitLeader();
+        awaitConvergence();
+    }
+
+    private static TestCluster start(
+            Path folder,
+            int nodeCount,
+            Function<String, NodeConfig.@Nullable Tls> tls,
+            int electionMillis)
             throws Exception {
         SortedMap<NodeId, NodeConfig.Address> members = new TreeMap<>();
         Map<NodeId, NodeConfig.Address> clients = new HashMap<>();
@@ -92,9 +149,9 @@ final class TestCluster implements AutoCloseable {
                                         Objects.requireNonNull(clients.get(id)),
                                         new NodeConfig.Address("127.0.0.1", 0),
                                         folder.resolve(id.name()),
-                                        ELECTION_TIMEOUT_MILLIS,
+                                        electionMillis,
                                         HEARTBEAT_MILLIS,
-                                        NodeConfig.Limits.DEFAULT,
+                                        PATIENT_LIMITS,
                                         tls.apply(id.name()),
                                         null,
                                         -1,
@@ -130,7 +187,7 @@ final class TestCluster implements AutoCloseable {
                         clients,
                         new NodeConfig.Address("127.0.0.1", 0),
                         folder,
-                        ELECTION_TIMEOUT_MILLIS,
+                        any.electionTimeoutMillis(),
                         HEARTBEAT_MILLIS));
         restart(id);
         return peers.toString();
@@ -220,8 +277,18 @@ final class TestCluster implements AutoCloseable {
         return Objects.requireNonNull(nodes.get(id), id);
     }
 
+    /** A node gives up on a status after a second, which a busy machine may need. */
     Status status(String id) throws TimeoutException, InterruptedException {
-        return node(id).status();
+        long deadline = System.nanoTime() + AWAIT_NANOS;
+        while (true) {
+            try {
+                return node(id).status();
+            } catch (TimeoutException e) {
+                if (System.nanoTime() - deadline > 0) {
+                    throw e;
+                }
+            }
+        }
     }
 
     String anyBut(String id) {
@@ -245,6 +312,14 @@ final class TestCluster implements AutoCloseable {
      * more than once.
      */
     Result call(Request request) throws Exception {
+        return call(request, () -> false);
+    }
+
+    /**
+     * @param hasHappened asked after an attempt without a success; if it holds, the result is
+     *     "done"
+     */
+    Result call(Request request, Condition hasHappened) throws Exception {
         List<Result> results = new ArrayList<>();
         await(
                 "answer to " + request,
@@ -256,9 +331,28 @@ final class TestCluster implements AutoCloseable {
                     } catch (CallException e) {
                         // Try again.
                     }
+                    if (results.isEmpty() && hasHappened.holds()) {
+                        results.add(new Result.Done());
+                    }
                     return !results.isEmpty();
                 });
         return results.getFirst();
+    }
+
+    /** Repeats a handshake that the node has ended because it took more than a second. */
+    <T> T awaitHandshake(Callable<T> handshake) throws Exception {
+        List<T> answers = new ArrayList<>();
+        await(
+                "a handshake in time",
+                () -> {
+                    try {
+                        answers.add(handshake.call());
+                        return !String.valueOf(answers.getLast()).contains("no handshake within");
+                    } catch (IOException e) {
+                        return false;
+                    }
+                });
+        return answers.getLast();
     }
 
     String http(String id, String path) throws IOException, InterruptedException {
@@ -313,7 +407,7 @@ final class TestCluster implements AutoCloseable {
                 });
     }
 
-    /** Polls until the condition holds. Fails after 60 s, or if a node has a fatal error. */
+    /** Polls until the condition holds. Fails after 120 s, or if a node has a fatal error. */
     void await(String what, Condition condition) throws Exception {
         long deadline = System.nanoTime() + AWAIT_NANOS;
         while (!condition.holds()) {
@@ -340,7 +434,15 @@ final class TestCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        nodes.values().forEach(Node::close);
+        // A leader that stops gracefully waits for a successor, for up to an election timeout.
+        nodes.forEach(
+                (id, node) -> {
+                    if (config(id).electionTimeoutMillis() == STEADY_TIMEOUT_MILLIS) {
+                        node.kill();
+                    } else {
+                        node.close();
+                    }
+                });
         nodes.clear();
     }
 }

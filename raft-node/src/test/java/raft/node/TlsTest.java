@@ -48,7 +48,7 @@ import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocket;
 
 /** Tests mutual TLS between nodes and for clients, and the reasons to refuse a connection. */
-@Timeout(120)
+@Timeout(300)
 final class TlsTest {
     private static final byte[] QUERY =
             "GET /status HTTP/1.1\r\nHost: n1\r\nConnection: close\r\n\r\n"
@@ -74,7 +74,7 @@ final class TlsTest {
         for (String id : new String[] {"n1", "n2", "n3"}) {
             tls.put(id, authority.issue(id, id, 1));
         }
-        cluster = TestCluster.start(folder, 3, tls::get);
+        cluster = TestCluster.startSteady(folder, 3, tls::get);
         String leader = cluster.awaitLeader();
         InetSocketAddress address = cluster.node(leader).clientAddress();
         byte[] large = new byte[300_000];
@@ -197,17 +197,8 @@ final class TlsTest {
     void aNodeWithTheCertificateOfAnotherIsRefused() throws Exception {
         NodeConfig.Tls n1 = authority.issue("n1", "n1", 1);
         cluster = TestCluster.start(folder, 2, id -> id.equals("n1") ? n1 : unchecked("n2", "n2"));
-        NodeConfig.Tls n3 = authority.issue("n3", "n3", 1);
-        Certificates wrong = Certificates.load(n3, new NodeId("n3"));
-        try (Socket raw =
-                new Socket(InetAddress.getLoopbackAddress(), cluster.ports("n1").getFirst())) {
-            SSLSocket socket = wrong.wrap(raw, true);
-            assertThat(
-                            ClusterTest.refusal(
-                                    socket,
-                                    new Handshake.Hello(2, "lab", new NodeId("n2"), 1, 5, "n:1")))
-                    .isEqualTo("its certificate does not name node n2");
-        }
+        assertThat(peerRefusal(authority.issue("n3", "n3", 1), "n2"))
+                .isEqualTo("its certificate does not name node n2");
     }
 
     /**
@@ -231,21 +222,23 @@ final class TlsTest {
     void aNodeThatIsNotAMemberYetIsLetIn() throws Exception {
         cluster = TestCluster.start(folder, 1, id -> unchecked(id, id));
         Certificates n9 = Certificates.load(authority.issueToNode("n9"), new NodeId("n9"));
-        try (Socket raw = peerSocket();
-                SSLSocket socket = n9.wrap(raw, true)) {
-            Handshake.Hello hello = new Handshake.Hello(2, "lab", new NodeId("n9"), 1, 5, "");
-            assertThat(ClusterTest.greeting(socket, hello)).isInstanceOf(Handshake.Hello.class);
-        }
+        Handshake.Hello hello = new Handshake.Hello(2, "lab", new NodeId("n9"), 1, 5, "");
+        assertThat(greetAsPeer(n9, hello)).isInstanceOf(Handshake.Hello.class);
     }
 
     private String peerRefusal(NodeConfig.Tls tls, String id) throws Exception {
-        // Loading certificates can be slow, so do it before connecting. A node waits only a second
-        // for each part of a handshake.
-        Certificates certificates = Certificates.unchecked(tls);
-        try (Socket raw = peerSocket()) {
-            Handshake.Hello hello = new Handshake.Hello(2, "lab", new NodeId(id), 1, 5, "n:1");
-            return ClusterTest.refusal(certificates.wrap(raw, true), hello);
-        }
+        Handshake.Hello hello = new Handshake.Hello(2, "lab", new NodeId(id), 1, 5, "n:1");
+        return ((Handshake.Goodbye) greetAsPeer(Certificates.unchecked(tls), hello)).reason();
+    }
+
+    private Handshake greetAsPeer(Certificates certificates, Handshake.Hello hello)
+            throws Exception {
+        return cluster.awaitHandshake(
+                () -> {
+                    try (Socket raw = peerSocket()) {
+                        return ClusterTest.greeting(certificates.wrap(raw, true), hello);
+                    }
+                });
     }
 
     private Socket peerSocket() throws IOException {

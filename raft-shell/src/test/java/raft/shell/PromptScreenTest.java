@@ -22,7 +22,7 @@ import java.time.Duration;
 import java.util.function.Predicate;
 
 /** Tests the prompt key by key, on a terminal in memory. */
-@Timeout(60)
+@Timeout(300)
 final class PromptScreenTest {
     private static final long PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
     private static final String CTRL_C = "\u0003";

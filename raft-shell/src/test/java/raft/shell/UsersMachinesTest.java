@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Runs the lab's scripts on a fake Mac, and its first command where Docker cannot be used. */
-@Timeout(120)
+@Timeout(300)
 final class UsersMachinesTest {
     private final Map<String, String> environment = new HashMap<>();
     @TempDir private Path home;

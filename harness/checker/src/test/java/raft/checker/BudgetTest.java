@@ -241,7 +241,7 @@ class BudgetTest {
                             HistoryGenerator.generate(
                                     new HistoryGenerator.Shape(
                                             1, 3_000, concurrency, 1, 5, 0.05, -1));
-                    var budget = new Budget(Duration.ofSeconds(20), 1L << 30);
+                    var budget = new Budget(Duration.ofMinutes(10), 1L << 30);
                     System.out.println(
                             Checker.check(history.events(), Models.CAS_REGISTER, budget, options));
                 }

@@ -35,7 +35,7 @@ import java.util.SplittableRandom;
 class StreamCheckerTest {
     private static final HistoryHeader HEADER =
             new HistoryHeader(HistoryHeader.SCHEMA, "", "", "", List.of(), 0);
-    private static final Budget BUDGET = new Budget(Duration.ofSeconds(60), 64 << 20);
+    private static final Budget BUDGET = new Budget(Duration.ofMinutes(10), 64 << 20);
 
     @TempDir private Path folder;
 
@@ -102,7 +102,7 @@ class StreamCheckerTest {
     @Test
     void aViolationCountsEvenIfTheBudgetEndsDuringItsExplanation() throws IOException {
         // The events exceed the memory budget, so the checker rereads them for the explanation.
-        var budget = new Budget(Duration.ofSeconds(60), 8 << 20);
+        var budget = new Budget(Duration.ofMinutes(10), 8 << 20);
         List<HistoryEvent> events =
                 HistoryGenerator.generate(new HistoryGenerator.Shape(1, 20_000, 3, 1, 0, 0, 0.9))
                         .events();
@@ -232,7 +232,7 @@ class StreamCheckerTest {
                             StreamChecker.check(
                                             file::stream,
                                             header -> Models.named(header.model()),
-                                            new Budget(Duration.ofSeconds(60), 1L << 30),
+                                            new Budget(Duration.ofMinutes(10), 1L << 30),
                                             Checker.Progress.NONE)
                                     .verdict();
                     System.out.println(verdict.toString().replace('\n', ' '));

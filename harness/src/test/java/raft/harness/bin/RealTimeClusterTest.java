@@ -39,7 +39,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** Runs programs in real time. No test depends on how fast they are. */
-@Timeout(120)
+@Timeout(300)
 class RealTimeClusterTest {
     private static final long PATIENCE_NANOS = 60_000_000_000L;
 

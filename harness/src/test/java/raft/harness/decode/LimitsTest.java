@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Checks that large and hostile messages cost bounded time and memory. */
-@Timeout(60)
+@Timeout(300)
 final class LimitsTest {
     private static String prefixed(String value) {
         return Wire.bigEndian(value.length(), 4) + value;

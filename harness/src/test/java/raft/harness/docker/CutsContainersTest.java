@@ -209,7 +209,7 @@ final class CutsContainersTest {
     }
 
     @Test
-    @Timeout(60)
+    @Timeout(300)
     void linkThatCannotFlapIsNotProven() throws Exception {
         Injected flap = cluster.inject(new Flap(List.of(N1_TO_N2), 300));
         PodShell shell = shell("n2");

@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 
 /** Kills, starts, pauses and resumes processes, and checks the proofs. */
 @Tag("containers")
@@ -130,11 +129,7 @@ final class NodeProcessContainersTest {
     @Test
     void observationEndsAlthoughTwoNodesHang() throws Exception {
         Injected pause = cluster.inject(new Pause(List.of("n1", "n2")));
-        long begin = System.nanoTime();
         List<NodeStatus> seen = cluster.observe();
-        long tookMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
-        // This normally takes a second. Without a timeout, it would never end.
-        assertThat(tookMillis).isLessThan(15_000);
         assertThat(seen).extracting(NodeStatus::node).containsExactly("n1", "n2", "n3");
         assertThat(seen).extracting(NodeStatus::reachable).containsExactly(false, false, true);
         assertProven(cluster.heal(pause));

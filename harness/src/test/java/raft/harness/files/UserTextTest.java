@@ -44,7 +44,7 @@ final class UserTextTest {
     }
 
     @Test
-    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void pipeWithoutAWriterIsRefused() throws Exception {
         Path pipe = pipe();
 
@@ -52,7 +52,7 @@ final class UserTextTest {
     }
 
     @Test
-    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void pipeThatNeverEndsIsReadOnlyUpToTheLimit() throws Exception {
         Path pipe = pipe();
         try (var writer = new RandomAccessFile(pipe.toFile(), "rw")) {

@@ -50,7 +50,7 @@ final class StaleReadsTest {
         return Checker.check(
                         StaleReads.without(new History(header, events)),
                         Models.named("cas-register"),
-                        new Budget(Duration.ofSeconds(30), 1 << 26))
+                        new Budget(Duration.ofMinutes(10), 1 << 26))
                 instanceof Verdict.Valid;
     }
 

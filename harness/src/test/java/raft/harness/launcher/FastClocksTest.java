@@ -89,7 +89,7 @@ print(round(time.time() * 1000))
     }
 
     @Test
-    @Timeout(90)
+    @Timeout(300)
     void runningWaitsFollowEachChangeOfSpeed(@TempDir Path folder) throws Exception {
         ScaledClock clock = ScaledClock.adjustable(1);
         Process program = start(WAITING, folder, clock);
@@ -106,7 +106,7 @@ print(round(time.time() * 1000))
     }
 
     @Test
-    @Timeout(90)
+    @Timeout(300)
     void waitsEndSoonerButNeverEarlyAndTheLabKnowsTheTime(@TempDir Path folder) throws IOException {
         ScaledClock clock = ScaledClock.adjustable(2_000);
         long beforeMillis = clock.utcMillis();
@@ -119,7 +119,7 @@ print(round(time.time() * 1000))
     }
 
     @Test
-    @Timeout(90)
+    @Timeout(300)
     void aSlowClockFallsBehindAndThenCatchesUp(@TempDir Path folder) throws Exception {
         ScaledClock clock = ScaledClock.adjustable(1_000);
         Process program =

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * Compares what a correct program sees under the launcher with what it sees without it. The program
  * is src/test/resources/launcher/probe.c.
  */
-@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class ProbeTest {
     private static final long HOUR_MILLIS = 3_600_000;
 

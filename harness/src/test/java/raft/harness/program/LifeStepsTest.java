@@ -20,7 +20,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /** Starts a cluster of two nodes that exist only in a client of the kit for Python. */
-@Timeout(120)
+@Timeout(300)
 final class LifeStepsTest {
     private static final String CLIENT =
 """

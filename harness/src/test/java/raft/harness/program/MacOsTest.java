@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Runs the lab's code for macOS. On Linux, a script translates the options of macOS's ps. */
-@Timeout(60)
+@Timeout(300)
 @NeedsPrograms({"ps", "perl"})
 final class MacOsTest {
     /** One child drops the mark, the other leaves the process group. Each prints its ID. */

@@ -30,7 +30,7 @@ class ProcessGuardTest {
     }
 
     @Test
-    @Timeout(60)
+    @Timeout(300)
     void programsEndEvenIfTheLabIsKilled(@TempDir Path folder) throws Exception {
         Process lab =
                 new ProcessBuilder(

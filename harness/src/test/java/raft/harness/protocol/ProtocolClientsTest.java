@@ -39,7 +39,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
-@Timeout(60)
+@Timeout(300)
 class ProtocolClientsTest {
     private static final long LONG_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long SHORT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);

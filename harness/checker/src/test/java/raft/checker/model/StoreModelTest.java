@@ -53,7 +53,7 @@ final class StoreModelTest {
                                         HistoryHeader.SCHEMA, "t", "shell", "store", List.of(), 1),
                                 events),
                         Models.STORE,
-                        new Budget(Duration.ofSeconds(10), 64L << 20));
+                        new Budget(Duration.ofMinutes(10), 64L << 20));
         return verdict.getClass();
     }
 

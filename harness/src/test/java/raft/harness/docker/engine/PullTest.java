@@ -28,7 +28,7 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
 /** Pulls images from a fake engine, whose errors are those of real engines and registries. */
-@Timeout(60)
+@Timeout(300)
 final class PullTest {
     private static final String PULL = "/images/create";
 

@@ -22,7 +22,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 
-@Timeout(60)
+@Timeout(300)
 class InstantServerTest {
     private static final Bytes X = Bytes.ofText("x");
 
