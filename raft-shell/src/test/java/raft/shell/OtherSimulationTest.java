@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import raft.harness.plan.Simulation;
+import raft.harness.search.CampaignFolder;
 import raft.shell.live.Session;
 import raft.testing.NeedsPrograms;
 
@@ -49,8 +50,9 @@ final class OtherSimulationTest {
     @Test
     void searchSavesWhatALaterVersionNeeds() throws IOException {
         run("sim run --count 1 --time-limit 5 --bug C6 --no-shrink --store " + folder);
-        assertThat(out.toString())
-                .contains("sim replay 1@" + Simulation.name(), "load 1@" + Simulation.name());
+        assertThat(out.toString()).contains("sim replay 1@" + Simulation.name());
+        assertThat(CampaignFolder.newestFailure(folder).failure().explain())
+                .contains("load 1@" + Simulation.name());
         ageStore();
 
         shell(folder, "load 1@" + OTHER + " --time-limit 5s --bug C6");

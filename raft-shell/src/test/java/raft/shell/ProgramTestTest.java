@@ -10,6 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import raft.harness.faults.FaultPlan;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.SimOptions;
+import raft.harness.search.CampaignFolder;
 import raft.harness.search.ScenarioFile;
 import raft.harness.search.Showed;
 import raft.shell.live.Session;
@@ -331,7 +332,11 @@ final class ProgramTestTest {
         assertThat(search.out()).as(search.err()).contains(", 2 nodes");
         assertThat(commands.run("why").out()).contains(", 2 nodes");
 
-        String load = search.out().replaceFirst("(?s).* -c \"(load [^;]*);.*", "$1");
+        String load =
+                CampaignFolder.newestFailure(folder)
+                        .failure()
+                        .explain()
+                        .replaceFirst("(?s).* -c \"(load [^;]*);.*", "$1");
         try (Session session = new Session(folder, line -> {})) {
             PrintWriter writer = new PrintWriter(out, true);
             assertThat(Verbs.engine(session, writer, writer).line(load + "; save")).isZero();

@@ -8,18 +8,22 @@ public final class UnservedException extends IOException {
 
     private final String failure;
     private final boolean isSilent;
+    private final boolean mayLackLeader;
 
     /**
      * @param failure which request has failed, and how
+     * @param mayLackLeader whether a cluster without a leader would fail in this way
      */
-    public UnservedException(String failure, String advice) {
-        this(failure + "; " + advice, failure, false);
+    public UnservedException(String failure, String advice, boolean mayLackLeader) {
+        this(failure + "; " + advice, failure, false, mayLackLeader);
     }
 
-    private UnservedException(String message, String failure, boolean isSilent) {
+    private UnservedException(
+            String message, String failure, boolean isSilent, boolean mayLackLeader) {
         super(message);
         this.failure = failure;
         this.isSilent = isSilent;
+        this.mayLackLeader = mayLackLeader;
     }
 
     /**
@@ -33,11 +37,16 @@ public final class UnservedException extends IOException {
                         + (failure.isEmpty() ? "" : " (" + failure + ")")
                         + "; write them first, or check that each node knows its peers",
                 failure,
+                true,
                 true);
     }
 
     public String failure() {
         return failure;
+    }
+
+    public boolean mayLackLeader() {
+        return mayLackLeader;
     }
 
     public boolean isSilent() {

@@ -65,7 +65,9 @@ final class FirstAnswers {
             watch(answers, programs, millis);
         } catch (ExecutionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
-            if (cause instanceof UnservedException unserved && eavesdropper.hearsSilence()) {
+            if (cause instanceof UnservedException unserved
+                    && unserved.mayLackLeader()
+                    && eavesdropper.hearsSilence()) {
                 throw UnservedException.ofSilence(unserved.failure());
             }
             Throwables.throwIfInstanceOf(cause, IOException.class);

@@ -278,11 +278,12 @@ final class ClientProbes {
                 if (now - deadline > 0) {
                     String failure = failure(node, probe, String.valueOf(answer.error()));
                     String advice = advice(timedOut, now - asked);
-                    throw timedOut
+                    throw new UnservedException(
+                            failure,
+                            advice,
+                            timedOut
                                     || now - asked > WAITED_NANOS
-                                    || Ending.REFUSED.isIn(answer.error())
-                            ? new UnservedException(failure, advice)
-                            : new IOException(failure + "; " + advice);
+                                    || Ending.REFUSED.isIn(answer.error()));
                 }
                 if (crash == null) {
                     errors.note(

@@ -67,7 +67,7 @@ final class Pointers {
 
     /** Returns whether the source seems to implement Raft itself. */
     boolean hasRaft() {
-        return CORE.stream().anyMatch(concern -> of(concern) != null);
+        return project.hasOnlyNamed() || CORE.stream().anyMatch(concern -> of(concern) != null);
     }
 
     /** Returns the best place of a concern, or null if none is good enough. */

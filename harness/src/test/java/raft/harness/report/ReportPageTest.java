@@ -237,7 +237,7 @@ final class ReportPageTest {
                 .isEqualTo("[[2000,1,\"something\"],[2000,1,\"\\tat a place\"]]");
         assertThat(lane.path("clock").toString()).isEqualTo("[[3000,-12.5]]");
         assertThat(page)
-                .contains("Lost write of key 7")
+                .contains("Stale read of key 7", "or it has lost the write")
                 .contains("1 lines of nodes/n1/status.jsonl");
     }
 
