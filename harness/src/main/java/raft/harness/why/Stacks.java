@@ -54,6 +54,7 @@ final class Stacks {
                                         AT_LOCK.matcher(same.getFirst()).find()
                                                 || LOCKING_LINE.matcher(line).find(),
                                         !WAITING_LINE.matcher(line).find()
+                                                && mayHoldLock(same.getFirst())
                                                 && source.holdsLock(frames),
                                         own));
                     }
@@ -66,6 +67,14 @@ final class Stacks {
                                 .reversed())
                 .limit(STACKS_MAX)
                 .toList();
+    }
+
+    /**
+     * Java may show a thread that waits for a monitor inside its block, but lists the monitors that
+     * it holds.
+     */
+    private static boolean mayHoldLock(String thread) {
+        return !thread.contains("- waiting to lock") || thread.contains("- locked");
     }
 
     /** Returns the places of the threads that seem to keep a lock from the others. */

@@ -86,7 +86,8 @@ class Node {
   }
 }
 """;
-        String stack = "\tat Node.vote(Node.java:3)\n\t- waiting to lock <0x1>\n\n";
+        String stack =
+                "\tat Node.vote(Node.java:3)\n\t- waiting to lock <0x1>\n\t- locked <0x2>\n\n";
 
         List<Diagnosis.Stack> stacks =
                 stacks(
@@ -101,6 +102,8 @@ class Node {
                 .extracting(Diagnosis.Stack::words)
                 .containsExactly("1 waiting for a lock at Node.java:3 vote()");
         assertThat(Stacks.blockers(stacks)).hasSize(1);
+        String waiter = "\"rpc\" #22\n" + stack.replace("- locked", "");
+        assertThat(Stacks.blockers(stacks("Node.java", source, waiter))).isEmpty();
     }
 
     @Test
