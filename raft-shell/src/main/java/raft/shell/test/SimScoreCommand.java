@@ -37,8 +37,13 @@ import java.util.concurrent.Callable;
         },
         footer = {"Examples:", "  ./raft sim score", "  ./raft sim score --bug C1,L1,mine.json"})
 public class SimScoreCommand implements Callable<Integer> {
-    /** Maximum processor time for one bug. */
-    private static final int SECONDS_EACH = 60;
+    /**
+     * Maximum processor time for one bug. It is generous, so that a slow machine gets the same
+     * score.
+     */
+    private static final int SECONDS_EACH = 300;
+
+    private static final int SECONDS_EACH_IN_BUDGET = 60;
 
     private static final int SHRINK_SECONDS = 3;
 
@@ -156,7 +161,7 @@ public class SimScoreCommand implements Callable<Integer> {
 
     /** Returns the time limit per bug, so that a few hard bugs cannot use up the budget. */
     protected int secondsEach() {
-        return budget == 0 ? SECONDS_EACH : Math.clamp(budget / 20, 2, SECONDS_EACH);
+        return budget == 0 ? SECONDS_EACH : Math.clamp(budget / 20, 2, SECONDS_EACH_IN_BUDGET);
     }
 
     protected int shrinkSeconds() {
