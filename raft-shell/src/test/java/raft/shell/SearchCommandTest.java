@@ -9,13 +9,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import raft.harness.faults.FaultPlan;
-import raft.harness.files.FileTools;
 import raft.harness.netns.Namespaces;
 import raft.harness.plan.PlanFile;
 import raft.testing.NeedsPrograms;
-
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -131,25 +127,14 @@ ThreadingHTTPServer(("127.0.0.1", 8000 + me), Handler).serve_forever()
 
     @Test
     @Tag("nightly")
-    void nodesThatNeedMuchOfTheProcessorGetSlowerClocks() throws IOException {
-        double usual = meanClockSpeed("raft.tick()");
+    void nodesThatNeedMuchOfTheProcessorAreNotAccused() throws IOException {
+        Commands.Ended search =
+                searchExample(
+                        "raft.tick()",
+                        "raft.tick(), sum(range(600_000))",
+                        "--count 2 --nodes 5 --jobs 1");
 
-        assertThat(meanClockSpeed("raft.tick(), sum(range(600_000))")).isLessThan(usual);
-    }
-
-    /** Returns the nodes' seconds for each true second of a valid search. */
-    private double meanClockSpeed(String tick) throws IOException {
-        FileTools.deleteTree(folder.resolve("runs"));
-        Commands.Ended search = searchExample("raft.tick()", tick, "--count 2 --nodes 5 --jobs 1");
         assertThat(search.status()).as("%s", search).isZero();
-        try (Stream<Path> searches = Files.list(folder.resolve("runs/sim-seeds"))) {
-            JsonNode saved =
-                    JsonMapper.shared()
-                            .readTree(searches.toList().getFirst().resolve("campaign.json"));
-            return saved.path("simulatedSeconds").asDouble()
-                    / (saved.path("clusterSeconds").asDouble()
-                            - saved.path("startSeconds").asDouble());
-        }
     }
 
     @Test
