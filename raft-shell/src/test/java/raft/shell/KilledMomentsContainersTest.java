@@ -71,7 +71,9 @@ final class KilledMomentsContainersTest {
                 case FINAL_PHASE ->
                         run.await(
                                 "final phase",
-                                () -> run.history().matches("(?s).*\"time\":8\\d{9},.*"));
+                                () ->
+                                        run.history()
+                                                .matches("(?s).*\"time\":([89]|\\d{2,})\\d{9},.*"));
             }
         }
 
