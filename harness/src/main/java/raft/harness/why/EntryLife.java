@@ -116,11 +116,10 @@ final class EntryLife {
                     .ifPresent(
                             change ->
                                     lines.add(
-                                            new Line(
-                                                    change.micros() / 1e6,
+                                            reported(
+                                                    change,
                                                     node,
-                                                    node
-                                                            + " had a snapshot up to index "
+                                                    "had a snapshot up to index "
                                                             + Logs.index(change))));
         }
     }
@@ -139,12 +138,10 @@ final class EntryLife {
                     .ifPresent(
                             change ->
                                     lines.add(
-                                            new Line(
-                                                    change.micros() / 1e6,
+                                            reported(
+                                                    change,
                                                     node,
-                                                    node
-                                                            + " reported "
-                                                            + Words.harmless(change.words()))));
+                                                    "reported " + Words.harmless(change.words()))));
         }
         Membership members = new Membership(evidence, bornNanos, untilNanos);
         lines.addAll(members.lines());
@@ -164,6 +161,10 @@ final class EntryLife {
                                         + Words.list(holders)));
             }
         }
+    }
+
+    private static Line reported(Change change, String node, String deed) {
+        return new Line(change.micros() / 1e6, node, node + " " + deed);
     }
 
     private static Stream<Change> reports(

@@ -126,11 +126,7 @@ record Evidence(Facts facts, Exchanges messages, Logs logs, Writes writes) {
         }
         long restartNanos = Math.max(ending.installedNanos(), ending.healAskedNanos());
         long writtenNanos =
-                facts.successes(restartNanos, Long.MAX_VALUE)
-                        .filter(event -> !event.f().equals("read"))
-                        .mapToLong(HistoryEvent::timeNanos)
-                        .findFirst()
-                        .orElse(Long.MAX_VALUE);
+                facts.writeNanos(restartNanos, Long.MAX_VALUE).findFirst().orElse(Long.MAX_VALUE);
         boolean persists =
                 facts.wrongAnswers().stream()
                         .filter(

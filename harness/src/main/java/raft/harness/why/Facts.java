@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -115,8 +116,15 @@ public record Facts(
                                         && event.process() != HistoryEvent.NEMESIS);
     }
 
+    /** Returns when writes succeeded between two moments. */
+    LongStream writeNanos(long fromNanos, long toNanos) {
+        return successes(fromNanos, toNanos)
+                .filter(event -> !event.f().equals("read"))
+                .mapToLong(HistoryEvent::timeNanos);
+    }
+
     boolean tookWrite(long fromNanos, long toNanos) {
-        return successes(fromNanos, toNanos).anyMatch(event -> !event.f().equals("read"));
+        return writeNanos(fromNanos, toNanos).findAny().isPresent();
     }
 
     /** Returns whether a fault may have kept two nodes from talking at a moment. */

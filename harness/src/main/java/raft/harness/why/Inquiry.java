@@ -106,7 +106,10 @@ public final class Inquiry {
     /** Returns the explanation. */
     public Diagnosis diagnosis() {
         List<Exceptions.Found> exceptions = new Exceptions(evidence, failure, node()).all(pointers);
-        List<Diagnosis.Stack> stacks = stacks();
+        List<Diagnosis.Stack> stacks =
+                step != null && step.behaviour() == Diagnosis.Behaviour.SILENT
+                        ? stacksOf(step.node())
+                        : List.of();
         Background background = new Background(evidence, failure, step);
         boolean usesLibrary =
                 pointers != null
@@ -147,21 +150,20 @@ public final class Inquiry {
                 : failure.rule().equals(Rules.LIVENESS) ? "" : failure.node();
     }
 
-    private List<Diagnosis.Stack> stacks() {
-        return pointers == null || step == null || step.behaviour() != Diagnosis.Behaviour.SILENT
+    private List<Diagnosis.Stack> stacksOf(String node) {
+        return pointers == null
                 ? List.of()
-                : Stacks.of(facts.threadDumps().getOrDefault(step.node(), ""), pointers);
+                : Stacks.of(facts.threadDumps().getOrDefault(node, ""), pointers);
     }
 
     /** The stacks may show a deadlock where the messages show nothing. */
     private @Nullable Step ofStall() {
         Step shown = new StallSteps(evidence, failure.toNanos()).find();
-        if (shown != null || pointers == null) {
+        if (shown != null) {
             return shown;
         }
         for (String node : new Standstill(evidence, failure.toNanos()).present) {
-            List<Diagnosis.Stack> stacks =
-                    Stacks.of(facts.threadDumps().getOrDefault(node, ""), pointers);
+            List<Diagnosis.Stack> stacks = stacksOf(node);
             int count =
                     stacks.stream()
                             .filter(Diagnosis.Stack::awaitsLock)

@@ -68,9 +68,7 @@ final class Standstill {
         LongStream writes =
                 facts.tookWrite(untilNanos, endNanos)
                         ? LongStream.empty()
-                        : facts.successes(0, untilNanos)
-                                .filter(event -> !event.f().equals("read"))
-                                .mapToLong(HistoryEvent::timeNanos);
+                        : facts.writeNanos(0, untilNanos);
         return LongStream.concat(faults, writes)
                 .filter(nanos -> nanos < untilNanos)
                 .max()
