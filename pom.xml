@@ -267,6 +267,8 @@
       <id>nightly</id>
       <properties>
         <test.groups>nightly</test.groups>
+        <!-- These tests run long enough to gain from the optimising JIT compiler. -->
+        <test.compiler>-XX:TieredStopAtLevel=4</test.compiler>
         <test.threads>1</test.threads>
         <test.forks>1</test.forks>
         <test.shellForks>1</test.shellForks>
