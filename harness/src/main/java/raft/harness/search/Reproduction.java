@@ -15,6 +15,7 @@ import raft.harness.sim.SimRun;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
 /**
  * Finds a saved failure again. Another version of the simulation gives other events for the same
@@ -51,7 +52,9 @@ public record Reproduction(Scenario scenario, String note, Pass pass, Showed ori
         }
         String change = change(original, code);
         boolean isFixed = !change.isEmpty() && faultsRan(saved, replay);
-        long endNanos = System.nanoTime() + (isFixed ? SEARCH_AFTER_CHANGE : SEARCH).toNanos();
+        // A program's work is in other processes, so only the wall clock can measure it.
+        LongSupplier clock = code.program() == null ? Score::cpuNanos : System::nanoTime;
+        long endNanos = clock.getAsLong() + (isFixed ? SEARCH_AFTER_CHANGE : SEARCH).toNanos();
         int tried = 0;
         do {
             long seed = saved.options().seed() + ++tried;
@@ -66,7 +69,7 @@ public record Reproduction(Scenario scenario, String note, Pass pass, Showed ori
                         Pass.PLAIN,
                         showed);
             }
-        } while (tried < SEEDS_MAX && System.nanoTime() - endNanos < 0);
+        } while (tried < SEEDS_MAX && clock.getAsLong() - endNanos < 0);
         if (failedGate(showed, replay) != null) {
             return new Reproduction(saved, showed.notReproduced(), Pass.DOUBTFUL, showed);
         }
