@@ -101,7 +101,9 @@ final class WhyOfRealNodesTest {
         }
         String repeat = "search --plan " + folder.resolve("runs/latest/plan.json").toRealPath();
 
-        assertThat(run(repeat + " --budget 10m", bug).status()).isOne();
+        Commands.Ended again = run(repeat + " --budget 10m", bug);
+        assertThat(again.status()).as("%s", again).isOne();
+        assertThat(again.out()).containsPattern("finding in [1-9]");
         Commands.Ended fixed = run(repeat + " --budget 5s");
         assertThat(fixed.status()).as("%s", fixed).isZero();
     }

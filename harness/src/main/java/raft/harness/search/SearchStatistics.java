@@ -4,6 +4,7 @@ import raft.harness.coverage.Coverage;
 import raft.harness.faults.GoalCounts;
 import raft.harness.faults.Promise;
 import raft.harness.judge.CoverageTotals;
+import raft.harness.judge.Outcome;
 import raft.harness.plan.episodes.OutlineAgenda;
 import raft.harness.report.Results;
 
@@ -70,7 +71,7 @@ public final class SearchStatistics {
 
     /** Counts each round of the plan that the user has named as a storm. */
     void add(RetryFeed feed, RunResult run) {
-        stormCount += feed.roundCount();
+        stormCount += Math.max(feed.roundCount(), run.outcome() == Outcome.VIOLATION ? 1 : 0);
         nodeSeconds += run.results().seconds();
         hasCompleteStorm = feed.retry == SavedFailure.Retry.PASSED;
     }
