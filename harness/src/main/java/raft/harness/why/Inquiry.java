@@ -72,7 +72,8 @@ public final class Inquiry {
                     answer != null && !answer.node().isEmpty()
                             ? new ClientSteps(evidence, answer, symptom.wrong()).find()
                             : failure.rule().isLiveness()
-                                    ? ofStall()
+                                    ? new StallSteps(evidence, failure.toNanos())
+                                            .find(this::stacksOf)
                                     : failure.isOfProcess() ? beforeCrash() : null;
             if (step != null || broken == null) {
                 return step;
@@ -154,31 +155,6 @@ public final class Inquiry {
         return pointers == null
                 ? List.of()
                 : Stacks.of(facts.threadDumps().getOrDefault(node, ""), pointers);
-    }
-
-    /** The stacks may show a deadlock where the messages show nothing. */
-    private @Nullable Step ofStall() {
-        Step shown = new StallSteps(evidence, failure.toNanos()).find();
-        if (shown != null) {
-            return shown;
-        }
-        for (String node : new Standstill(evidence, failure.toNanos()).present) {
-            List<Diagnosis.Stack> stacks = stacksOf(node);
-            int count =
-                    stacks.stream()
-                            .filter(Diagnosis.Stack::awaitsLock)
-                            .mapToInt(Diagnosis.Stack::count)
-                            .sum();
-            if (count >= Standstill.REPEATS_MIN && !Stacks.blockers(stacks).isEmpty()) {
-                return Step.likely(
-                                node,
-                                failure.toNanos(),
-                                Rules.LIVENESS,
-                                "%d threads of %s wait for a lock.".formatted(count, node))
-                        .stalling(Diagnosis.Behaviour.SILENT);
-            }
-        }
-        return null;
     }
 
     private String otherRules() {

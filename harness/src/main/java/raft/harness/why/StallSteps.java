@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -33,7 +34,33 @@ final class StallSteps {
                                 : endNanos);
     }
 
-    @Nullable Step find() {
+    /** The stacks of a node may show a deadlock where the messages show nothing. */
+    @Nullable Step find(Function<String, List<Diagnosis.Stack>> stacksOf) {
+        Step shown = fromMessages();
+        return shown != null ? shown : deadlock(stacksOf);
+    }
+
+    private @Nullable Step deadlock(Function<String, List<Diagnosis.Stack>> stacksOf) {
+        for (String node : new Standstill(evidence, endNanos).present) {
+            List<Diagnosis.Stack> stacks = stacksOf.apply(node);
+            int count =
+                    stacks.stream()
+                            .filter(Diagnosis.Stack::awaitsLock)
+                            .mapToInt(Diagnosis.Stack::count)
+                            .sum();
+            if (count >= Standstill.REPEATS_MIN && !Stacks.blockers(stacks).isEmpty()) {
+                return Step.likely(
+                                node,
+                                endNanos,
+                                Rules.LIVENESS,
+                                "%d threads of %s wait for a lock.".formatted(count, node))
+                        .stalling(Diagnosis.Behaviour.SILENT);
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Step fromMessages() {
         if (!evidence.messages().areUnderstood() || !isRecorded()) {
             return null;
         }

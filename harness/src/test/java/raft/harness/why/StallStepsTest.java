@@ -44,7 +44,21 @@ final class StallStepsTest {
     }
 
     private Step step() {
-        return new StallSteps(evidence(messages), END_NANOS).find();
+        return new StallSteps(evidence(messages), END_NANOS).find(_ -> List.of());
+    }
+
+    private static Step stepWithBlockedThreads(int count, boolean holdsLock) {
+        var frame = new Diagnosis.Pointer("node.py", 7, "step_down", "", "");
+        var stack = new Diagnosis.Stack(count, true, holdsLock, List.of(frame));
+        return new StallSteps(evidence(List.of()), END_NANOS)
+                .find(node -> node.equals("n2") ? List.of(stack) : List.of());
+    }
+
+    @Test
+    void stacksShowADeadlockWithoutAnyMessage() {
+        assertThat(stepWithBlockedThreads(5, true).node()).isEqualTo("n2");
+        assertThat(stepWithBlockedThreads(4, true)).isNull();
+        assertThat(stepWithBlockedThreads(5, false)).isNull();
     }
 
     /** Returns the evidence of a run that has recorded nothing but messages. */
