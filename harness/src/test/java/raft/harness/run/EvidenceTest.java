@@ -366,6 +366,13 @@ final class EvidenceTest {
     }
 
     @Test
+    void commitIndexThatIsOnlyInferredFromMessagesGetsNoWarning() throws Exception {
+        cluster.infersStatuses = true;
+        cluster.commitIndex = node -> node.equals("n3") ? 5 : 5 + cluster.asked.size();
+        assertThat(run("register", KILL).warnings()).isEmpty();
+    }
+
+    @Test
     void followerThatStandsStillOnlyDuringAFaultGetsNoWarning() throws Exception {
         var plan =
                 new FaultPlan(

@@ -69,6 +69,8 @@ final class FakeCluster implements Cluster {
 
     String whyNoLeader = "";
 
+    boolean infersStatuses;
+
     /** Returns the JSON document in a node's status. */
     Function<String, String> statusJson = node -> "{}";
 
@@ -206,6 +208,11 @@ final class FakeCluster implements Cluster {
     @Override
     public Map<FaultKind, String> impossible() {
         return impossible;
+    }
+
+    @Override
+    public boolean infersStatuses() {
+        return infersStatuses;
     }
 
     @Override
