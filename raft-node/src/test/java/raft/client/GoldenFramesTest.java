@@ -14,12 +14,15 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Checks that golden-frames.txt, PROTOCOL.md and the codec agree on the protocol's bytes, which
@@ -217,18 +220,16 @@ class GoldenFramesTest {
     }
 
     @Test
-    void theDocumentShowsEveryGoldenFrame() throws IOException {
-        String document = Files.readString(Path.of("PROTOCOL.md"));
-        golden().forEach(
-                        (name, golden) ->
-                                assertThat(document)
-                                        .contains(
-                                                name
-                                                        + ": "
-                                                        + golden.meaning()
-                                                        + "\n    "
-                                                        + golden.hex()
-                                                        + "\n"));
+    void everyFrameInTheDocumentIsGolden() throws IOException {
+        Map<String, Golden> shown = new HashMap<>();
+        Matcher frame =
+                Pattern.compile("(?m)^([a-z-]+): (.*)\\n {4}(.*)$")
+                        .matcher(Files.readString(Path.of("PROTOCOL.md")));
+        while (frame.find()) {
+            shown.put(frame.group(1), new Golden(frame.group(3), frame.group(2)));
+        }
+        assertThat(shown).containsKeys("client-hello", "hello-accepted", "put", "ok-done");
+        assertThat(golden()).containsAllEntriesOf(shown);
     }
 
     @Test

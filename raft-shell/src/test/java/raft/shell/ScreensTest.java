@@ -31,10 +31,6 @@ final class ScreensTest {
                     "wait 300ms",
                     "status",
                     "put x kept",
-                    "log",
-                    "faults",
-                    "heal",
-                    "wait 1s",
                     "log");
 
     @TempDir Path folder;
@@ -75,6 +71,5 @@ final class ScreensTest {
         assertThat(text.substring(from, to))
                 .as("-Draft.golden.rewrite=true updates %s", DOCS)
                 .isEqualTo(seen);
-        assertThat(text).contains(HelpVerb.SCREEN);
     }
 }

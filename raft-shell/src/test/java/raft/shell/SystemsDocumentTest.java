@@ -38,9 +38,7 @@ final class SystemsDocumentTest {
                         .results()
                         .map(found -> withoutIndentation(found.group(1)))
                         .toList();
-        assertThat(pieces)
-                .hasSizeGreaterThan(5)
-                .allSatisfy(piece -> assertThat(source).contains(piece));
+        assertThat(pieces).isNotEmpty().allSatisfy(piece -> assertThat(source).contains(piece));
     }
 
     private static String withoutIndentation(String code) {

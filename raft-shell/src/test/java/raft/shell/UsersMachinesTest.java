@@ -107,6 +107,7 @@ final class UsersMachinesTest {
                         "kit/a",
                         "raft-node/a.md",
                         "raft-node/src/main/java/a",
+                        "raft-node/src/test/resources/raft/client/golden-frames.txt",
                         "harness/src/main/resources/raft/harness/course/a",
                         "raft-node/target/raft-node.jar",
                         "raft-shell/target/raft-shell.jar",

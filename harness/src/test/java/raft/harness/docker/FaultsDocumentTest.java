@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 
 /** Checks that docs/faults.md lists every kind of fault once, under the heading of its family. */
 final class FaultsDocumentTest {
-    private static final Pattern ROW = Pattern.compile("\\| `([a-z-]+)` \\| [^|]+ \\|");
+    private static final Pattern ROW = Pattern.compile("\\| `([a-z`, -]+)` \\| [^|]+ \\|");
 
     @Test
     void everyKindIsListedUnderItsFamily() throws Exception {
@@ -32,10 +32,10 @@ final class FaultsDocumentTest {
             }
             Matcher row = ROW.matcher(line);
             if (row.matches()) {
-                kinds.add(row.group(1));
-                assertThat(FaultKind.ofLabel(row.group(1)).family().label())
-                        .as(row.group(1))
-                        .isEqualTo(family);
+                for (String kind : row.group(1).split("`, `", -1)) {
+                    kinds.add(kind);
+                    assertThat(FaultKind.ofLabel(kind).family().label()).as(kind).isEqualTo(family);
+                }
             }
         }
         assertThat(kinds)

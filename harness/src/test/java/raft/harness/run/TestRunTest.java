@@ -629,7 +629,7 @@ final class TestRunTest {
 
     @Test
     void planInTheDocumentIsTheRecipeThatItDescribes() throws Exception {
-        String document = Files.readString(ProjectFolder.find().resolve("docs/faults.md"));
+        String document = Files.readString(ProjectFolder.find().resolve("docs/plans.md"));
         Path file = root.resolve("p.json");
         int start = document.indexOf("{\"schema\": 4");
         Files.writeString(file, document.substring(start, document.indexOf("```", start)));
