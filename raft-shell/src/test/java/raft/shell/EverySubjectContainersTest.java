@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -88,11 +87,6 @@ final class EverySubjectContainersTest {
                                     .toAbsolutePath();
             default -> throw new AssertionError("add the options of the subject " + subject);
         };
-    }
-
-    @Test
-    void aComposeFileWorksInTheShellAndInANight() throws Exception {
-        worksInTheShellAndInANight("Composed");
     }
 
     @ParameterizedTest

@@ -31,13 +31,7 @@ final class MistakesTest {
     @TempDir private Path folder;
 
     @ParameterizedTest
-    @CsvSource({
-        "P15, broken-rule, recover",
-        "U08, invented-value, execute",
-        "P07, disagreement, append_entries",
-        "P13, stall, append_entries_res",
-        "P14, failed-write, receive"
-    })
+    @CsvSource({"P15, broken-rule, recover", "P14, failed-write, receive"})
     void searchFindsTheMistakeAndWhyExplainsIt(String id, String kind, String function)
             throws IOException {
         findAndExplain(id, kind, function);
@@ -46,6 +40,9 @@ final class MistakesTest {
     @Tag("nightly")
     @ParameterizedTest
     @CsvSource({
+        "U08, invented-value, execute",
+        "P07, disagreement, append_entries",
+        "P13, stall, append_entries_res",
         "U01, broken-rule, request_vote_res",
         "U13, stall, replicate",
         "U14, stall, request_vote",

@@ -2,6 +2,7 @@ package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,8 +83,8 @@ final class StoredFilesTest {
         assertThat(out.toString()).isEmpty();
     }
 
-    @Test
-    void passingReplayIsValidOnlyInTheSameSimulation() throws IOException {
+    /** Returns a failure that another simulation has saved, and that passes today. */
+    private Path fixedFailureOfAnotherSimulation() throws IOException {
         Path file = folder.resolve("small.json");
         assertThat(
                         run(
@@ -96,9 +97,23 @@ final class StoredFilesTest {
 
         edit(file, json -> json.withObject("showed").put("simulation", "another"));
 
+        return file;
+    }
+
+    @Test
+    void passingReplayIsValidOnlyInTheSameSimulation() throws IOException {
+        Path file = fixedFailureOfAnotherSimulation();
+
         assertThat(run("sim replay " + file)).isEqualTo(2);
         assertThat(out.toString())
                 .contains("does not reproduce the failure (committed is durable", "UNKNOWN");
+    }
+
+    @Test
+    @Tag("nightly")
+    void shrinkingAndLoadingDoubtThePassOfAnotherSimulation() throws IOException {
+        Path file = fixedFailureOfAnotherSimulation();
+
         assertThat(run("sim shrink " + file + " --file " + folder.resolve("x.json"))).isEqualTo(2);
         assertThat(shell("load " + file)).isEqualTo(2);
     }

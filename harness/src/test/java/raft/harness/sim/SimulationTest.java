@@ -3,6 +3,7 @@ package raft.harness.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -91,6 +92,7 @@ final class SimulationTest {
      * one. So the two runs certainly differ.
      */
     @Test
+    @Tag("nightly")
     void plantedDifferenceBetweenJvmsIsFound() throws Exception {
         // Copy the planted bug K1 under a new name, to check that a user-defined bug also reaches
         // the other JVM.
@@ -104,6 +106,7 @@ final class SimulationTest {
     /** Each row has a planted bug and the rule that must find it. */
     @ParameterizedTest
     @CsvSource({"E4,election (§5.2)", "E9,election timer (§5.2)", "R7,acknowledged (Figure 2)"})
+    @Tag("nightly")
     void subtleBugIsFoundByItsRule(String id, String rule) throws IOException {
         NodeCode code = NodeCode.planted(PlantedBug.named(id), SOURCES);
         assertThat(

@@ -3,6 +3,7 @@ package raft.checker.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,8 +28,6 @@ import java.util.stream.Stream;
 /** Checks histories of correct and wrong stores, and compares the verdicts with brute force. */
 class RandomTransactionsTest {
 
-    private static final int HISTORIES = 100_000;
-
     private static @Nullable Anomaly anomaly(History history, Isolation level) {
         Verdict verdict = Checker.check(history, level.model(), Budget.DEFAULT);
         assertThat(verdict).isNotInstanceOf(Verdict.Unknown.class);
@@ -46,8 +45,19 @@ class RandomTransactionsTest {
     @ParameterizedTest
     @EnumSource
     void everyVerdictIsThatOfBruteForce(Isolation level) {
+        compareWithBruteForce(level, 20_000);
+    }
+
+    @Tag("nightly")
+    @ParameterizedTest
+    @EnumSource
+    void everyVerdictOfManyIsThatOfBruteForce(Isolation level) {
+        compareWithBruteForce(level, 100_000);
+    }
+
+    private static void compareWithBruteForce(Isolation level, int count) {
         int violations = 0;
-        for (int seed = 0; seed < HISTORIES; seed++) {
+        for (int seed = 0; seed < count; seed++) {
             History history = small(seed);
             Anomaly found = anomaly(history, level);
             assertThat(found == null)
@@ -58,7 +68,7 @@ class RandomTransactionsTest {
                     .isTrue();
             violations += found == null ? 0 : 1;
         }
-        assertThat(violations).isBetween(HISTORIES / 10, HISTORIES / 2);
+        assertThat(violations).isBetween(count / 10, count / 2);
     }
 
     @ParameterizedTest
