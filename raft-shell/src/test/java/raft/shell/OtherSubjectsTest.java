@@ -62,6 +62,21 @@ final class OtherSubjectsTest {
                 .contains("0 new failures");
     }
 
+    /** Cron sets no locale, so Java's native encoding is ASCII there. */
+    @Test
+    void rulesKeepTheirNamesWithoutALocale() throws Exception {
+        String words =
+                "nightly --rounds 1 --canary none --time-limit 5s --seed 1 --cluster sim --nodes 3"
+                        + " --faults kill --workload register --bug C6 --store "
+                        + folder;
+        CommandRun night =
+                CommandRun.start(
+                        folder.resolve("night"), List.of("LC_ALL=C"), List.of(words.split(" ")));
+
+        assertThat(night.awaitEnd()).as(night.said()).isOne();
+        assertThat(night.out()).contains("(§5.3)");
+    }
+
     @Test
     void matrixHasOnlyWhatTheSubjectSupports() throws IOException {
         assertThat(night("--workload queue --bin " + STORE).err())

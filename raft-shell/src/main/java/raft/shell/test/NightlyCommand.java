@@ -35,6 +35,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -364,7 +365,7 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
             // If Ctrl-C came before `running` was set, the shutdown hook has not ended the test.
             process.destroy();
         }
-        try (var out = process.inputReader()) {
+        try (var out = process.inputReader(StandardCharsets.UTF_8)) {
             // Read in another thread, so that a hanging test cannot block the night.
             StringBuilder text = new StringBuilder();
             Thread reader =
