@@ -266,8 +266,13 @@ class ProtocolClientsTest {
     void slowHandshakeContinuesForTheNextOperation() throws Exception {
         CountDownLatch latch = new CountDownLatch(1);
         ScriptedNode slow = open(new ScriptedNode(0, new Greeting.Late(latch), _ -> DONE));
-        ProtocolClients clients = clients(slow);
+        // Time passes only after the handshake has begun, however slow the machine is.
+        AtomicLong now = new AtomicLong();
+        ProtocolClients clients =
+                open(new ProtocolClients(Map.of("n1", slow.address()), now::get, completions::add));
         clients.invoke(write(0, SHORT_NANOS));
+        slow.greeted.take();
+        now.addAndGet(SHORT_NANOS);
         assertThat(text(next())).isEqualTo("FAIL 1 timeout-before-sending");
         latch.countDown();
         assertThat(run(clients, "write", Value.of(2))).isEqualTo("OK 2");

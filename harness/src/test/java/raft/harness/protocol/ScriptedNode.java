@@ -57,6 +57,9 @@ final class ScriptedNode implements AutoCloseable {
     /** One element for each connection that the client closed. */
     final BlockingQueue<String> closedByClient = new LinkedBlockingQueue<>();
 
+    /** One element for each client that has sent its hello. */
+    final BlockingQueue<String> greeted = new LinkedBlockingQueue<>();
+
     /** One element for each accepted connection. */
     final BlockingQueue<String> accepted = new LinkedBlockingQueue<>();
 
@@ -152,6 +155,7 @@ final class ScriptedNode implements AutoCloseable {
 
     private boolean greet(SocketChannel channel, FrameBuffer in) throws IOException {
         ClientCodec.decodeClientHello(read(channel, in));
+        greeted.add("hello");
         return switch (greeting) {
             case Greeting.Say(ServerHello hello) -> {
                 channel.write(ClientCodec.encodeServerHello(hello));
