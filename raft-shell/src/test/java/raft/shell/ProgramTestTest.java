@@ -1,8 +1,8 @@
 package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +29,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** {@code ./raft test --bin}, with the examples of docs/programs.md. */
 @Timeout(300)
 @NeedsPrograms("python3")
+@Tag("slow")
 final class ProgramTestTest {
     private static final String STORE = "../examples/store.py";
     private static final String RAFT = "../examples/raft.py";
@@ -48,6 +49,56 @@ final class ProgramTestTest {
             echo '{"src":"n1","dest":"c0","body":{"type":"init_ok","in_reply_to":1,"lab":{"steps":true}}}'
             while echo '{"src":"n1","dest":"lab","body":{"type":"step"}}'; read line; do :; done
             """;
+
+    /**
+     * Changes the example into a correct Raft whose leader takes the vote from a lagging node, one
+     * at a time. The change is an ordinary command, and the node reports nothing about itself.
+     */
+    private static final String DEMOTES_VOTERS =
+"""
+class Raft(Raft):
+    @property
+    def voters(self):
+        # The newest configuration in the log counts, committed or not (thesis, section 4.1).
+        gone = [e["op"]["node"] for e in self.log if e["op"] and e["op"]["type"] == "remove_voter"]
+        return [node for node in [self.me, *self.others] if node not in gone]
+
+    def wake(self, now):
+        if now < self.deadline:
+            return
+        if self.role == "leader":
+            self.replicate(now)
+            self.demote_laggard()
+        elif self.me in self.voters:
+            super().wake(now)
+        else:
+            self.reset_timer(now)
+
+    def demote_laggard(self):
+        late = [node for node in self.voters if node != self.me and self.match[node] < self.commit - 10]
+        if late and len(self.voters) > 3 and self.commit == len(self.log):
+            self.save(len(self.log) + 1, [{"term": self.term, "op": {"type": "remove_voter", "node": late[0]}}])
+
+    def send(self, to, **body):
+        if body["type"] != "request_vote" or to in self.voters:
+            super().send(to, **body)
+
+    def count_votes(self, now):
+        self.votes &= set(self.voters)
+        self.majority = len(self.voters) // 2 + 1
+        super().count_votes(now)
+
+    def advance(self):
+        ends = [self.match.get(node, len(self.log)) for node in self.voters]
+        stored = sorted(ends, reverse=True)[len(ends) // 2]
+        if stored > self.commit and self.term_at(stored) == self.term:
+            self.commit = stored
+            self.apply()
+
+    def step(self):
+        self.send("lab", type="step", wake=self.deadline)
+
+""";
 
     /** Becomes leader of term 1 at its first wake-up, and saves nothing. */
     private static final String FORGETS =
@@ -247,9 +298,16 @@ final class ProgramTestTest {
     }
 
     @Test
-    void aMajorityOfTheNodesNeedNotTakeWritesIfSomeMayHaveLostTheirVote() {
-        Path program = Path.of("../../shared/findings/accused/members-in-command/node.py");
-        assumeTrue(Files.exists(program), "no shared data at " + program);
+    void aMajorityOfTheNodesNeedNotTakeWritesIfSomeMayHaveLostTheirVote() throws IOException {
+        Path program = folder.resolve("demotes_voters.py");
+        String raft = Files.readString(Path.of(RAFT));
+        String start = "first = read_message()";
+        String applies = "if entry[\"op\"]";
+        assertThat(raft).containsOnlyOnce(start).containsOnlyOnce(applies);
+        Files.writeString(
+                program,
+                raft.replace(applies, applies + " and 'client' in entry['op']")
+                        .replace(start, DEMOTES_VOTERS + start));
         int status =
                 test(
                         "--bin",
