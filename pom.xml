@@ -67,7 +67,9 @@
     <httpcore.version>5.5.1</httpcore.version>
     <autoservice.version>1.1.1</autoservice.version>
     <googlejavaformat.version>1.37.0</googlejavaformat.version>
-    <!-- JUnit tags of the tests to run. The profile 'nightly' chooses the others. -->
+    <!-- How much the tests try: quick, full or nightly. Tests read it through raft.testing.Size. -->
+    <test.size>full</test.size>
+    <!-- JUnit tags of the tests to run. The profiles of the other two sizes choose other tags. -->
     <test.groups>!nightly</test.groups>
     <!-- JUnit tags of the tests that may use the jars. Failsafe runs them after the jars are built, and surefire skips them. -->
     <test.packaged>packaged | containers | browser | terminal</test.packaged>
@@ -80,6 +82,7 @@
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     <test.jvm>-XX:+UseSerialGC -Xmn256m -XX:ReservedCodeCacheSize=200m --enable-native-access=ALL-UNNAMED</test.jvm>
     <skipITs>false</skipITs>
+    <test.skipStartCache>${skipITs}</test.skipStartCache>
     <!-- CI gives the static checks their own build folder, so that they can run at the same time as the tests. -->
     <build.folder>target</build.folder>
     <!-- If true, the tests overwrite the golden transcripts with the current output. -->
@@ -173,6 +176,7 @@
               </configurationParameters>
             </properties>
             <trimStackTrace>false</trimStackTrace>
+            <systemPropertyVariables><test.size>${test.size}</test.size></systemPropertyVariables>
             <argLine>${test.compiler} ${test.jvm} -XX:+EnableDynamicAgentLoading</argLine>
             <!-- With this variable, ./raft refuses to start. So no test can use the jar of an earlier build. -->
             <environmentVariables><RAFT_NOT_PACKAGED>1</RAFT_NOT_PACKAGED></environmentVariables>
@@ -187,6 +191,7 @@
           <configuration>
             <forkCount>${test.forks}</forkCount>
             <trimStackTrace>false</trimStackTrace>
+            <systemPropertyVariables><test.size>${test.size}</test.size></systemPropertyVariables>
             <!-- These tests start many short-lived JVMs. The optimising JIT compiler would use half of their processor time. -->
             <argLine>-XX:TieredStopAtLevel=1 ${test.jvm}</argLine>
             <environmentVariables>
@@ -194,7 +199,7 @@
               <!-- The tests call ./raft. It must not start a second build while this one runs. -->
               <RAFT_NO_BUILD>1</RAFT_NO_BUILD>
             </environmentVariables>
-            <groups>${test.groups} &amp; (${test.packaged})</groups>
+            <groups>(${test.groups}) &amp; (${test.packaged})</groups>
             <includes><include>**/*Test.java</include></includes>
           </configuration>
           <executions>
@@ -237,6 +242,18 @@
             <arg>-Werror</arg>
           </compilerArgs>
         </configuration>
+        <executions>
+          <!-- The tests of all modules share the folder testing. -->
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.basedir}/src/test/java</root>
+                <root>${maven.multiModuleProjectDirectory}/testing/java</root>
+              </compileSourceRoots>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
@@ -262,11 +279,24 @@
         </plugins>
       </build>
     </profile>
+    <!-- The tests of a plain './raft dev verify'. -->
+    <profile>
+      <id>quick-tests</id>
+      <activation><property><name>test.size</name><value>quick</value></property></activation>
+      <properties>
+        <test.size>quick</test.size>
+        <test.groups>!(slow | nightly | containers | browser | terminal)</test.groups>
+        <!-- These tests start ./raft so seldom that building its class caches would cost more time than it saves. -->
+        <test.skipStartCache>true</test.skipStartCache>
+      </properties>
+    </profile>
     <!-- Runs only the long tests, one at a time: mvn -Pnightly -Dquick verify -->
     <profile>
       <id>nightly</id>
+      <activation><property><name>test.size</name><value>nightly</value></property></activation>
       <properties>
-        <test.groups>nightly</test.groups>
+        <test.size>nightly</test.size>
+        <test.groups>nightly | grows</test.groups>
         <!-- These tests run long enough to gain from the optimising JIT compiler. -->
         <test.compiler>-XX:TieredStopAtLevel=4</test.compiler>
         <test.threads>1</test.threads>

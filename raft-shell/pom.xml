@@ -77,22 +77,6 @@
   <build>
     <finalName>raft-shell</finalName>
     <plugins>
-      <!-- The tests of harness and raft-shell share src/testing. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <compileSourceRoots>
-                <root>${project.basedir}/src/test/java</root>
-                <root>${project.basedir}/../harness/src/testing/java</root>
-              </compileSourceRoots>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <!-- The launcher ./raft runs this module's jar in raft-shell/target. The jar's manifest lists the libraries in lib/.
            With a wildcard (lib/*), their order would depend on the file system, and Java ignores its class cache (CDS archive) if the order changes. -->
       <plugin>
@@ -138,7 +122,7 @@
             <goals><goal>exec</goal></goals>
             <configuration>
               <executable>${project.basedir}/../.ci/start-cache</executable>
-              <skip>${skipITs}</skip>
+              <skip>${test.skipStartCache}</skip>
             </configuration>
           </execution>
         </executions>
@@ -155,13 +139,13 @@
         <executions>
           <execution>
             <id>default</id>
-            <configuration><forkCount>${test.shellForks}</forkCount><groups>${test.groups} &amp; containers &amp; !apart</groups></configuration>
+            <configuration><forkCount>${test.shellForks}</forkCount><groups>(${test.groups}) &amp; containers &amp; !apart</groups></configuration>
           </execution>
           <execution>
             <id>apart</id>
             <goals><goal>integration-test</goal></goals>
             <configuration>
-              <groups>${test.groups} &amp; (apart | ((${test.packaged}) &amp; !containers))</groups>
+              <groups>(${test.groups}) &amp; (apart | ((${test.packaged}) &amp; !containers))</groups>
               <!-- A class may have tests in both executions. Its second report must not replace the first. -->
               <reportsDirectory>${project.build.directory}/failsafe-reports/apart</reportsDirectory>
             </configuration>

@@ -34,8 +34,7 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <compileSourceRoots>
-                <root>${project.basedir}/src/test/java</root>
+              <compileSourceRoots combine.children="append">
                 <root>${project.basedir}/src/samples/java</root>
               </compileSourceRoots>
             </configuration>
@@ -44,4 +43,13 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The quick tests end before the optimising JIT compiler pays off. -->
+    <profile>
+      <id>quick-tests</id>
+      <activation><property><name>test.size</name><value>quick</value></property></activation>
+      <properties><test.compiler>-XX:TieredStopAtLevel=1</test.compiler></properties>
+    </profile>
+  </profiles>
 </project>

@@ -11,9 +11,11 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the dependencies between packages, and that raft.core and raft.kv are deterministic. */
+@Tag("slow")
 final class ArchitectureTest {
     private static final JavaClasses NODE =
             new ClassFileImporter()

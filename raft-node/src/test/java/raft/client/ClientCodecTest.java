@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Timeout;
 
 import raft.base.Bytes;
 import raft.base.Refusal;
+import raft.testing.Size;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -224,14 +225,14 @@ class ClientCodecTest {
                 .isEqualTo(new Reply.Unknown("a" + "é".repeat(255)));
     }
 
-    // The test throws 800,000 exceptions. In a thread of its own, their stack traces are short.
+    // The test throws up to 800,000 exceptions. In a thread of its own, their traces are short.
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void decodersThrowOnlyProtocolException() throws ProtocolException {
         long seed = 20261123;
         Random random = new Random(seed);
         int decoded = 0;
-        for (int i = 0; i < 200_000; i++) {
+        for (int i = 0; i < Size.of(20_000, 200_000); i++) {
             ByteBuffer frame = i % 2 == 0 ? noise(random) : mutated(random);
             decoded += returns(() -> ClientCodec.decodeClientHello(frame.duplicate()));
             decoded += returns(() -> ClientCodec.decodeServerHello(frame.duplicate()));

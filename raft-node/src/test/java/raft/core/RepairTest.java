@@ -7,6 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import raft.base.Bytes;
+import raft.testing.Size;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -273,7 +274,7 @@ final class RepairTest {
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
     void nothingConfirmedIsLostWhileAMajorityOfTheLogsIsWhole(int nodeCount) {
-        for (int seed = 1; seed <= 40; seed++) {
+        for (int seed = 1; seed <= Size.of(6, 40); seed++) {
             Random random = new Random(seed);
             cluster =
                     new TestCluster(

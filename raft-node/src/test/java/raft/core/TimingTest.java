@@ -6,6 +6,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import raft.testing.Size;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -27,7 +29,7 @@ final class TimingTest {
         cluster.syncMillisMax = 20;
         NodeId leader = cluster.awaitSettledLeader();
         long term = cluster.node(leader).raft().term();
-        cluster.run(600_000);
+        cluster.run(Size.of(30_000, 600_000));
         assertThat(cluster.leader()).isEqualTo(leader);
         assertThat(cluster.node(leader).raft().term()).isEqualTo(term);
     }

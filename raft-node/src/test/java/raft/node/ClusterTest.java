@@ -91,6 +91,7 @@ final class ClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void aKilledLeaderIsReplacedAndCatchesUpFromItsFiles() throws Exception {
         cluster = TestCluster.start(folder, 3);
         String first = cluster.awaitLeader();
@@ -120,6 +121,7 @@ final class ClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void aNodeWhoseLogWasDeletedWaitsForTheOthersAndGetsItBack() throws Exception {
         cluster = TestCluster.start(folder, 3);
         putMany(0, 50);
@@ -217,6 +219,7 @@ final class ClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void largeValuesTravelAndTooLargeOnesAreRefusedClearly() throws Exception {
         cluster = TestCluster.start(folder, 3);
         byte[] megabyte = new byte[1 << 20];
@@ -244,6 +247,7 @@ final class ClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void garbageOnEveryPortDoesNotDisturbTheCluster() throws Exception {
         cluster = TestCluster.start(folder, 3);
         cluster.awaitLeader();
@@ -271,6 +275,7 @@ final class ClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void peerConnectionWithoutAHandshakeIsClosedWithAReason() throws Exception {
         cluster = TestCluster.start(folder, 1);
         cluster.awaitLeader();
@@ -281,6 +286,7 @@ final class ClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void aClientThatDoesNotReadItsAnswersDoesNotBlockOthers() throws Exception {
         cluster = TestCluster.start(folder, 1);
         cluster.awaitLeader();

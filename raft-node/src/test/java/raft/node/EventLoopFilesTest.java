@@ -23,6 +23,7 @@ import java.nio.file.Path;
 @Tag("cluster")
 @Timeout(120)
 @Isolated
+@Tag("slow")
 final class EventLoopFilesTest {
     @TempDir private Path folder;
 

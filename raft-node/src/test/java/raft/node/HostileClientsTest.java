@@ -3,6 +3,7 @@ package raft.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import java.util.SplittableRandom;
 /** Checks that a node survives any input on its ports and still serves well-behaved clients. */
 @Timeout(300)
 @Isolated
+@Tag("slow")
 final class HostileClientsTest {
     private static final long CALL_MILLIS = 30_000;
     private static final int ATTACK_COUNT = 300;

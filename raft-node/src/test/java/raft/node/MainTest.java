@@ -28,6 +28,7 @@ import java.util.Set;
 /** Checks the exit status and the output of a node's process. */
 @Tag("cluster")
 @Timeout(300)
+@Tag("slow")
 final class MainTest {
     @TempDir private Path folder;
 

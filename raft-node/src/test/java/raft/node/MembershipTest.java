@@ -35,6 +35,7 @@ import java.util.stream.Stream;
 @Tag("cluster")
 @Execution(ExecutionMode.CONCURRENT)
 @Timeout(300)
+@Tag("slow")
 final class MembershipTest {
     @TempDir private Path folder;
     private TestCluster cluster = TestCluster.NONE;

@@ -42,6 +42,7 @@ import java.util.stream.Stream;
 @Tag("cluster")
 @Execution(ExecutionMode.CONCURRENT)
 @Timeout(300)
+@Tag("slow")
 final class RecoverCommandTest {
     @TempDir private Path folder;
     private TestCluster cluster = TestCluster.NONE;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,6 +81,7 @@ final class SessionClientTest {
     }
 
     @Test
+    @Tag("slow")
     void itFindsTheLeaderAndSurvivesItsDeath() throws Exception {
         try (SessionClient client = client(all())) {
             for (int i = 0; i < 20; i++) {
@@ -94,6 +96,7 @@ final class SessionClientTest {
 
     /** Closing the session has the same effect as its eviction by the store. */
     @Test
+    @Tag("slow")
     void aSessionThatWasForgottenIsReplaced() throws Exception {
         try (SessionClient client = client(all())) {
             assertThat(client.call(append(0), MILLIS)).isInstanceOf(Reply.Ok.class);
@@ -144,6 +147,7 @@ final class SessionClientTest {
     }
 
     @Test
+    @Tag("slow")
     void withoutAMajorityAWriteIsUnknownAndAReadRefused() throws Exception {
         String leader = cluster.awaitLeader();
         try (SessionClient client = client(Map.of(leader, cluster.node(leader).clientAddress()))) {
@@ -175,6 +179,7 @@ final class SessionClientTest {
      * An administrative request must not be sent twice, so its only attempt gets the whole timeout.
      */
     @Test
+    @Tag("slow")
     void theAnswerToAnAdministrativeRequestIsWaitedForUntilTheTimeIsUp() throws Exception {
         IntPredicate late =
                 answer -> {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import java.util.regex.Pattern;
  * harness rely on these fields.
  */
 @Timeout(300)
+@Tag("slow")
 final class StatusFieldsTest {
     /**
      * Paths of fields that do not depend on the node's role. "a.b" is the field b of the object a,

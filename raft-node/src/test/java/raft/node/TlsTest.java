@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +50,7 @@ import javax.net.ssl.SSLSocket;
 
 /** Tests mutual TLS between nodes and for clients, and the reasons to refuse a connection. */
 @Timeout(300)
+@Tag("slow")
 final class TlsTest {
     private static final byte[] QUERY =
             "GET /status HTTP/1.1\r\nHost: n1\r\nConnection: close\r\n\r\n"

@@ -14,6 +14,7 @@ import raft.core.LogEnd;
 import raft.core.LogWrite;
 import raft.core.NodeId;
 import raft.core.Recovered;
+import raft.testing.Size;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -107,7 +108,7 @@ final class EveryDamageTest {
         }
         Map<Ending, Integer> counts = new EnumMap<>(Ending.class);
         for (int i = 0; i < hits.size(); i++) {
-            for (int j = i; j < hits.size(); j++) {
+            for (int j = i; j < hits.size(); j += Size.of(7, 1)) {
                 List<Hit> pair = i == j ? List.of(hits.get(i)) : List.of(hits.get(i), hits.get(j));
                 Map<String, byte[]> files = new TreeMap<>(whole);
                 pair.forEach(hit -> hit.kind.apply(files, hit.name));

@@ -10,6 +10,7 @@ import static raft.storage.WalSamples.meaning;
 import static raft.storage.WalSamples.open;
 
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import raft.base.Bytes;
@@ -180,6 +181,7 @@ final class SnapshotStoreTest {
     }
 
     @Test
+    @Tag("slow")
     void everyFlippedByteOfACompactedLogIsNoticed() throws Exception {
         Wal.Opened opened = open(disk);
         List<LogWrite> writes = fill(opened.wal());

@@ -17,6 +17,7 @@ import raft.base.Bytes;
 import raft.core.Entry;
 import raft.core.LogWrite;
 import raft.core.Recovered;
+import raft.testing.Size;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -77,7 +78,7 @@ final class WalDamageTest {
     void aFlippedByteAnywhereIsNoticedAndWhatComesBeforeItStays() throws Exception {
         for (int pattern : new int[] {0x01, 0x80, 0xFF}) {
             for (String file : List.of(FIRST, LAST)) {
-                for (int at = 0; at < WalSamples.SEGMENT_BYTES; at++) {
+                for (int at = 0; at < WalSamples.SEGMENT_BYTES; at += Size.of(13, 1)) {
                     MemoryDisk damaged = disk.copy();
                     bytes(damaged, file)[at] ^= (byte) pattern;
                     checkFlip(damaged, file, at);
@@ -150,7 +151,7 @@ final class WalDamageTest {
     @Test
     void whatIsLeftOfAFileCutShortIsUsed() throws Exception {
         for (String file : List.of(FIRST, LAST)) {
-            for (int cut = 0; cut < WalSamples.SEGMENT_BYTES; cut++) {
+            for (int cut = 0; cut < WalSamples.SEGMENT_BYTES; cut += Size.of(13, 1)) {
                 MemoryDisk truncated = disk.copy();
                 truncated.files.put(file, Arrays.copyOf(bytes(disk, file), cut));
                 int survivors = file.equals(FIRST) ? 0 : 3;

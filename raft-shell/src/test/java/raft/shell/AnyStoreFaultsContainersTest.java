@@ -55,7 +55,6 @@ final class AnyStoreFaultsContainersTest {
     }
 
     @Test
-    @Tag("nightly")
     void etcdChangesItsMembersAndItsLeader() throws Exception {
         Path plan =
                 Files.writeString(

@@ -7,12 +7,14 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Commands use the harness and the client protocol, but not the Docker client or the node's
  * internals.
  */
+@Tag("slow")
 final class ArchitectureTest {
     private static final JavaClasses SHELL =
             new ClassFileImporter()

@@ -65,7 +65,6 @@ final class ComposeContainersTest {
     }
 
     @Test
-    @Tag("nightly")
     void serviceThatIsBuiltLeavesNoImageBehind() throws Exception {
         Files.copy(EXAMPLE.resolve("../system/image/server"), folder.resolve("server"));
         Files.writeString(

@@ -3,6 +3,7 @@ package raft.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,6 +55,7 @@ final class ConsentTest {
     }
 
     @Test
+    @Tag("slow")
     void everyCommandThatRepeatsARunAsks() throws IOException {
         Commands.Ended test =
                 commands.run(

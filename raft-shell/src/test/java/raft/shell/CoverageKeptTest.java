@@ -2,6 +2,7 @@ package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ final class CoverageKeptTest {
     @TempDir private Path root;
 
     @Test
+    @Tag("slow")
     void testOnASimulatedClusterSavesItsCoverage() throws IOException {
         Commands.Ended ended = test();
         JsonNode kept = kept();

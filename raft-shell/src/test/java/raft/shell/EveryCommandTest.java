@@ -3,6 +3,7 @@ package raft.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -157,6 +158,7 @@ final class EveryCommandTest {
 
     @ParameterizedTest
     @MethodSource("commands")
+    @Tag("slow")
     void everyLineIsJson(String command) {
         String said = said(command, " --output json", 80);
         assertThat(said).isNotBlank();

@@ -91,7 +91,6 @@ final class EverySubjectContainersTest {
 
     @ParameterizedTest
     @MethodSource("subjects")
-    @Tag("nightly")
     void worksInTheShellAndInANight(String subject) throws Exception {
         String options = options(subject);
         folder.resolve("node").toFile().setExecutable(true);

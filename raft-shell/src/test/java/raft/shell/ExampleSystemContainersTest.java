@@ -23,7 +23,6 @@ final class ExampleSystemContainersTest {
     }
 
     @Test
-    @Tag("nightly")
     void storeOnDiskSurvivesAKillAndStoreInMemoryDoesNot() throws Exception {
         Path classes = folder.resolve("classes");
         Process build =

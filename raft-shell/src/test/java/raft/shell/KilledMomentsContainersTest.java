@@ -8,9 +8,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import raft.checker.history.HistoryReader;
+import raft.testing.Size;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -209,9 +210,14 @@ final class KilledMomentsContainersTest {
         }
     }
 
+    static List<Moment> moments() {
+        return Size.chosen() == Size.NIGHTLY ? List.of(Moment.values()) : List.of(Moment.FROZEN);
+    }
+
     @Tag("containers")
+    @Tag("grows")
     @ParameterizedTest
-    @EnumSource(names = "FROZEN")
+    @MethodSource("moments")
     void cleanRemovesAllOfAKilledRunAndNothingElse(Moment moment) throws Exception {
         List<String> words =
                 new ArrayList<>(
@@ -270,15 +276,6 @@ final class KilledMomentsContainersTest {
         if (isRoot()) {
             assertThat(rulesWith(chain())).isEqualTo(rulesOfTheMachine).hasSize(2);
         }
-    }
-
-    /** Tests all moments, one after the other. */
-    @Tag("containers")
-    @Tag("nightly")
-    @ParameterizedTest
-    @EnumSource
-    void cleanRemovesAllOfARunKilledAtAnyMoment(Moment moment) throws Exception {
-        cleanRemovesAllOfAKilledRunAndNothingElse(moment);
     }
 
     /** Returns the processes whose control group belongs to one of these containers. */

@@ -3,6 +3,7 @@ package raft.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +17,7 @@ import java.util.regex.Pattern;
 
 /** Runs {@code .ci/lint} in a small repository. */
 @NeedsPrograms({"git", "shellcheck", "flake8", "mypy", "clang-format", "cppcheck"})
+@Tag("slow")
 final class LintTest {
     private static final String BAD_SHELL = "rm $1";
     private static final String BAD_C =

@@ -2,6 +2,7 @@ package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import java.util.stream.Collectors;
 
 /** Each option of Maelstrom's test command has its effect. */
 @Timeout(300)
+@Tag("slow")
 final class MaelstromOptionsTest {
     private static final String RAFT =
             "-w lin-kv --bin ../examples/raft.py --time-limit 12 --rate 20 --seed 1 ";

@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpServer;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * files.
  */
 @NeedsPrograms("curl")
+@Tag("slow")
 final class MissingToolsTest {
     private static final String MAVEN =
             "/org/apache/maven/apache-maven/3.9.16/apache-maven-3.9.16-bin.tar.gz";

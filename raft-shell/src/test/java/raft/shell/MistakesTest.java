@@ -6,13 +6,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import raft.harness.report.Explained;
 import raft.harness.search.CampaignFolder;
 import raft.harness.why.Diagnosis;
 import raft.shell.view.DiagnosisView;
 import raft.testing.NeedsPrograms;
+import raft.testing.Size;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -27,33 +29,34 @@ import java.util.stream.Stream;
  * the right rule and function. The benchmark has the others.
  */
 @NeedsPrograms({"python3", "gcc"})
+@Tag("slow")
 final class MistakesTest {
     @TempDir private Path folder;
 
-    @ParameterizedTest
-    @CsvSource({"P15, broken-rule, recover", "P14, failed-write, receive"})
-    void searchFindsTheMistakeAndWhyExplainsIt(String id, String kind, String function)
-            throws IOException {
-        findAndExplain(id, kind, function);
+    static Stream<Arguments> mistakes() {
+        return Stream.of(
+                        Arguments.of("P15", "broken-rule", "recover"),
+                        Arguments.of("P14", "failed-write", "receive"),
+                        Arguments.of("U08", "invented-value", "execute"),
+                        Arguments.of("P07", "disagreement", "append_entries"),
+                        Arguments.of("P13", "stall", "append_entries_res"),
+                        Arguments.of("U01", "broken-rule", "request_vote_res"),
+                        Arguments.of("U13", "stall", "replicate"),
+                        Arguments.of("U14", "stall", "request_vote"),
+                        Arguments.of("H03", "stall", "append_entries"),
+                        Arguments.of("H05", "lost-write", "receive"),
+                        Arguments.of("P09", "stale-read", "receive"),
+                        Arguments.of("P10", "stale-read", "receive"),
+                        Arguments.of("P12", "stall", "wake"),
+                        Arguments.of("P18", "crash", "append_entries_res"))
+                .limit(Size.of(1, 5, Integer.MAX_VALUE));
     }
 
-    @Tag("nightly")
+    @Tag("grows")
     @ParameterizedTest
-    @CsvSource({
-        "U08, invented-value, execute",
-        "P07, disagreement, append_entries",
-        "P13, stall, append_entries_res",
-        "U01, broken-rule, request_vote_res",
-        "U13, stall, replicate",
-        "U14, stall, request_vote",
-        "H03, stall, append_entries",
-        "H05, lost-write, receive",
-        "P09, stale-read, receive",
-        "P10, stale-read, receive",
-        "P12, stall, wake",
-        "P18, crash, append_entries_res"
-    })
-    void theSameForMoreMistakes(String id, String kind, String function) throws IOException {
+    @MethodSource("mistakes")
+    void searchFindsTheMistakeAndWhyExplainsIt(String id, String kind, String function)
+            throws IOException {
         findAndExplain(id, kind, function);
     }
 
@@ -80,7 +83,6 @@ final class MistakesTest {
 
     /** From this seed on, the first failure of the same mistake is a lost entry. */
     @Test
-    @Tag("nightly")
     void anEntryThatIsLostInARestartIsBlamedOnTheSaving() throws IOException {
         findAndExplain("U05", "broken-rule", "save", "--seed=8");
     }

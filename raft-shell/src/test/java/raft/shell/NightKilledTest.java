@@ -93,7 +93,7 @@ final class NightKilledTest {
     }
 
     @Test
-    @Tag("nightly")
+    @Tag("slow")
     void killEndsTheRunningTestAndTheSameCommandResumes() throws Exception {
         Process killed = night();
         // Wait until the canary (a test with a planted bug) is done and the next test runs.

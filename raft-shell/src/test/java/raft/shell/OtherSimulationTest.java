@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /** A command that another version of the simulation printed never calls a failure fixed. */
+@Tag("slow")
 final class OtherSimulationTest {
     private static final String OTHER = "0000abcd";
     private static final String CAVEAT = "does not show that a failure is fixed";

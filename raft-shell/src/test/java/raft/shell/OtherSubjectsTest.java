@@ -35,6 +35,7 @@ import java.util.List;
 /** Nights, the project's file and following, for subjects that need no containers. */
 @Tag("packaged")
 @NeedsPrograms("python3")
+@Tag("slow")
 final class OtherSubjectsTest {
     private static final Path STORE = CommandRun.HOME.resolve("examples/store.py");
     private static final Path RAFT = CommandRun.HOME.resolve("examples/raft.py");

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The reader of a pipe may stop early, as {@code head} does. That is not an error. */
 @Tag("packaged")
+@Tag("slow")
 final class PipeTest {
     @TempDir private Path folder;
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.jline.terminal.Size;
 import org.jline.utils.ScreenTerminal;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import java.util.function.Predicate;
 
 /** Tests the prompt key by key, on a terminal in memory. */
 @Timeout(300)
+@Tag("slow")
 final class PromptScreenTest {
     private static final long PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
     private static final String CTRL_C = "\u0003";

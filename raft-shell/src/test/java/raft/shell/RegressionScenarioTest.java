@@ -20,6 +20,7 @@ import java.util.Arrays;
 
 /** A scenario of another simulation is a regression test for the user's program. */
 @NeedsPrograms("python3")
+@Tag("slow")
 final class RegressionScenarioTest {
     private static final Path RELEASE = Releases.FOLDER.resolve("51923053");
 

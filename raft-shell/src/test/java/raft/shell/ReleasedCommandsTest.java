@@ -3,6 +3,7 @@ package raft.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ final class ReleasedCommandsTest {
 
     @ParameterizedTest
     @MethodSource("raft.shell.Releases#all")
+    @Tag("slow")
     void everyDocumentedLineIsAccepted(Path release) throws IOException {
         try (Session session = new Session(folder, _ -> {})) {
             for (String line : Files.readAllLines(release.resolve("lines.txt"))) {
@@ -78,6 +80,7 @@ final class ReleasedCommandsTest {
 
     @ParameterizedTest
     @MethodSource("cases")
+    @Tag("slow")
     void commandGivesItsResult(Case given) throws IOException {
         if (given.line.contains(".py")) {
             // The launcher, which gcc builds, watched the disk in the saved runs.
@@ -108,6 +111,7 @@ final class ReleasedCommandsTest {
     /** Status 1 is the violation that a script shows. */
     @ParameterizedTest
     @MethodSource("scripts")
+    @Tag("slow")
     void everyLineOfAScriptRuns(Path script) throws IOException {
         try (Session session = new Session(folder, _ -> {})) {
             var engine = Verbs.engine(session, new PrintWriter(out), new PrintWriter(err));

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Every JSON field that a release printed or saved is still there, with the same type. */
+@Tag("slow")
 final class ReleasedJsonTest {
     /** The one exception of docs/compatibility.md. */
     private static final String RULES_OF_WHY = "$.rules[] was [string], is [object]";

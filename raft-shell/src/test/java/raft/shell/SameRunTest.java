@@ -31,6 +31,7 @@ import java.util.List;
 /** A replay is the same run as its original, or the lab says that it is not. */
 @Timeout(300)
 @NeedsPrograms("python3")
+@Tag("slow")
 final class SameRunTest {
     private static final Path RAFT = CommandRun.HOME.resolve("examples/raft.py");
     private static final Path QUORUM = CommandRun.HOME.resolve("examples/quorum/quorum.js");

@@ -2,6 +2,7 @@ package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +37,7 @@ final class ScreensTest {
     @TempDir Path folder;
 
     @Test
+    @Tag("slow")
     void theExampleOfTimeTravelRemovesTheViolation() throws IOException {
         List<String> typed =
                 Files.readAllLines(DOCS).stream()

@@ -2,6 +2,7 @@ package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +42,7 @@ final class ShardsTest {
     }
 
     @Test
+    @Tag("slow")
     void mergedSearchHasTheSameFailuresAsOneMachine() throws Exception {
         Commands.Ended one = search("one", "--no-shrink");
         assertThat(one.status()).as(one.err()).isEqualTo(1);

@@ -20,6 +20,7 @@ import java.util.List;
 
 /** {@code ./raft sim run}, and what a user does after a failure. */
 @Timeout(300)
+@Tag("slow")
 final class SimRunTest {
     @TempDir private Path root;
 
@@ -109,7 +110,6 @@ final class SimRunTest {
     }
 
     @Test
-    @Tag("nightly")
     void replayOfARecordedRunUsesItsPlantedBug() {
         String options =
                 "--bug X2 --workload lock --time-limit 1s --seed 6 --faults partition,kill,pause";

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Commands as a shell starts them, and the limits of their process. */
 @Tag("packaged")
+@Tag("slow")
 final class StartScriptTest {
     @TempDir private Path folder;
 
@@ -61,7 +62,6 @@ final class StartScriptTest {
     }
 
     @Test
-    @Tag("nightly")
     void importAndWhyNeedNoMoreMemoryThanCheck() throws Exception {
         Path large = folder.resolve("large.edn");
         try (var out = Files.newBufferedWriter(large)) {

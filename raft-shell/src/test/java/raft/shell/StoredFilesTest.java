@@ -32,6 +32,7 @@ final class StoredFilesTest {
     private final StringWriter err = new StringWriter();
 
     @Test
+    @Tag("slow")
     void everyDataFileBeginsWithItsVersion() throws IOException {
         run("test --cluster sim --time-limit 3s --nodes 3 --seed 1 --store " + folder);
         run("sim run --count 1 --time-limit 5 --bug C6 --no-shrink --store " + folder);
@@ -101,6 +102,7 @@ final class StoredFilesTest {
     }
 
     @Test
+    @Tag("slow")
     void passingReplayIsValidOnlyInTheSameSimulation() throws IOException {
         Path file = fixedFailureOfAnotherSimulation();
 
@@ -110,7 +112,7 @@ final class StoredFilesTest {
     }
 
     @Test
-    @Tag("nightly")
+    @Tag("slow")
     void shrinkingAndLoadingDoubtThePassOfAnotherSimulation() throws IOException {
         Path file = fixedFailureOfAnotherSimulation();
 

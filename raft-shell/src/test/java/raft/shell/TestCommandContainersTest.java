@@ -35,7 +35,6 @@ final class TestCommandContainersTest {
      * and reports them.
      */
     @Test
-    @Tag("nightly")
     void planSavedByOneKindOfClusterRunsOnTheOther() throws Exception {
         Path ours = folder.resolve("plan.json");
         Files.writeString(
@@ -102,7 +101,6 @@ final class TestCommandContainersTest {
     }
 
     /** Clients, status requests, messages between nodes and a restarted node all use TLS. */
-    @Tag("nightly")
     @Test
     void nodesAndClientsThatSpeakTlsAreTestedLikeOthers() throws Exception {
         String options =

@@ -2,6 +2,7 @@ package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -30,6 +31,7 @@ final class TourTest {
 
     @ParameterizedTest
     @MethodSource("tours")
+    @Tag("slow")
     void aTourShowsWhatItSays(String name) throws IOException {
         String seen = transcript(name);
         assertThat(seen.lines()).allMatch(line -> line.length() <= 80);

@@ -25,6 +25,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 
 /** Transactions on lists, from a file or a program to the explanation and the report. */
 @Timeout(300)
+@Tag("slow")
 final class TransactionsTest {
 
     private static final String WRITE_SKEW =
@@ -228,7 +229,6 @@ final class TransactionsTest {
 
     @Test
     @NeedsPrograms("python3")
-    @Tag("nightly")
     void programWithoutTheWorkloadsOperationsIsNotAccused() throws IOException {
         String test = "test --time-limit 2 --bin ";
 
@@ -242,7 +242,6 @@ final class TransactionsTest {
 
     @Test
     @NeedsPrograms("python3")
-    @Tag("nightly")
     void programThatAbortsEveryAppendIsNotValid() throws IOException {
         Path program =
                 raft(
@@ -293,7 +292,6 @@ final class TransactionsTest {
     }
 
     @Test
-    @Tag("nightly")
     @NeedsPrograms("python3")
     void staleReadsAreExplainedWithTheirCycleAndTheFaults() throws IOException {
         String test =

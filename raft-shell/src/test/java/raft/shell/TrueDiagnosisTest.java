@@ -35,6 +35,7 @@ final class TrueDiagnosisTest {
     @TempDir private Path folder;
 
     @Test
+    @Tag("slow")
     void reportsOfAProgramAreToldTruly() throws IOException {
         String program = Files.readString(CommandRun.HOME.resolve("examples/raft.py"));
         String bin =

@@ -14,6 +14,7 @@ import java.util.List;
 
 /** The file raft.options as people type it. */
 @Tag("packaged")
+@Tag("slow")
 final class TypedOptionsTest {
     @TempDir private Path project;
     @TempDir private Path home;

@@ -15,6 +15,7 @@ import java.util.List;
 
 /** Which options file {@code ./raft} obeys, and where it then writes. */
 @Tag("packaged")
+@Tag("slow")
 final class UsersFilesTest {
     @TempDir private Path folder;
 

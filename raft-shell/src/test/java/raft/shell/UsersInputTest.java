@@ -3,6 +3,7 @@ package raft.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ final class UsersInputTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    @Tag("slow")
     void plansScriptsAndBugsOpenAsEditorsSaveThem(String name) throws IOException {
         Charset charset = Charset.forName(name);
         Ended test = withPlan(("\ufeff\r\n" + PLAN).getBytes(charset));

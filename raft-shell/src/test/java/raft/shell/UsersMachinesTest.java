@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import java.util.Map;
 
 /** Runs the lab's scripts on a fake Mac, and its first command where Docker cannot be used. */
 @Timeout(300)
+@Tag("slow")
 final class UsersMachinesTest {
     private final Map<String, String> environment = new HashMap<>();
     @TempDir private Path home;

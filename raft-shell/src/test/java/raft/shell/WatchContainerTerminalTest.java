@@ -29,7 +29,6 @@ final class WatchContainerTerminalTest {
     }
 
     @Test
-    @Tag("nightly")
     void watchingDoesNotDisturbARunAndAnInterruptKeepsWhatWasRecorded() throws Exception {
         CommandRun test =
                 CommandRun.test(

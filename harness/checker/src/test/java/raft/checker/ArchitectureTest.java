@@ -8,9 +8,11 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Other projects use this module on its own, so it must depend only on the JDK. */
+@Tag("slow")
 final class ArchitectureTest {
     private static final JavaClasses CHECKER =
             new ClassFileImporter()

@@ -2,6 +2,7 @@ package raft.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,6 +15,7 @@ import raft.checker.model.Model;
 import raft.checker.model.Models;
 import raft.checker.model.Samples;
 import raft.checker.samples.HistoryGenerator;
+import raft.testing.Size;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -49,6 +51,7 @@ class BudgetTest {
         "100, 10000, 5, 0.01, -1",
         "100, 10000, 5, 0, -1",
     })
+    @Tag("slow")
     void noPhasePassesItsTime(int concurrency, int count, int values, double crash, double stale) {
         History history =
                 HistoryGenerator.generate(
@@ -60,6 +63,7 @@ class BudgetTest {
 
     /** The histories have so many concurrent operations that only the budget can end the search. */
     @Test
+    @Tag("slow")
     void generalSearchEndsInTime() {
         for (Model model : Samples.models()) {
             List<HistoryEvent> events = Samples.wide(model, new SplittableRandom(7), 400, 24);
@@ -81,6 +85,7 @@ class BudgetTest {
      */
     @ParameterizedTest(name = "{0}")
     @MethodSource("models")
+    @Tag("slow")
     void explainingEndsInTime(Model model) {
         List<HistoryEvent> events =
                 withOldAnswer(Samples.valid(model, new SplittableRandom(11), 6_000, 12));
@@ -127,7 +132,7 @@ class BudgetTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("models")
     void aValidHistoryIsNeverCalledWrongWhereverTheSearchEnds(Model model) {
-        for (long seed = 1; seed <= 200; seed++) {
+        for (long seed = 1; seed <= Size.of(20, 200); seed++) {
             List<HistoryEvent> events = Samples.wide(model, new SplittableRandom(seed), 12);
             if (generally(events, model, Integer.MAX_VALUE) instanceof Verdict.Valid) {
                 for (int steps = 1; steps <= 60; steps++) {
@@ -183,6 +188,7 @@ class BudgetTest {
     }
 
     @Test
+    @Tag("slow")
     void unknownSaysHowFarTheSearchCame() {
         History history =
                 HistoryGenerator.generate(
@@ -213,6 +219,7 @@ class BudgetTest {
      * Runs in a JVM of its own with a very small heap. The verdict must be unknown, not an error.
      */
     @Test
+    @Tag("slow")
     void smallHeapEndsAsUnknown() throws IOException, InterruptedException {
         Process child =
                 new ProcessBuilder(

@@ -3,6 +3,7 @@ package raft.checker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -41,6 +42,7 @@ class CorpusTest {
      * the history.
      */
     @TestFactory
+    @Tag("slow")
     Stream<DynamicTest> explanation() throws IOException {
         List<Path> found = files("bad").filter(file -> Files.exists(beside(file, ".md"))).toList();
         assertThat(found.stream().filter(f -> f.getFileName().toString().startsWith("docker-")))

@@ -16,6 +16,7 @@ import raft.checker.model.Models;
 import raft.checker.model.Operation;
 import raft.checker.model.Samples;
 import raft.checker.samples.RandomHistories;
+import raft.testing.Size;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -79,7 +80,7 @@ class ExplanationTest {
     void randomViolationsAreExplainedByTheSmallestPart() {
         for (Model model : Samples.models()) {
             int explained = 0;
-            for (long seed = 1; explained < 100; seed++) {
+            for (long seed = 1; explained < Size.of(10, 100); seed++) {
                 List<HistoryEvent> events = Samples.history(model, new SplittableRandom(seed), 8);
                 if (!BruteForce.linearizable(events, model)) {
                     explained++;

@@ -15,6 +15,7 @@ import raft.checker.history.HistoryWriter;
 import raft.checker.model.Model;
 import raft.checker.model.Models;
 import raft.checker.model.Samples;
+import raft.testing.Size;
 
 import java.util.List;
 import java.util.SplittableRandom;
@@ -22,11 +23,10 @@ import java.util.stream.Collectors;
 
 /** Compares the checker's algorithms with brute force, on small random histories of every model. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("grows")
 class FuzzTest {
-    private static final int SMALL_COUNT = 10_000;
-    private static final int WIDE_COUNT = 2_000;
-    private static final int SHAPED_COUNT = 1_000;
-    private static final int NIGHTLY_COUNT = Integer.getInteger("raft.fuzz.count", 1_000_000);
+    private static final int COUNT =
+            Integer.getInteger("raft.fuzz.count", Size.of(500, 10_000, 1_000_000));
 
     /**
      * A few histories have millions of orders. The nightly test leaves out those that need more
@@ -35,9 +35,9 @@ class FuzzTest {
     private static final Budget SMALL_BUDGET =
             new Budget(Budget.DEFAULT.time(), Budget.DEFAULT.memoryBytes() / 16);
 
-    /** Returns the first seed of a nightly test. Each further history uses the next seed. */
+    /** Returns the first seed, which is new each night. Each further history uses the next seed. */
     private static long firstSeed() {
-        return Long.getLong("raft.fuzz.seed", System.nanoTime());
+        return Long.getLong("raft.fuzz.seed", Size.of(1L, 1L, System.nanoTime()));
     }
 
     /**
@@ -54,14 +54,7 @@ class FuzzTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("models")
     void agreesWithBruteForce(Model model) {
-        compare(model, 1, SMALL_COUNT);
-    }
-
-    @Tag("nightly")
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("models")
-    void agreesWithBruteForceAMillionTimes(Model model) {
-        compare(model, firstSeed(), NIGHTLY_COUNT);
+        compare(model, firstSeed(), COUNT);
     }
 
     /**
@@ -72,13 +65,7 @@ class FuzzTest {
      */
     @Test
     void reducedSearchesAgreeWithTheGeneralOneOnWideHistories() {
-        compareWide(1, WIDE_COUNT);
-    }
-
-    @Tag("nightly")
-    @Test
-    void reducedSearchesAgreeWithTheGeneralOneOnManyWideHistories() {
-        compareWide(firstSeed(), NIGHTLY_COUNT / 5);
+        compareWide(firstSeed(), COUNT / 5);
     }
 
     /**
@@ -88,14 +75,8 @@ class FuzzTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("models")
     void shortCutsAgreeWithTheGeneralSearchOnWideHistories(Model model) {
-        compareWideByShape(model, 1, SHAPED_COUNT, Budget.DEFAULT);
-    }
-
-    @Tag("nightly")
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("models")
-    void shortCutsAgreeWithTheGeneralSearchOnManyWideHistories(Model model) {
-        compareWideByShape(model, firstSeed(), NIGHTLY_COUNT / 10, SMALL_BUDGET);
+        Budget reference = Size.of(Budget.DEFAULT, Budget.DEFAULT, SMALL_BUDGET);
+        compareWideByShape(model, firstSeed(), COUNT / 10, reference);
     }
 
     private static void compareWideByShape(

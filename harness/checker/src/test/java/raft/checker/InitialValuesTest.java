@@ -2,6 +2,7 @@ package raft.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -18,6 +19,7 @@ import java.util.SplittableRandom;
 final class InitialValuesTest {
     @ParameterizedTest
     @ValueSource(strings = {"cas-register", "key-value"})
+    @Tag("slow")
     void everyMethodAgreesWithTheGeneralSearch(String name) {
         Model plain = Models.named(name);
         int changed = 0;

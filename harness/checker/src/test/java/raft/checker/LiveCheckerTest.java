@@ -2,6 +2,7 @@ package raft.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import raft.checker.history.History;
@@ -11,6 +12,7 @@ import raft.checker.model.Model;
 import raft.checker.model.Models;
 import raft.checker.model.Samples;
 import raft.checker.samples.HistoryGenerator;
+import raft.testing.Size;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -26,9 +28,10 @@ class LiveCheckerTest {
      */
     @Test
     void agreesWithBruteForceWhereItIsCertain() {
+        int count = Size.of(200, 2_000);
         for (Model model : Samples.models()) {
             int certainCount = 0;
-            for (long seed = 1; seed <= 2_000; seed++) {
+            for (long seed = 1; seed <= count; seed++) {
                 List<HistoryEvent> events = Samples.history(model, new SplittableRandom(seed), 8);
                 Verdict verdict = live(events, model);
                 boolean expected = BruteForce.linearizable(events, model);
@@ -40,7 +43,7 @@ class LiveCheckerTest {
                         .as("%s seed %d: %s", model.name(), seed, verdict)
                         .isEqualTo(expected);
             }
-            assertThat(certainCount).as(model.name()).isGreaterThan(1_500);
+            assertThat(certainCount).as(model.name()).isGreaterThan(count * 3 / 4);
         }
     }
 
@@ -50,8 +53,9 @@ class LiveCheckerTest {
      */
     @Test
     void neverAccusesWideValidHistories() {
+        int count = Size.of(100, 1_500);
         int certainCount = 0;
-        for (long seed = 1; seed <= 1_500; seed++) {
+        for (long seed = 1; seed <= count; seed++) {
             var random = new SplittableRandom(seed);
             List<HistoryEvent> events =
                     Samples.wide(Models.CAS_REGISTER, random, 16 + random.nextInt(24));
@@ -66,7 +70,7 @@ class LiveCheckerTest {
                         .isEqualTo(general instanceof Verdict.Valid);
             }
         }
-        assertThat(certainCount).isGreaterThan(750);
+        assertThat(certainCount).isGreaterThan(count / 2);
     }
 
     @Test
@@ -98,6 +102,7 @@ class LiveCheckerTest {
 
     /** At 5,000 operations per second, a fifth of a core is 40 µs of CPU time per operation. */
     @Test
+    @Tag("slow")
     void costsLessThanAFifthOfACoreAtFiveThousandOperationsASecond() {
         List<HistoryEvent> events = crashing(100_000, 1);
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
@@ -122,6 +127,7 @@ class LiveCheckerTest {
      * of these histories.
      */
     @Test
+    @Tag("slow")
     void followsManyProcessesWithCrashedOperations() {
         for (int seed = 1; seed <= 4; seed++) {
             History history =
@@ -137,6 +143,7 @@ class LiveCheckerTest {
      * The checker must report a stale read, even if its search has dropped some candidate states.
      */
     @Test
+    @Tag("slow")
     void findsAStaleReadAmongManyCrashedOperations() {
         for (int concurrency : new int[] {10, 20}) {
             for (int seed = 1; seed <= 3; seed++) {

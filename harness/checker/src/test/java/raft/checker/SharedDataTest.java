@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 import raft.checker.history.History;
@@ -40,6 +41,7 @@ class SharedDataTest {
     }
 
     @TestFactory
+    @Tag("slow")
     Stream<DynamicTest> agreesWithPorcupine() throws IOException {
         Path verdicts = folder().resolve("verdicts.csv");
         if (!Files.exists(verdicts)) {

@@ -3,6 +3,7 @@ package raft.checker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -14,6 +15,7 @@ import raft.checker.model.Model;
 import raft.checker.model.Models;
 import raft.checker.model.Samples;
 import raft.checker.samples.HistoryGenerator;
+import raft.testing.Size;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -55,8 +57,9 @@ class ShortCutTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("models")
     void decideLongWideHistories(Model model) {
-        for (long seed = 1; seed <= 10; seed++) {
-            List<HistoryEvent> events = Samples.valid(model, new SplittableRandom(seed), 4_000, 17);
+        for (long seed = 1; seed <= Size.of(1, 10); seed++) {
+            List<HistoryEvent> events =
+                    Samples.valid(model, new SplittableRandom(seed), Size.of(500, 4_000), 17);
             assertThat(judge(events, model))
                     .as("%s seed %d", model.name(), seed)
                     .isInstanceOf(Outcome.Fits.class);
@@ -69,6 +72,7 @@ class ShortCutTest {
      */
     @ParameterizedTest(name = "{0} processes, crash probability {1}")
     @CsvSource({"3, 0", "10, 0", "60, 0", "3, 0.3", "10, 0.05", "60, 0.01"})
+    @Tag("slow")
     void decideRegistersWithUniqueValues(int concurrency, double crashShare) {
         for (int seed = 1; seed <= 20; seed++) {
             List<HistoryEvent> events =

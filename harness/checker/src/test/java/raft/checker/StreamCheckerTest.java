@@ -16,6 +16,7 @@ import raft.checker.model.Model;
 import raft.checker.model.Models;
 import raft.checker.model.Samples;
 import raft.checker.samples.HistoryGenerator;
+import raft.testing.Size;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -44,9 +45,10 @@ class StreamCheckerTest {
      */
     @Test
     void agreesWithBruteForceWhereItIsCertain() throws IOException {
+        int count = Size.of(200, 1_000);
         for (Model model : Samples.models()) {
             int certainCount = 0;
-            for (long seed = 1; seed <= 1_000; seed++) {
+            for (long seed = 1; seed <= count; seed++) {
                 List<HistoryEvent> events = Samples.history(model, new SplittableRandom(seed), 8);
                 Verdict verdict = streamed(events, model);
                 if (!(verdict instanceof Verdict.Unknown)) {
@@ -56,7 +58,7 @@ class StreamCheckerTest {
                             .isEqualTo(BruteForce.linearizable(events, model));
                 }
             }
-            assertThat(certainCount).as(model.name()).isGreaterThan(850);
+            assertThat(certainCount).as(model.name()).isGreaterThan(count * 85 / 100);
         }
     }
 
@@ -65,6 +67,7 @@ class StreamCheckerTest {
      * changed the value. That must not cause wrong verdicts.
      */
     @Test
+    @Tag("slow")
     void agreesWithTheGeneralSearchOnWideHistoriesWhereItIsCertain() throws IOException {
         int certainCount = 0;
         for (long seed = 1; seed <= 500; seed++) {
@@ -143,6 +146,7 @@ class StreamCheckerTest {
     }
 
     @Test
+    @Tag("slow")
     void endsInTimeWhateverItIsDoing() throws IOException {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         History history =
@@ -173,7 +177,7 @@ class StreamCheckerTest {
      * history and reject one with a stale read, in every format.
      */
     @Test
-    @Tag("nightly")
+    @Tag("slow")
     void decidesAHistoryLargerThanTheHeap() throws IOException, InterruptedException {
         List<String> command =
                 new ArrayList<>(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import java.util.List;
  */
 @Timeout(600)
 @NeedsPrograms("go")
+@Tag("slow")
 class EtcdRaftTest {
     private static final Path SOURCE = Path.of("../examples/etcd-raft/main.go");
     private static final Path GO_PATH =

@@ -3,6 +3,7 @@ package raft.harness.bin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +71,7 @@ class ProgramRunsTest {
                 "pass",
                 "report['snapshot'] = {'index': self.commit, 'term': self.term_at(self.commit)}"
             })
+    @Tag("slow")
     void aLogThatStartsLaterIsValid(String snapshot) throws IOException {
         String reportsLog = "        if self.changed:\n";
         ProgramRuns runs =
@@ -88,6 +90,7 @@ class ProgramRunsTest {
     }
 
     @Test
+    @Tag("slow")
     void aReplayOfAProgramWithRandomNumbersOfItsOwnIsRefused() throws IOException {
         ProgramRuns runs = wrong("random.Random(seed)", "random.Random()");
         Recorded run = Recorded.of(runs.scenario(1, 3, 1_000, "register"), runs.code());
@@ -104,6 +107,7 @@ class ProgramRunsTest {
     }
 
     @Test
+    @Tag("slow")
     void askingForTheNextEventLosesNoMessageOfANodeThatRestarts() {
         ProgramRuns runs = runs(Python.RAFT);
 
@@ -163,6 +167,7 @@ class ProgramRunsTest {
      * Python Raft has this bug.
      */
     @Test
+    @Tag("slow")
     void truncationByOldMessagesIsFoundAndTheSavedScenarioRepeatsIt() throws Exception {
         ProgramRuns runs =
                 wrong(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,7 @@ import java.util.stream.Collectors;
 
 /** Runs programs in real time. No test depends on how fast they are. */
 @Timeout(300)
+@Tag("slow")
 class RealTimeClusterTest {
     private static final long PATIENCE_NANOS = 60_000_000_000L;
 

@@ -2,6 +2,7 @@ package raft.harness.course;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
  * Plants typical mistakes in the example program. Each mistake belongs to one chapter of the {@link
  * Course}. The check of that chapter must fail with a message that names the mistake.
  */
+@Tag("slow")
 final class CourseTest {
     private static final Abilities ALL = new Abilities(true, true, true);
     private static final int SEEDS = 40;

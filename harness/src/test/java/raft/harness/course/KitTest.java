@@ -3,6 +3,7 @@ package raft.harness.course;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** The unchanged starter kits pass only the first chapter of the course. */
+@Tag("slow")
 final class KitTest {
     private static final Path KITS = Path.of("../examples/kit");
     private static final Abilities STEPS = new Abilities(true, true, false);

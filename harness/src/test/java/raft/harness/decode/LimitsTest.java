@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static raft.harness.decode.Connection.Side.CALLER;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -15,6 +16,7 @@ import java.util.List;
 
 /** Checks that large and hostile messages cost bounded time and memory. */
 @Timeout(300)
+@Tag("slow")
 final class LimitsTest {
     private static String prefixed(String value) {
         return Wire.bigEndian(value.length(), 4) + value;

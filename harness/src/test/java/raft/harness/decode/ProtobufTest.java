@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static raft.harness.decode.Connection.Side.CALLER;
 import static raft.harness.decode.Connection.Side.LISTENER;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,6 +46,7 @@ final class ProtobufTest {
     }
 
     @Test
+    @Tag("slow")
     void readsAnEnvelopeWithItsLastByte() throws IOException {
         Decoders decoders =
                 decoders(

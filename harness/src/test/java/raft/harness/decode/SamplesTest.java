@@ -6,6 +6,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import raft.harness.decode.Connection.Side;
+import raft.testing.Size;
 
 import java.util.Random;
 import java.util.function.UnaryOperator;
@@ -29,7 +30,7 @@ final class SamplesTest {
     @ParameterizedTest
     @MethodSource("raft.harness.decode.Sample#all")
     void damagedBytesGiveTheSameMessagesHoweverTheyAreSplit(Sample sample) {
-        for (int seed = 1; seed <= 100; seed++) {
+        for (int seed = 1; seed <= Size.of(5, 100); seed++) {
             Wire whole = sample.play(Sample.DECODERS, 0, damage(seed)).close();
             Wire split = sample.play(Sample.DECODERS, seed, damage(seed)).close();
             for (Side side : Side.values()) {

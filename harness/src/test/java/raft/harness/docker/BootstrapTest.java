@@ -2,6 +2,7 @@ package raft.harness.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
  * Runs {@code docker/bootstrap} with fake versions of Debian's tools. If the process that started
  * the script is killed, the script and its tools must end too.
  */
+@Tag("slow")
 final class BootstrapTest {
     private static final long PATIENCE_MILLIS = 60_000;
 

@@ -104,7 +104,6 @@ final class FaultCatalogueContainersTest {
     }
 
     @Test
-    @Tag("nightly")
     void strobedClockJumpsBackAndForth() throws Exception {
         Injected strobe = cluster.inject(new FaultAction.ClockStrobe(N1, 60_000, 3_000));
         assertProven(strobe.outcome());
@@ -174,7 +173,6 @@ final class FaultCatalogueContainersTest {
     }
 
     @Test
-    @Tag("nightly")
     void packetLossesOfOneLinkAddUp() throws Exception {
         List<Link> link = List.of(new Link("n1", "n2"));
         Injected loss = cluster.inject(new FaultAction.PacketLoss(link, 20));
@@ -192,7 +190,6 @@ final class FaultCatalogueContainersTest {
     }
 
     @Test
-    @Tag("nightly")
     void rateIsLimitedOnOneLinkOrAll() throws Exception {
         for (List<Link> links :
                 List.of(List.of(new Link("n1", "n2")), List.copyOf(cluster.allLinks()))) {
@@ -241,7 +238,6 @@ final class FaultCatalogueContainersTest {
     }
 
     @Test
-    @Tag("nightly")
     void packetDelaysOfOneLinkAddUp() throws Exception {
         Injected one =
                 injectPackets(new FaultAction.PacketDelay(List.of(new Link("n1", "n2")), 150, 50));
@@ -267,7 +263,6 @@ final class FaultCatalogueContainersTest {
     }
 
     @Test
-    @Tag("nightly")
     void delayLongerThanTheProofIsProvenByMissingPackets() throws Exception {
         Injected late =
                 injectPackets(
@@ -405,7 +400,6 @@ final class FaultCatalogueContainersTest {
     }
 
     @Test
-    @Tag("nightly")
     void rollingRestartRestartsOneNodeAtATime() throws Exception {
         long starts = cluster.observe().stream().mapToLong(NodeStatus::term).sum();
         Injected roll = cluster.inject(new FaultAction.RollingRestart(List.of("n3", "n1", "n2")));
@@ -478,7 +472,6 @@ final class FaultCatalogueContainersTest {
     }
 
     @Test
-    @Tag("nightly")
     void endOfTheLogHasAFlippedBitOrZeros() throws Exception {
         Injected flip = cluster.inject(new FaultAction.DamagedLogEnd(N1, 0));
         assertProven(flip.outcome());
@@ -542,7 +535,6 @@ final class FaultCatalogueContainersTest {
     // ---- Several kinds of faults at once ----
 
     @Test
-    @Tag("nightly")
     void memoryLimitIsHealedWhileTheNodeIsPaused() throws Exception {
         Injected memory = cluster.inject(new FaultAction.MemoryLimit(N1, 32L << 20));
         Injected pause = cluster.inject(new FaultAction.Pause(N1));

@@ -2,6 +2,7 @@ package raft.harness.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import raft.harness.docker.engine.Engine;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Limits a node on an engine whose control groups this machine cannot see. */
+@Tag("slow")
 final class QuotasTest {
     @Test
     void memoryLimitRestsOnTheEnginesStatistics() throws Exception {

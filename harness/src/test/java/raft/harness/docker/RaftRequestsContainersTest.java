@@ -142,7 +142,6 @@ final class RaftRequestsContainersTest {
     }
 
     @Test
-    @Tag("nightly")
     void memberIsAddedAgainOnceAMajorityRuns() throws Exception {
         String out = follower();
         Injected shrunk = cluster.inject(new FaultAction.RemoveVoter(out));

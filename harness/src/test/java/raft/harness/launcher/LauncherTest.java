@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -114,6 +115,7 @@ for line in sys.stdin:
     }
 
     @Test
+    @Tag("slow")
     void jumpIsNotProvenIfTheProgramReadsNoWallClock() throws IOException {
         assertThat(change(1, new FaultAction.ClockJump(N1, 5_000), true, ""))
                 .isEqualTo(Status.INDETERMINATE);

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Overheard;
 import raft.harness.judge.Rule;
 import raft.harness.messages.RandomDialect.Change;
 import raft.harness.messages.RecordedRaft.Bug;
+import raft.testing.Size;
 
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -19,32 +22,16 @@ import java.util.Map;
 import java.util.Set;
 
 /** No way of writing a Raft's messages may accuse a correct one, or silently pass a broken one. */
+@Tag("grows")
+@Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
 class DialectsTest {
     private static final long FIRST_SEED = Long.getLong("raft.dialects.seed", 0);
 
-    @Test
-    void noneOfAHundredDialectsIsAccused() {
-        tryCorrect(100);
-    }
+    private final int count = Size.of(100, 100, 2_000);
 
     @Test
-    @Tag("nightly")
-    void noneOfTwoThousandDialectsIsAccused() {
-        tryCorrect(2_000);
-    }
-
-    @Test
-    void aBugIsFoundOrItsRuleIsNotClaimedInAHundredDialects() {
-        tryBroken(100);
-    }
-
-    @Test
-    @Tag("nightly")
-    void aBugIsFoundOrItsRuleIsNotClaimedInTwoThousandDialects() {
-        tryBroken(2_000);
-    }
-
-    private static void tryCorrect(int count) {
+    void noDialectIsAccused() {
         List<String> accused = new ArrayList<>();
         Map<Change, Integer> uses = new EnumMap<>(Change.class);
         int allOnCount = 0;
@@ -67,7 +54,8 @@ class DialectsTest {
                 .allMatch(used -> used >= count / 20);
     }
 
-    private static void tryBroken(int count) {
+    @Test
+    void aBugIsFoundOrItsRuleIsNotClaimed() {
         List<String> passed = new ArrayList<>();
         Set<Bug> shown = EnumSet.of(Bug.NONE);
         int foundCount = 0;

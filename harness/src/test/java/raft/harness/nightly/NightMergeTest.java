@@ -3,6 +3,7 @@ package raft.harness.nightly;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -116,6 +117,7 @@ final class NightMergeTest {
     }
 
     @Test
+    @Tag("slow")
     void mergedNightHasTheSameTestsAndFilesAsOneMachine() throws Exception {
         NightSummary one = run("one", options(Shard.ALL, "commit 1"), Integer.MAX_VALUE);
         for (Shard shard : Shard.split(3)) {

@@ -2,6 +2,7 @@ package raft.harness.program;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -112,6 +113,7 @@ final class BuiltInClientsTest {
                     --http-missing 404                ; read  ; 404 ; gone              ; null
                     --http-cas 'PUT /{key}' --http-unequal 409 ; cas ; 200 ; 409        ; ok
                     """)
+    @Tag("slow")
     void bareNumberMeansTheStatus(
             String options, String type, int status, String text, String expected)
             throws IOException {

@@ -3,6 +3,7 @@ package raft.harness.program;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -190,6 +191,7 @@ final class ClientProgramsTest {
     }
 
     @Test
+    @Tag("slow")
     void followerThatRefusesWritesWithTheWrongCodeIsExplainedBeforeTheRun() throws Exception {
         nodes.put("db2", new InetSocketAddress(InetAddress.getLoopbackAddress(), 8001));
         String refusal =

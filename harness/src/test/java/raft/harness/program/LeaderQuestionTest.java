@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpServer;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Tests how the lab asks nodes whether they lead. The shell commands tell nodes apart by port. */
+@Tag("slow")
 final class LeaderQuestionTest {
     @TempDir private Path folder;
     private final HttpClient http = HttpClient.newHttpClient();

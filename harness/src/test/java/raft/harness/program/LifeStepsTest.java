@@ -3,6 +3,7 @@ package raft.harness.program;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 
 /** Starts a cluster of two nodes that exist only in a client of the kit for Python. */
 @Timeout(300)
+@Tag("slow")
 final class LifeStepsTest {
     private static final String CLIENT =
 """

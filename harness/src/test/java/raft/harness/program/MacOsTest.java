@@ -2,6 +2,7 @@ package raft.harness.program;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import java.util.List;
 /** Runs the lab's code for macOS. On Linux, a script translates the options of macOS's ps. */
 @Timeout(300)
 @NeedsPrograms({"ps", "perl"})
+@Tag("slow")
 final class MacOsTest {
     /** One child drops the mark, the other leaves the process group. Each prints its ID. */
     private static final String PROGRAM =

@@ -2,6 +2,7 @@ package raft.harness.program;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+@Tag("slow")
 class ProcessGuardTest {
     /**
      * Stands in for the lab in a second JVM. It prints a temporary folder and the process ID of a

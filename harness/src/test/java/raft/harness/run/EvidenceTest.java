@@ -2,6 +2,7 @@ package raft.harness.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -286,6 +287,7 @@ final class EvidenceTest {
     }
 
     @Test
+    @Tag("slow")
     void onlyARateThatTheUserNamedCanBeMissed() throws Exception {
         rate = 5_000;
         namesRate = true;
@@ -388,6 +390,7 @@ final class EvidenceTest {
     }
 
     @Test
+    @Tag("slow")
     void slowRollingRestartsNeverOverlap() throws Exception {
         cluster.injectNanos = 100 * SECOND;
         cluster.longestRestartMillis = 120_000;

@@ -2,8 +2,11 @@ package raft.harness.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -44,6 +47,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** Whole runs in virtual time, on a fake cluster that is correct, wrong, unresponsive or broken. */
+@Execution(ExecutionMode.CONCURRENT)
 final class TestRunTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
     private static final FaultPlan PLAN =
@@ -857,6 +861,7 @@ final class TestRunTest {
     }
 
     @Test
+    @Tag("slow")
     void crashMessageOfAnyLanguageInTheLogOfOurNodeIsAViolation() throws Exception {
         for (String words :
                 List.of(

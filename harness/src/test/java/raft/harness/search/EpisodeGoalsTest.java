@@ -3,6 +3,7 @@ package raft.harness.search;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -28,6 +29,7 @@ import java.util.stream.IntStream;
 
 /** Runs each episode alone in virtual time, on a correct Raft. */
 @NeedsPrograms({"python3", "node"})
+@Tag("slow")
 final class EpisodeGoalsTest {
     private static final int SEEDS_MAX = 8;
 

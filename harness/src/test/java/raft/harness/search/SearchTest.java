@@ -28,6 +28,7 @@ import java.util.function.Consumer;
 /** Searches examples with a mistake, fixes them, and searches again. */
 @NeedsPrograms("python3")
 @Timeout(600)
+@Tag("slow")
 final class SearchTest {
     private static final String MAJORITY = "len(nodes) // 2 + 1";
 

@@ -3,6 +3,7 @@ package raft.harness.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 import raft.harness.judge.Rules;
@@ -29,6 +30,7 @@ final class CorpusScenariosTest {
     private static final String SCENARIO = ".scenario.json";
 
     @TestFactory
+    @Tag("slow")
     Stream<DynamicTest> plantedBugBreaksItsRuleAndTheCorrectNodeBreaksNone() throws IOException {
         List<Path> found;
         try (Stream<Path> files = Files.list(FOLDER)) {

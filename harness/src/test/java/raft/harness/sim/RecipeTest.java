@@ -2,6 +2,7 @@ package raft.harness.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,6 +44,7 @@ final class RecipeTest {
 
     @ParameterizedTest
     @EnumSource(Recipe.class)
+    @Tag("slow")
     void everyFaultStarts(Recipe recipe) {
         for (int nodeCount : new int[] {3, 4, 5}) {
             List<String> members = Scenario.members(SimOptions.defaults(7, nodeCount));

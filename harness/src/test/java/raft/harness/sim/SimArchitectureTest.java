@@ -8,9 +8,11 @@ import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The simulated world must not use anything that could make two runs of the same seed differ. */
+@Tag("slow")
 final class SimArchitectureTest {
     private static final JavaClasses HARNESS =
             new ClassFileImporter()

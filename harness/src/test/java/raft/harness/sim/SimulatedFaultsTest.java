@@ -2,6 +2,7 @@ package raft.harness.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 
 /** Checks that the simulation injects and heals each kind of fault, or says why it cannot. */
+@Tag("slow")
 final class SimulatedFaultsTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3", "n4", "n5");
 

@@ -44,6 +44,7 @@ final class SimulationTest {
      */
     @ParameterizedTest
     @ValueSource(longs = {278, 469, 624, 100674})
+    @Tag("slow")
     void scenarioThatOnceFoundABugBreaksNoRule(long seed) throws IOException {
         Path file = Path.of("src/test/resources/scenarios/seed-" + seed + ".json");
         SimRun.Result result = SimRun.run(ScenarioFile.read(file), NodeCode.right(), null);
@@ -73,6 +74,7 @@ final class SimulationTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"C5", "C6", "C8", "E1", "E12", "L1", "L2", "P1", "P6", "R2", "T6", "V1"})
+    @Tag("slow")
     void plantedBugIsCaughtWithinAFewSeeds(String id) throws IOException {
         NodeCode code = NodeCode.planted(PlantedBug.named(id), SOURCES);
         assertThat(IntStream.rangeClosed(1, 20))
@@ -80,6 +82,7 @@ final class SimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void sameScenarioGivesTheSameEventsHereAndInAnotherJvm() throws Exception {
         assertThat(SelfCheck.check(Scenario.ofSeed(5, 10_000), NodeCode.right())).isEmpty();
     }
@@ -92,7 +95,7 @@ final class SimulationTest {
      * one. So the two runs certainly differ.
      */
     @Test
-    @Tag("nightly")
+    @Tag("slow")
     void plantedDifferenceBetweenJvmsIsFound() throws Exception {
         // Copy the planted bug K1 under a new name, to check that a user-defined bug also reaches
         // the other JVM.
@@ -106,7 +109,7 @@ final class SimulationTest {
     /** Each row has a planted bug and the rule that must find it. */
     @ParameterizedTest
     @CsvSource({"E4,election (§5.2)", "E9,election timer (§5.2)", "R7,acknowledged (Figure 2)"})
-    @Tag("nightly")
+    @Tag("slow")
     void subtleBugIsFoundByItsRule(String id, String rule) throws IOException {
         NodeCode code = NodeCode.planted(PlantedBug.named(id), SOURCES);
         assertThat(
@@ -141,6 +144,7 @@ final class SimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void minimisedScenarioStillFailsAfterSavingAndLoading() throws IOException {
         NodeCode code = NodeCode.planted(PlantedBug.named("C8"), SOURCES);
         Scenario scenario = Scenario.ofSeed(1, 60_000);

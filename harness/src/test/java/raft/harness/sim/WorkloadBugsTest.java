@@ -2,6 +2,7 @@ package raft.harness.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,6 +51,7 @@ final class WorkloadBugsTest {
                 "versioned-register",
                 "retries"
             })
+    @Tag("slow")
     void correctNodeIsValid(String workload) throws Exception {
         assertThat(run(workload, NodeCode.right())).isInstanceOf(Verdict.Valid.class);
     }
@@ -61,6 +63,7 @@ final class WorkloadBugsTest {
         "X3, list-append",
         "X3, queue",
     })
+    @Tag("slow")
     void plantedBugIsFoundByTheMatchingWorkload(String bug, String workload) throws Exception {
         NodeCode code = NodeCode.planted(PlantedBug.named(bug), SOURCES);
         assertThat(run(workload, code)).isInstanceOf(Verdict.Violation.class);

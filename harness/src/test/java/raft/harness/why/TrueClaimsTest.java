@@ -2,6 +2,7 @@ package raft.harness.why;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -51,6 +52,7 @@ import java.util.Set;
  * A property of {@code why}: for any node at any moment of a run, every sentence about leaders and
  * faults agrees with what really happened.
  */
+@Tag("slow")
 final class TrueClaimsTest {
     /** How much a store tells the lab. */
     enum Openness {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Runs the commands of {@code ./raft dev bench} as a user types them. */
+@Tag("slow")
 final class BenchCommandsTest {
     @TempDir private Path folder;
 

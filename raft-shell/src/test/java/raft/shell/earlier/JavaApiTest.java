@@ -2,6 +2,7 @@ package raft.shell.earlier;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
 /** Classes that were written against a release still compile and load. */
+@Tag("slow")
 final class JavaApiTest {
     @TempDir Path folder;
 

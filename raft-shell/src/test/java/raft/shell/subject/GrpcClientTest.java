@@ -3,6 +3,7 @@ package raft.shell.subject;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The drafts for the usual forms of a service. */
+@Tag("slow")
 final class GrpcClientTest {
     private static final String KEYS =
             """

@@ -1,5 +1,6 @@
 package raft.shell.test;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +50,7 @@ final class CommandLinesTest {
     @TempDir private Path folder;
 
     @Test
+    @Tag("slow")
     void eachCommandLineRunsWhatTheTableSays() throws Exception {
         program("real", "", "cat >/dev/null");
         program("real-disk", ",\"lab\":{\"disk\":true}", "cat >/dev/null");
@@ -62,6 +64,7 @@ final class CommandLinesTest {
 
     /** These lines depend on the services of a file, which only Compose can read. */
     @Test
+    @Tag("slow")
     void servicesOfAComposeFileAreTheNodes() throws Exception {
         InstalledPrograms.assumeCompose();
         program("real", "", "cat >/dev/null");

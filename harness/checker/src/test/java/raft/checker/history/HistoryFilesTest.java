@@ -3,6 +3,7 @@ package raft.checker.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -12,6 +13,7 @@ import raft.checker.Verdict;
 import raft.checker.model.Model;
 import raft.checker.model.Models;
 import raft.checker.model.Samples;
+import raft.testing.Size;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +27,7 @@ import java.util.SplittableRandom;
 import java.util.regex.Pattern;
 
 class HistoryFilesTest {
-    private static final int MUTATED_COUNT = 10_000;
+    private static final int MUTATED_COUNT = Size.of(500, 10_000);
 
     @TempDir private Path folder;
 
@@ -238,6 +240,7 @@ class HistoryFilesTest {
      * operations are not ordered by time.
      */
     @Test
+    @Tag("slow")
     void longFilesAreReadInPiecesAndSortedInParts() throws IOException {
         Path file = folder.resolve("long");
         var edn = new StringBuilder("[");

@@ -3,6 +3,7 @@ package raft.checker.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -130,6 +131,7 @@ final class HistoryIndexTest {
     }
 
     @Test
+    @Tag("slow")
     void filtersFindWhatReadingEverythingFinds() throws IOException {
         History history = random(SEED, 8_000);
         Path file = written(history);
@@ -192,6 +194,7 @@ final class HistoryIndexTest {
     }
 
     @Test
+    @Tag("slow")
     void outdatedOrDamagedIndexIsRebuilt() throws IOException {
         Path file = written(random(SEED, 8_000));
         int before;

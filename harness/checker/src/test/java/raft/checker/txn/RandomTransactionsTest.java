@@ -18,6 +18,7 @@ import raft.checker.model.Isolation;
 import raft.checker.model.Model;
 import raft.checker.model.Operation;
 import raft.checker.txn.ListStore.Design;
+import raft.testing.Size;
 
 import java.util.EnumSet;
 import java.util.List;
@@ -44,18 +45,9 @@ class RandomTransactionsTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("grows")
     void everyVerdictIsThatOfBruteForce(Isolation level) {
-        compareWithBruteForce(level, 20_000);
-    }
-
-    @Tag("nightly")
-    @ParameterizedTest
-    @EnumSource
-    void everyVerdictOfManyIsThatOfBruteForce(Isolation level) {
-        compareWithBruteForce(level, 100_000);
-    }
-
-    private static void compareWithBruteForce(Isolation level, int count) {
+        int count = Size.of(1_000, 20_000, 100_000);
         int violations = 0;
         for (int seed = 0; seed < count; seed++) {
             History history = small(seed);
@@ -81,6 +73,7 @@ class RandomTransactionsTest {
         "LATEST_SNAPSHOTS, STRONG_SNAPSHOT_ISOLATION",
         "LATEST_COMMIT, STRONG_READ_COMMITTED"
     })
+    @Tag("slow")
     void correctStoreIsAccusedOnlyAtStrongerLevels(Design design, Isolation kept) {
         Set<Isolation> accused = EnumSet.noneOf(Isolation.class);
         for (int seed = 0; seed < 3_000; seed++) {
@@ -134,6 +127,7 @@ class RandomTransactionsTest {
         "lost-update, LATEST_COMMIT, SNAPSHOT_ISOLATION",
         "unknown-element, INVENTS_ELEMENTS, READ_COMMITTED"
     })
+    @Tag("slow")
     void storeCommitsItsAnomaly(String name, Design design, Isolation level) {
         Anomaly found =
                 IntStream.range(0, 200_000)

@@ -3,6 +3,7 @@ package raft.checker.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -110,6 +111,7 @@ class TransactionCheckerTest {
     }
 
     @Test
+    @Tag("slow")
     void findsACycleThroughALongHistory() {
         int count = 20_000;
         for (int i = 0; i < count; i++) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Sets;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +75,7 @@ final class OutlinesTest {
     }
 
     @Test
+    @Tag("slow")
     void shardsSplitTheListsAndCoverThem() {
         assertThat(play(agenda(1, 2), 20)).doesNotContainAnyElementsOf(play(agenda(2, 2), 20));
         assertThat(
@@ -113,6 +115,7 @@ final class OutlinesTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "REMOVE.*|ADD|TRANSFER|READ")
+    @Tag("slow")
     void ourNodeSurvivesTheFirstOutlinesAndEachOfTheirFaultsHappens(RaftOperation operation) {
         int size = operation == RaftOperation.CATCH_UP ? 5 : 3;
         ClusterCapabilities cluster =

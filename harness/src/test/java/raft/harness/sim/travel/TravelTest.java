@@ -2,6 +2,7 @@ package raft.harness.sim.travel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import raft.checker.history.HistoryEvent;
@@ -73,6 +74,7 @@ final class TravelTest {
     }
 
     @Test
+    @Tag("slow")
     void aRecordedRunIsRepeatedEventByEvent() {
         for (long seed : new long[] {1, 2, 3, 4}) {
             Recorded recorded = Recorded.of(Scenario.ofSeed(seed, 6_000), NodeCode.right());
@@ -113,6 +115,7 @@ final class TravelTest {
      * listener.
      */
     @Test
+    @Tag("slow")
     void goingBackEndsWhereAFreshRunDoes() {
         // The run is long, so that Travel uses its second simulation, which speeds up going back.
         Recorded recorded = Recorded.of(Scenario.ofSeed(3, 40_000), NodeCode.right());
@@ -333,6 +336,7 @@ final class TravelTest {
      * violation disappear.
      */
     @Test
+    @Tag("slow")
     void oneChangedDeliveryMakesAViolationDisappear() throws IOException {
         NodeCode code =
                 NodeCode.planted(PlantedBug.named("C1"), Path.of("../raft-node/src/main/java"));

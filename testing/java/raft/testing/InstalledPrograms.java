@@ -6,19 +6,24 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-import raft.harness.files.FileTools;
-
+import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.AnnotatedElement;
+import java.util.stream.Stream;
 
 /** Skips the tests whose programs this machine lacks; see {@link NeedsPrograms}. */
 public final class InstalledPrograms implements BeforeAllCallback, BeforeEachCallback {
     /** Skips the running test unless each of these programs is on the PATH. */
     public static void assume(String... programs) {
         for (String program : programs) {
-            assumeTrue(
-                    FileTools.program(program, System.getenv("PATH")).isPresent(), "no " + program);
+            assumeTrue(isOnPath(program), "no " + program);
         }
+    }
+
+    private static boolean isOnPath(String program) {
+        return Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
+                .map(folder -> new File(folder, program))
+                .anyMatch(file -> file.isFile() && file.canExecute());
     }
 
     /** Skips the running test without Compose, which is a plugin or a program of its own. */
