@@ -37,7 +37,7 @@ jobs:
           ./raft sim run --count 20
       - name: Check that no program outlives the lab
         if: runner.os == 'macOS'
-        run: mvn -B -Dquick -pl harness -am -Dtest=MacOsTest -Dsurefire.failIfNoSpecifiedTests=false test
+        run: ./raft dev test MacOsTest
       - uses: actions/upload-artifact@v4
         with:
           name: archive-${{ matrix.name }}

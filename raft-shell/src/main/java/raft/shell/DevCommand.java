@@ -23,7 +23,8 @@ import java.util.List;
         mixinStandardHelpOptions = true,
         description = "Work on this lab",
         footer = {
-            "  verify  Run this project's tests with Maven",
+            "  verify  Run this project's quick tests; with --all, also the slow ones",
+            "  test    Run one test class, for example CorpusTest",
             "Example: raft dev bench node --quick"
         })
 public final class DevCommand implements Runnable {
@@ -36,7 +37,8 @@ public final class DevCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "a command is missing: verify or bench");
+        throw new ParameterException(
+                spec.commandLine(), "a command is missing: verify, test or bench");
     }
 
     /** Returns the class of the subcommand {@code bench}. */

@@ -3,6 +3,7 @@ package raft.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,8 +20,10 @@ import java.util.List;
 
 /** Runs README's test command and CI's in a small clone. Its programs only say that they ran. */
 @NeedsPrograms("setsid")
+@Tag("slow")
 final class VerifyScriptTest {
     private static final String VERIFY = "./raft dev verify";
+    private static final String ALL = VERIFY + " --all";
     private static final String CI = "bash .ci/run";
     private static final String REPORTS = "a/b/target/failsafe-reports/apart";
 
@@ -30,14 +33,20 @@ final class VerifyScriptTest {
     void makeClone() throws IOException {
         Files.createDirectory(clone.resolve(".ci"));
         for (String file :
-                List.of("raft", ".ci/run", ".ci/verify", ".ci/system", ".ci/SkippedTests.java")) {
+                List.of(
+                        "raft",
+                        ".ci/run",
+                        ".ci/verify",
+                        ".ci/system",
+                        ".ci/progress",
+                        ".ci/TestSummary.java")) {
             Files.copy(
                     CommandRun.HOME.resolve(file),
                     clone.resolve(file),
                     StandardCopyOption.COPY_ATTRIBUTES);
         }
         program(".ci/find-jdk", "echo '" + System.getProperty("java.home") + "'");
-        program(".ci/install", "echo installed programs");
+        program(".ci/install", "echo installed programs: ${1:-all}");
         program(".ci/lint", "true");
         program("docker/engine", "echo $1 >>engine.log; [ $1 != status ]");
         program("bin/apt-get", "false");
@@ -48,7 +57,8 @@ final class VerifyScriptTest {
         program("bin/chrt", "shift 2; exec \"$@\"");
         program(
                 "bin/mvn",
-                "mkdir -p %s && cp report.xml %s/TEST-x.xml".formatted(REPORTS, REPORTS));
+                "echo \"$*\" >>maven.log; mkdir -p %s && cp report.xml %s/TEST-x.xml"
+                        .formatted(REPORTS, REPORTS));
         report("");
     }
 
@@ -74,22 +84,24 @@ final class VerifyScriptTest {
                 + process.waitFor();
     }
 
-    @Test
-    void ordinaryUserInstallsNothingAndLearnsWhatWasSkipped() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {VERIFY, ALL})
+    void ordinaryUserInstallsNothingAndLearnsWhatWasSkipped(String command) throws Exception {
         report("<skipped>org.TestAbortedException: Assumption failed: no Go\n at x</skipped>");
 
-        assertThat(run(VERIFY))
+        assertThat(run(command))
                 .doesNotContain("installed programs", "used sudo")
                 .contains("Skipped 1 test: no Go\n  in C\n")
-                .endsWith("installs what is missing.\nstatus 0");
+                .contains("installs what is missing.\nTests: 0 passed, 0 failed, 1 skipped")
+                .endsWith("status 0");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {VERIFY, CI, VERIFY + " -Dquick"})
+    @ValueSource(strings = {ALL, CI, VERIFY + " -Dquick"})
     void rootGetsProgramsAndAnEngineThatStopsAgain(String command) throws Exception {
         program("bin/id", "echo 0");
 
-        assertThat(run(command)).contains("installed programs").endsWith("status 0");
+        assertThat(run(command)).contains("installed programs: all").endsWith("status 0");
         assertThat(Files.readAllLines(clone.resolve("engine.log"))).contains("up").endsWith("down");
     }
 
@@ -127,7 +139,7 @@ final class VerifyScriptTest {
     void failedStaticCheckFailsTheCommand() throws Exception {
         program(".ci/lint", "echo \"languages: ${*:-all}\"; false");
 
-        assertThat(run(VERIFY)).contains("languages: java").endsWith("status 1");
+        assertThat(run(ALL)).contains("languages: java").endsWith("status 1");
         assertThat(run(CI)).contains("languages: all").endsWith("status 1");
     }
 
@@ -143,6 +155,88 @@ final class VerifyScriptTest {
     void failureOfMavenStays() throws Exception {
         program("bin/mvn", "exit 7");
 
-        assertThat(run(VERIFY)).endsWith("status 7");
+        assertThat(run(VERIFY)).contains("FAILED").endsWith("status 7");
+        assertThat(run(ALL)).endsWith("status 7");
+    }
+
+    @Test
+    void plainCommandBuildsOnceWithoutDockerAndNamesTheOtherTests() throws Exception {
+        program("bin/id", "echo 0");
+
+        assertThat(run(VERIFY))
+                .containsSubsequence("installed programs: quick", "1 passed, 0 failed", ALL)
+                .endsWith("status 0");
+        assertThat(clone.resolve("engine.log")).doesNotExist();
+        assertThat(mavenCalls()).containsExactly("-B verify -Dquick -Dtest.size=quick");
+    }
+
+    @Test
+    void plainCommandShowsStepsAndFailuresButKeepsTheRestInItsLog() throws Exception {
+        program(
+                "bin/mvn",
+                """
+                echo '[INFO] --- maven-compiler-plugin:3.16.0:compile (default-compile) @ harness ---'
+                echo '[INFO] --- surefire:3.6.1:test (default-test) @ harness ---'
+                echo '[ERROR] VoteTest.staleLog'
+                echo 'expected: false'
+                echo '[INFO] Running LogTest'
+                echo 'chatter of a test'
+                exit 1
+                """);
+
+        assertThat(run(VERIFY))
+                .containsSubsequence(
+                        "harness: compiling", "harness: testing", "staleLog\nexpected: false")
+                .doesNotContain("chatter");
+        assertThat(clone.resolve("target/verify.log")).content().contains("chatter");
+    }
+
+    @Test
+    void ciRunsThePlainCommandFirstAndThenEverything() throws Exception {
+        assertThat(run(CI)).endsWith("status 0");
+
+        assertThat(mavenCalls())
+                .startsWith("-B verify -Dquick -Dtest.size=quick")
+                .endsWith("-B verify -Dquick");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {VERIFY, ALL})
+    void optionsReachMavenUnchanged(String command) throws Exception {
+        run(command + " -pl harness");
+
+        assertThat(mavenCalls()).containsExactly("-B verify -pl harness");
+    }
+
+    @Test
+    void oneClassRunsInItsModuleAndGetsAnEngineOnlyIfItNeedsOne() throws Exception {
+        Path tests = Files.createDirectories(clone.resolve("a/b/src/test/java/p"));
+        Files.writeString(tests.resolve("VoteTest.java"), "");
+        Files.writeString(tests.resolve("CutTest.java"), "    @Tag(\"containers\")");
+
+        assertThat(run("./raft dev test VoteTest#staleLog")).endsWith("status 0");
+        assertThat(mavenCalls().getLast())
+                .contains(" test ", "-pl a/b ", "-Dtest=VoteTest#staleLog");
+        assertThat(clone.resolve("engine.log")).doesNotExist();
+
+        assertThat(run("./raft dev test p.CutTest")).endsWith("status 0");
+        assertThat(mavenCalls().getLast()).contains(" verify ", "-Dit.test=p.CutTest");
+        assertThat(clone.resolve("engine.log")).content().contains("up");
+    }
+
+    @Test
+    void misspeltTestDoesNotPass() throws Exception {
+        program("a/src/test/java/VoteTest.java", "");
+        program("bin/mvn", "true");
+
+        assertThat(run("./raft dev test")).contains("class is missing").endsWith("status 254");
+        assertThat(run("./raft dev test VotTest")).contains("'VotTest'").endsWith("status 254");
+        assertThat(run("./raft dev test VoteTest#x"))
+                .contains("no test report")
+                .endsWith("status 1");
+    }
+
+    private List<String> mavenCalls() throws IOException {
+        return Files.readAllLines(clone.resolve("maven.log"));
     }
 }

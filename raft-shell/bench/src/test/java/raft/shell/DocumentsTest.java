@@ -165,7 +165,7 @@ final class DocumentsTest {
     }
 
     private static List<String> problems(Call call) {
-        if (call.line().startsWith("dev verify")) {
+        if (call.line().matches("dev (verify|test)\\b.*")) {
             return List.of(); // The script ./raft passes these words to Maven.
         }
         List<String> problems = new ArrayList<>();
