@@ -1,6 +1,6 @@
 # Runs the tests that take too long for each change. They compare the checker with a search that tries every order, on a million
 # random histories for each model. They also kill the lab at every stage of a run, and check that './raft clean' removes everything.
-# And they run the longest tests in containers: a Swarm, ZooKeeper, Hazelcast, TLS and every workload.
+# And they run the longest tests in containers: a Swarm, ZooKeeper, Hazelcast and every workload.
 # They check that the public histories of Elle get their published verdicts.
 # The job "stores" runs the examples in examples/stores.
 # The job "platforms" tries the lab on Debian 13, current Docker and Podman.

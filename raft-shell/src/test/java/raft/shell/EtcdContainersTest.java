@@ -30,6 +30,7 @@ final class EtcdContainersTest {
 
     /** With this seed, all faults can be proven and the clients have enough time to work. */
     @Test
+    @Tag("nightly")
     void isLinearizableUnderPartitionsKillsAndPauses() throws Exception {
         String options =
                 "--system etcd --faults partition,kill,pause --rate 60 --concurrency 20"
@@ -53,6 +54,7 @@ final class EtcdContainersTest {
     }
 
     @Test
+    @Tag("nightly")
     void transactionsWithSerializableReadsAreSerializableButNotStrictly() throws Exception {
         String options =
                 "--system etcd:reads=serializable --workload txn-list-append --nodes 3 --faults"

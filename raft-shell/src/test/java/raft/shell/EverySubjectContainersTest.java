@@ -14,6 +14,7 @@ import raft.harness.subject.Subject;
 import raft.harness.system.ImageSource;
 import raft.testing.InstalledPrograms;
 import raft.testing.NeedsPrograms;
+import raft.testing.Size;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,7 +48,9 @@ final class EverySubjectContainersTest {
     }
 
     static Stream<String> subjects() {
-        return leaves(Subject.class).map(Class::getSimpleName);
+        return Size.chosen() == Size.NIGHTLY
+                ? leaves(Subject.class).map(Class::getSimpleName)
+                : Stream.of("Composed");
     }
 
     private static Stream<Class<?>> leaves(Class<?> type) {
@@ -91,6 +94,7 @@ final class EverySubjectContainersTest {
 
     @ParameterizedTest
     @MethodSource("subjects")
+    @Tag("grows")
     void worksInTheShellAndInANight(String subject) throws Exception {
         String options = options(subject);
         folder.resolve("node").toFile().setExecutable(true);

@@ -29,6 +29,7 @@ final class ExampleNodeContainersTest {
     }
 
     @Test
+    @Tag("nightly")
     void singleServerOfTheExampleIsValidWhilePausedAndForgetsWhenKilled() throws Exception {
         Path build = CommandRun.HOME.resolve("docker/examples/python/build");
         Process building = new ProcessBuilder(build.toString(), IMAGE).start();

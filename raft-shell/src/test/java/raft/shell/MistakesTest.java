@@ -49,7 +49,7 @@ final class MistakesTest {
                         Arguments.of("P10", "stale-read", "receive"),
                         Arguments.of("P12", "stall", "wake"),
                         Arguments.of("P18", "crash", "append_entries_res"))
-                .limit(Size.of(1, 5, Integer.MAX_VALUE));
+                .limit(Size.of(1, 2, Integer.MAX_VALUE));
     }
 
     @Tag("grows")
@@ -83,6 +83,7 @@ final class MistakesTest {
 
     /** From this seed on, the first failure of the same mistake is a lost entry. */
     @Test
+    @Tag("nightly")
     void anEntryThatIsLostInARestartIsBlamedOnTheSaving() throws IOException {
         findAndExplain("U05", "broken-rule", "save", "--seed=8");
     }

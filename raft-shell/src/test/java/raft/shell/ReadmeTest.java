@@ -70,7 +70,7 @@ final class ReadmeTest extends InAClone {
 
     @Test
     @NeedsPrograms("python3")
-    @Tag("slow")
+    @Tag("nightly")
     void theRaftInPythonIsValid() throws Exception {
         assertThat(run(RAFT, 0)).contains("VALID");
         assertThat(run(SEARCH, 0)).contains("100");

@@ -110,6 +110,7 @@ final class SimRunTest {
     }
 
     @Test
+    @Tag("nightly")
     void replayOfARecordedRunUsesItsPlantedBug() {
         String options =
                 "--bug X2 --workload lock --time-limit 1s --seed 6 --faults partition,kill,pause";

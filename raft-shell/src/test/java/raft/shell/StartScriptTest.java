@@ -62,6 +62,7 @@ final class StartScriptTest {
     }
 
     @Test
+    @Tag("nightly")
     void importAndWhyNeedNoMoreMemoryThanCheck() throws Exception {
         Path large = folder.resolve("large.edn");
         try (var out = Files.newBufferedWriter(large)) {

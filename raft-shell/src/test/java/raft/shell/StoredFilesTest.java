@@ -112,7 +112,7 @@ final class StoredFilesTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shrinkingAndLoadingDoubtThePassOfAnotherSimulation() throws IOException {
         Path file = fixedFailureOfAnotherSimulation();
 

@@ -229,6 +229,7 @@ final class TransactionsTest {
 
     @Test
     @NeedsPrograms("python3")
+    @Tag("nightly")
     void programWithoutTheWorkloadsOperationsIsNotAccused() throws IOException {
         String test = "test --time-limit 2 --bin ";
 
@@ -242,6 +243,7 @@ final class TransactionsTest {
 
     @Test
     @NeedsPrograms("python3")
+    @Tag("nightly")
     void programThatAbortsEveryAppendIsNotValid() throws IOException {
         Path program =
                 raft(

@@ -29,6 +29,7 @@ final class WatchContainerTerminalTest {
     }
 
     @Test
+    @Tag("nightly")
     void watchingDoesNotDisturbARunAndAnInterruptKeepsWhatWasRecorded() throws Exception {
         CommandRun test =
                 CommandRun.test(

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 
 /** ZooKeeper, tested like our own node. */
 @Tag("containers")
+@Tag("nightly")
 final class ZooKeeperContainersTest {
     @TempDir private Path folder;
 

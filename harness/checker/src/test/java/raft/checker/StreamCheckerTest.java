@@ -177,7 +177,7 @@ class StreamCheckerTest {
      * history and reject one with a stale read, in every format.
      */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void decidesAHistoryLargerThanTheHeap() throws IOException, InterruptedException {
         List<String> command =
                 new ArrayList<>(

@@ -33,6 +33,7 @@ import java.util.Map;
  * more than a run.
  */
 @Tag("containers")
+@Tag("nightly")
 final class EveryWorkloadContainersTest {
     @TempDir private static Path folder;
     private static StandInCluster shared;

@@ -95,7 +95,7 @@ final class SimulationTest {
      * one. So the two runs certainly differ.
      */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void plantedDifferenceBetweenJvmsIsFound() throws Exception {
         // Copy the planted bug K1 under a new name, to check that a user-defined bug also reaches
         // the other JVM.

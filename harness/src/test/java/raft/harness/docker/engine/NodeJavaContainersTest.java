@@ -53,6 +53,7 @@ final class NodeJavaContainersTest {
     }
 
     @Test
+    @Tag("nightly")
     void javaThatNeedsOtherLibrariesBringsThem() throws IOException {
         build(PREFIX + "old", "FROM " + debian + "\nRUN rm /usr/lib/*/libm.so.6");
         NodeJava java = new NodeJava(store, OFFICIAL);
@@ -68,6 +69,7 @@ final class NodeJavaContainersTest {
     }
 
     @Test
+    @Tag("nightly")
     void anotherSystemGetsTheOfficialJavaOrElseADownload() throws IOException {
         Path cache = Files.createDirectory(folder.resolve("cache"));
         Path downloaded = cache.resolve("jre-linux-" + engine.architecture());
