@@ -436,6 +436,7 @@ class HistoryFilesTest {
                 """;
         assertThat(isValid(lock)).isTrue();
         assertThat(isValid(lock.replace("\"output\":6", "\"output\":4"))).isFalse();
+        assertThat(isValid(lock.replace("\"output\":6", "\"output\":5"))).isFalse();
         assertThat(isValid(lock.replace("7, \"call\":4", "8, \"call\":4"))).isFalse();
         reads(lock.replace("\"clientId\":8,", ""), ":2:1: this acquire has no \"clientId\"");
         assertThatThrownBy(() -> isValid(lock.replace("\"return\":1,", "")))
