@@ -65,16 +65,16 @@ final class ArchitectureTest {
                         + " links messages plan program run sim",
                 "course | bin judge plan program sim",
                 "run | base checker checker.history checker.model faults workload cluster judge"
-                        + " plan plan.episodes report earlier",
+                        + " plan plan.episodes report earlier why",
                 "follow | checker.history cluster system host run report",
                 "subject | faults workload host netns cluster system protocol judge run follow"
                     + " compose program docker docker.engine plan sim bin decode messages wire mit",
-                "why | checker checker.history cluster faults judge",
+                "why | checker checker.txn checker.history cluster faults judge",
                 "report | checker.history checker.model checker.txn checker cluster judge faults"
                         + " earlier why mit",
                 "plan.episodes | faults",
                 "earlier | judge",
-                "serve | report",
+                "serve | report search",
                 "nightly | plan.episodes report judge shards faults",
                 "shards | docker.engine",
                 "judge | checker.model checker.history checker cluster faults",

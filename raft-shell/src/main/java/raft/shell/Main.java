@@ -74,6 +74,7 @@ public final class Main implements Runnable {
                     SimCommand.class,
                     CheckCommand.class,
                     WhyCommand.class,
+                    ReplayCommand.class,
                     HistoryCommand.class,
                     ServeCommand.class,
                     ShellCommand.class,

@@ -128,9 +128,9 @@ public final class Names {
         try {
             names.add("latest");
             new RunList(session.histories())
-                    .newest(RUNS_MAX)
-                    .runs()
-                    .forEach(run -> names.add(run.name()));
+                    .newest(RUNS_MAX).runs().stream()
+                            .filter(run -> !run.isSearch())
+                            .forEach(run -> names.add(run.name()));
         } catch (IOException e) {
             // Without a readable folder there is nothing to complete.
             return List.of();

@@ -15,16 +15,17 @@ import raft.checker.history.HistoryIndex;
 import raft.checker.history.HistoryWriter;
 import raft.checker.history.Reading;
 import raft.checker.model.Isolation;
-import raft.harness.files.ShellWords;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.NodeChoice;
 import raft.harness.report.Counterexample;
 import raft.harness.report.Explained;
 import raft.harness.report.FirstWords;
+import raft.harness.report.RepeatCommand;
 import raft.harness.report.RunFiles;
 import raft.harness.report.RunSummary;
 import raft.harness.report.ShortPath;
 import raft.harness.search.CampaignFolder;
+import raft.harness.search.SavedFinding;
 import raft.harness.search.ScenarioFile;
 import raft.harness.search.Showed;
 import raft.harness.why.Diagnosis;
@@ -46,6 +47,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -133,29 +135,43 @@ public final class WhyCommand implements Callable<Integer> {
                     "--bin and --bug need an existing file from 'sim shrink' or 'save'; a recorded"
                             + " run names its own nodes");
         }
-        CampaignFolder.Found named = run == null ? null : CampaignFolder.lastFailure(Path.of(run));
-        if (named != null && !checksAgain() && save == null) {
-            return replays.ofSearch(named);
-        }
         String name = run;
-        if (run != null && named == null && CampaignFolder.isOne(Path.of(run))) {
-            List<Path> findings = SearchedRuns.of(Path.of(run));
+        Path search =
+                run == null
+                        ? null
+                        : CampaignFolder.isOne(Path.of(run))
+                                ? Path.of(run)
+                                : histories.runs().findSearch(run);
+        if (search != null) {
+            List<SavedFinding> findings = CampaignFolder.at(search).findings().read();
+            CampaignFolder.Found failure = CampaignFolder.lastFailure(search);
+            if (failure != null
+                    && findings.stream().noneMatch(SavedFinding::hasRun)
+                    && !checksAgain()
+                    && save == null) {
+                return replays.ofSearch(failure);
+            }
             if (findings.isEmpty()) {
                 return nothing(
-                        CampaignFolder.isConclusive(Path.of(run)) ? Outcome.VALID : Outcome.UNKNOWN,
-                        "the search has no finding, so there is nothing to explain");
+                        CampaignFolder.at(search).verdict(),
+                        "the search has no finding with a run, so there is nothing to explain");
             }
             name = firstFinding(findings).toString();
         }
+
         if (name == null) {
-            List<RunSummary> runs = histories.runs().newest(RUNS_SEARCHED).runs();
+            List<RunSummary> runs =
+                    histories.runs().newest(RUNS_SEARCHED).runs().stream()
+                            .filter(one -> !one.isSearch())
+                            .toList();
             RunSummary newest =
                     runs.stream()
                             .filter(one -> one.verdict().equals(Outcome.VIOLATION.label()))
-                            .findFirst()
+                            // A search makes its most serious finding the latest run.
+                            .min(Comparator.comparing(one -> !isLatest(one)))
                             .orElse(null);
             CampaignFolder.Found searched = CampaignFolder.newestFailure(histories.root());
-            // --model, --initial and --save need a history, but 'raft search' records none.
+            // --model, --initial and --save need a history, but a search may have recorded none.
             if (searched != null
                     && !checksAgain()
                     && save == null
@@ -163,7 +179,10 @@ public final class WhyCommand implements Callable<Integer> {
                 return replays.ofSearch(searched);
             }
             name = newest == null ? "latest" : newest.name();
-            if (newest != null && !histories.json() && !newest.equals(runs.getFirst())) {
+            if (newest != null
+                    && !histories.json()
+                    && !newest.equals(runs.getFirst())
+                    && !isLatest(newest)) {
                 histories.out().println("The newest violation is in " + name + ".");
                 histories.out().println();
             }
@@ -224,24 +243,30 @@ public final class WhyCommand implements Callable<Integer> {
         }
     }
 
-    private Path firstFinding(List<Path> runs) {
-        if (!Files.isDirectory(runs.getFirst())) {
-            throw new UsageException(
-                    "the run of this search's finding is not at "
-                            + runs.getFirst()
-                            + "; copy it there, or search again");
+    private Path firstFinding(List<SavedFinding> findings) {
+        SavedFinding first =
+                findings.stream()
+                        .filter(SavedFinding::hasRun)
+                        .findFirst()
+                        .orElseThrow(
+                                () ->
+                                        new UsageException(
+                                                "the run of this search's finding is not at "
+                                                        + findings.getFirst().evidence()
+                                                        + "; copy it there, or search again"));
+        findings.stream()
+                .filter(other -> !other.equals(first) && Files.exists(other.evidence()))
+                .forEach(other -> histories.err().println("Another finding: " + other.explain()));
+        return first.evidence();
+    }
+
+    private boolean isLatest(RunSummary one) {
+        try {
+            return Files.isSameFile(
+                    histories.root().resolve("latest"), histories.root().resolve(one.name()));
+        } catch (IOException e) {
+            return false;
         }
-        runs.stream()
-                .skip(1)
-                .forEach(
-                        other ->
-                                histories
-                                        .err()
-                                        .println(
-                                                "Another finding: "
-                                                        + ShellWords.lab("why ")
-                                                        + ShortPath.argument(other)));
-        return runs.getFirst();
     }
 
     private static boolean isNewer(CampaignFolder.Found searched, RunSummary recorded) {
@@ -336,14 +361,22 @@ public final class WhyCommand implements Callable<Integer> {
         return outcome.exitStatus();
     }
 
-    private void printJson(Explained explained, RunFiles files) {
+    private void printJson(Explained explained, RunFiles files) throws IOException {
         List<Failure> failures = explained.failures();
         Counterexample why = explained.example();
         Map<String, Object> object = new LinkedHashMap<>();
         object.put("verdict", Outcome.VIOLATION.label());
         object.put("explanation", why == null ? failures.getFirst().words() : why.summary());
-        object.put("rules", failures.stream().map(Failure::rule).toList());
-        object.put("ruleNames", failures.stream().map(one -> one.rule().name()).toList());
+        List<String> names = failures.stream().map(one -> one.rule().name()).toList();
+        String digest = showed(files).digest();
+        // The failure of a search in virtual time has the same fields with and without its run.
+        boolean isOfSeed = digest != null && files.test().at("/source/fromSearch").asBoolean(false);
+        object.put("rules", isOfSeed ? names : failures.stream().map(Failure::rule).toList());
+        object.put("ruleNames", names);
+        object.put("repeat", RepeatCommand.of(files));
+        if (digest != null) {
+            object.put("digest", digest);
+        }
         object.put(
                 "events",
                 why == null
@@ -401,14 +434,14 @@ public final class WhyCommand implements Callable<Integer> {
     }
 
     private void printRepeat(RunFiles files) throws IOException {
-        String ofSearch = SearchedRuns.repeat(files.folder());
-        String repeat = ofSearch.isEmpty() ? files.results().path("repeat").asString("") : ofSearch;
+        String repeat = RepeatCommand.of(files);
+
         if (!repeat.isEmpty()) {
             histories.out().println();
             histories.out().println("To repeat: " + repeat);
         }
-        Path scenario = files.folder().resolve(ScenarioFile.NAME);
-        Showed showed = Files.exists(scenario) ? ScenarioFile.showed(scenario) : Showed.NOTHING;
+        Showed showed = showed(files);
+
         if (showed.digest() != null) {
             histories
                     .out()
@@ -417,14 +450,13 @@ public final class WhyCommand implements Callable<Integer> {
                                     + ShortPath.argument(files.folder()));
         }
         if (showed.isFailureElsewhere() && !showed.simulation().equals(Showed.REAL_TIME)) {
-            say("Another version of the lab saved this run, so its seed may give other faults.");
-            histories
-                    .out()
-                    .println(
-                            "To repeat its faults: "
-                                    + ShellWords.lab("sim replay ")
-                                    + ShortPath.argument(scenario));
+            say("Another version of the lab saved this run, so a replay may differ.");
         }
+    }
+
+    private static Showed showed(RunFiles files) throws IOException {
+        Path scenario = files.folder().resolve(ScenarioFile.NAME);
+        return Files.exists(scenario) ? ScenarioFile.showed(scenario) : Showed.NOTHING;
     }
 
     private static void keep(
@@ -457,9 +489,7 @@ public final class WhyCommand implements Callable<Integer> {
             }
             words.append("\n* operations in the whole history: ")
                     .append(files.results().path("operations").asLong(0));
-            words.append("\n* to run it again: `")
-                    .append(files.test().path("repeat").asString("?"))
-                    .append("`\n");
+            words.append("\n* to run it again: `").append(RepeatCommand.of(files)).append("`\n");
         }
         Files.writeString(Path.of(prefix + ".md"), words);
     }

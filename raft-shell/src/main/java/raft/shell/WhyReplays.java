@@ -9,6 +9,7 @@ import raft.harness.judge.Outcome;
 import raft.harness.judge.Rules;
 import raft.harness.plan.NodeChoice;
 import raft.harness.report.Explained;
+import raft.harness.report.RepeatCommand;
 import raft.harness.report.ShortPath;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.ScenarioFile;
@@ -66,8 +67,8 @@ final class WhyReplays {
         // A search of an earlier release names the options of that release.
         String line = repeat + (failure.explain().isEmpty() ? " --quiet" : "");
         if (file != null && nodes != null) {
-            repeat = ShellWords.lab("sim replay ") + ShortPath.argument(file) + nodes.words();
-            line = repeat;
+            line = ShellWords.lab("sim replay ") + ShortPath.argument(file) + nodes.words();
+            repeat = scenario.nodes() == null ? line : RepeatCommand.of(file);
         }
         Showed original = failure.showed();
         Path saved = found.folder().resolve("failures.jsonl");
@@ -134,20 +135,21 @@ final class WhyReplays {
                 given.words().isEmpty()
                         ? Objects.requireNonNullElse(original.nodes(), given)
                         : given;
-        String repeat =
+        String line =
                 ShellWords.lab("sim replay ") + ShellWords.quoted(file.toString()) + nodes.words();
+        String repeat = given.words().isEmpty() ? RepeatCommand.of(file) : line;
         if (histories.json()) {
             return printJson(
                     original,
                     requirement(original),
                     repeat,
-                    diagnosis(repeat, original, file, !given.words().isEmpty()));
+                    diagnosis(line, original, file, !given.words().isEmpty()));
         }
         if (given.words().isEmpty()) {
             consent.require(nodes, file);
         }
 
-        return conclude(replay(repeat + trust(), original), original, repeat);
+        return conclude(replay(line + trust(), original), original, repeat);
     }
 
     /** The replay may meet further files that name nodes. */

@@ -15,6 +15,7 @@ import raft.checker.history.History;
 import raft.checker.history.HistoryFormat;
 import raft.checker.history.HistoryReader;
 import raft.checker.model.Models;
+import raft.harness.report.RunFiles;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -114,9 +115,13 @@ final class HistoryCommandsTest {
                         + "\"endMillis\":1000}]}");
         String words = "test --cluster sim --nodes 3 --time-limit 2s --output json --plan " + plan;
         assertThat(execute(words.split(" "))).as(err).isIn(0, 2);
-        assertThat(JsonMapper.shared().readTree(out).path("repeat").asString())
+        JsonNode test =
+                new RunFiles(Path.of(JsonMapper.shared().readTree(out).path("run").asString()))
+                        .test();
+        assertThat(test.path("repeat").asString())
                 .contains("--plan " + plan)
                 .doesNotContain("--faults");
+        assertThat(test.path("faults")).hasToString("[\"kill\"]");
     }
 
     @Test

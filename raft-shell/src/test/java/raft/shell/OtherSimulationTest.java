@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import raft.harness.plan.Simulation;
+import raft.harness.report.RunFiles;
 import raft.harness.search.CampaignFolder;
 import raft.shell.live.Session;
 import raft.testing.NeedsPrograms;
@@ -51,7 +52,8 @@ final class OtherSimulationTest {
     @Test
     void searchSavesWhatALaterVersionNeeds() throws IOException {
         run("sim run --count 1 --time-limit 5 --bug C6 --no-shrink --store " + folder);
-        assertThat(out.toString()).contains("sim replay 1@" + Simulation.name());
+        assertThat(CampaignFolder.newestFailure(folder).failure().repeat())
+                .contains("sim replay 1@" + Simulation.name());
         assertThat(CampaignFolder.newestFailure(folder).failure().explain())
                 .contains("load 1@" + Simulation.name());
         ageStore();
@@ -85,7 +87,11 @@ final class OtherSimulationTest {
                         + folder);
         JsonNode results = JsonMapper.shared().readTree(out.toString().lines().toList().getLast());
         String repeat =
-                results.path("repeat").asString().substring("./raft ".length())
+                new RunFiles(Path.of(results.path("run").asString()))
+                                .test()
+                                .path("repeat")
+                                .asString()
+                                .substring("./raft ".length())
                         + " --store "
                         + folder;
         String bare = repeat.replace("@" + Simulation.name(), "");

@@ -10,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import raft.harness.bin.ProgramRuns;
+import raft.harness.files.FileTools;
 import raft.harness.search.ScenarioFile;
 import raft.harness.search.Showed;
 import raft.harness.sim.SimRun;
@@ -104,18 +105,19 @@ final class SameRunTest {
         Commands.Ended why = new Commands(root).run("why", file);
 
         assertThat(why.status()).as(why.err()).isOne();
-        assertThat(why.out()).contains("--bug C6", STORY).doesNotContain(OTHER_RUN);
+        assertThat(why.out()).contains("replay " + file, STORY).doesNotContain(OTHER_RUN);
         assertThat(shell("load " + file))
                 .containsIgnoringWhitespaces(OTHER_RUN, "so use --bug C6 to repeat it");
     }
 
     @Test
-    void whyTellsNoStoryOfASearchAfterTheProgramHasChanged() throws IOException {
+    void whyTellsNoStoryOfASearchWithoutItsRunAfterTheProgramHasChanged() throws IOException {
         String bin = votingTwice("300").toString();
         Commands commands = new Commands(root);
         Commands.Ended search =
                 commands.run("sim", "run", "--bin", bin, "--count", "1", "--no-shrink");
         assertThat(search.status()).as(search.out()).isOne();
+        FileTools.deleteTree(root.resolve("register"));
         assertThat(commands.run("why").out()).contains(STORY).doesNotContain(OTHER_RUN);
 
         var _ = votingTwice("301");

@@ -35,8 +35,9 @@ final class ShardsTest {
     private static List<String> findings(Commands.Ended ended) {
         return ended.out()
                 .lines()
-                .filter(line -> !line.contains("shrunk") && !line.contains("/sim-seeds/"))
-                .filter(line -> !line.startsWith("To explain: "))
+                .filter(line -> !line.startsWith("seed "))
+                .filter(line -> !line.contains("/") && !line.endsWith("in virtual time."))
+                .filter(line -> !line.matches(" +[0-9.]+ s  .*"))
                 .sorted()
                 .toList();
     }
@@ -57,7 +58,9 @@ final class ShardsTest {
 
         Commands.Ended merged = merge("first", "second.log");
         assertThat(merged.status()).as(merged.err()).isEqualTo(1);
-        assertThat(findings(merged)).isEqualTo(findings(one)).anyMatch(l -> l.contains("seed "));
+        assertThat(findings(merged))
+                .isEqualTo(findings(one))
+                .anyMatch(l -> l.startsWith("Finding: "));
 
         assertThat(merge("first").out()).contains("Missing or unfinished shards: 2/2.");
         Commands.Ended nothing = merge("nowhere");

@@ -30,15 +30,15 @@ final class SimRunTest {
         Commands.Ended search =
                 commands.run("sim", "run", "--time-limit", "5s", "--bug", "C6", "--no-shrink");
         assertThat(search.out())
-                .containsPattern(
-                        "\n[56] of [0-9]+ runs failed; stopped early, use --count for more\n")
-                .endsWith("To explain: ./raft why --store " + root + "\n");
+                .containsPattern("^seed [0-9]+: a broken rule")
+                .contains("First wrong step", "To explain: ./raft why " + root)
+                .doesNotContain("election timeout")
+                .containsPattern("\n[56] of [0-9]+ runs failed\nThe search stopped early");
 
         Commands.Ended why = commands.run("why");
         assertThat(why.status()).as(why.err()).isEqualTo(1);
-        assertThat(why.out())
-                .startsWith("The newest violation is from 'raft search', seed ")
-                .contains("VIOLATION after ", "First wrong step");
+        assertThat(why.out()).contains("First wrong step");
+
         assertThat(why.out().lines().count()).isLessThan(60);
     }
 

@@ -176,7 +176,8 @@ final class StoredFilesTest {
         for (String store : List.of("store", "project/found")) {
             String merge = "sim run --merge " + files.resolve(store).resolve("sim-seeds");
             assertThat(run(merge + " --store " + folder.resolve("merged"))).isOne();
-            assertThat(out.toString()).contains("repeat it: ");
+            assertThat(out.toString())
+                    .contains("To repeat: ./raft replay " + folder.resolve("merged"));
         }
     }
 

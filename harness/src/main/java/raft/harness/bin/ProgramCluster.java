@@ -18,6 +18,7 @@ import raft.harness.judge.Overheard;
 import raft.harness.judge.RaftRules;
 import raft.harness.judge.Rules;
 import raft.harness.judge.SelfChecking;
+import raft.harness.judge.Traces;
 import raft.harness.messages.MessageLog;
 import raft.harness.messages.Names;
 import raft.harness.messages.Observer;
@@ -32,6 +33,7 @@ import raft.harness.program.ProcessStates;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -271,7 +273,9 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking, Over
 
     /** Records an error of a program. The run then ends early. */
     final void broken(String node, String problem) {
-        broken(Judgment.violation(Rules.PROGRAM, node + " " + problem).by(node));
+        Path log = NodeProcess.log(settings.folder(), node);
+        String trace = Traces.fromLastFatal(NodeProcess.tail(log, 0, log.toFile().length()));
+        broken(Judgment.violation(Rules.PROGRAM, node + " " + problem).by(node).withTrace(trace));
     }
 
     final void broken(Judgment violation) {

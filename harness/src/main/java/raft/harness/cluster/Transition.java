@@ -16,7 +16,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
  * @param before the old value, for example the old role; "" if it is unknown
  * @param after the value that replaced {@code before}; "" if the node reported no such step, for
  *     example when it starts
- * @param cause why the node changed its role; "" if it did not say
+ * @param cause why the node changed its role, or {@link #INSTALL}; "" if it did not say
  */
 public record Transition(
         String node,
@@ -29,6 +29,9 @@ public record Transition(
         @JsonInclude(JsonInclude.Include.NON_EMPTY) String before,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) String after,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) String cause) {
+    /** The cause of a snapshot that our node has received from its leader. */
+    public static final String INSTALL = "install";
+
     /**
      * The value of a change of the topic "state": the node may forget all after {@link #term}, and
      * its vote in that term.

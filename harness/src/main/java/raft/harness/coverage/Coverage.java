@@ -29,6 +29,9 @@ import java.util.function.Function;
  * of faults. To find gaps, use {@link #never}.
  */
 public final class Coverage {
+    /** What a goal needs if no change of the user's project or options can reach it. */
+    public static final String OTHER_NODES = "another kind of nodes";
+
     /** How the message's term compares with the receiver's. */
     public enum Term {
         EARLIER,
@@ -147,7 +150,7 @@ public final class Coverage {
         }
     }
 
-    String remedy(CoverageGoal goal) {
+    public String remedy(CoverageGoal goal) {
         return remedies.getOrDefault(goal, "");
     }
 

@@ -74,7 +74,11 @@ public final class CoverageSummary {
         names.put(never, new ArrayList<>());
         for (CoverageGoal goal : CoverageGoal.values()) {
             String missing =
-                    coverage.remedy(goal).isEmpty() ? never : "Needs " + coverage.remedy(goal);
+                    switch (coverage.remedy(goal)) {
+                        case "" -> never;
+                        case Coverage.OTHER_NODES -> "Out of reach with such nodes";
+                        default -> "Needs " + coverage.remedy(goal);
+                    };
             String heading = coverage.goals().count(goal) > 0 ? reached : missing;
             names.computeIfAbsent(heading, _ -> new ArrayList<>()).add(goal.words());
         }

@@ -32,6 +32,11 @@ public final class GoalCounts {
         other.counts.forEach(this::add);
     }
 
+    /** Takes the higher counts of another view of the same run. */
+    public void raiseTo(GoalCounts other) {
+        other.counts.forEach((goal, count) -> counts.merge(goal, count, Math::max));
+    }
+
     /** Gives a count to each goal that needs this before all else. */
     public void watch(CoverageGoal.Need need) {
         Stream.of(CoverageGoal.values())

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 public enum FileFormat {
     TEST(1),
     RESULTS(1),
-    PLAN(7),
+    PLAN(8),
     SCENARIO(6),
     SESSION(2),
     SCRIPT(1),

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -39,6 +40,25 @@ public final class FileTools {
             }
         } catch (UncheckedIOException e) {
             throw new IOException(e);
+        }
+    }
+
+    /**
+     * Copies a file or a whole folder, unless it is missing or its copy exists. Does not follow
+     * symbolic links.
+     */
+    public static void copyTree(Path from, Path to) throws IOException {
+        if (!Files.exists(from) || Files.exists(to)) {
+            return;
+        }
+        Files.createDirectories(to.toAbsolutePath().getParent());
+        try (Stream<Path> all = Files.walk(from)) {
+            for (Path path : all.toList()) {
+                Files.copy(
+                        path,
+                        to.resolve(from.relativize(path).toString()),
+                        LinkOption.NOFOLLOW_LINKS);
+            }
         }
     }
 

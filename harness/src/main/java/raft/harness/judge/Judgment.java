@@ -19,6 +19,7 @@ import java.util.List;
  * @param finding the words without their heading, which names the rule and perhaps the time
  * @param node the node that broke the rule; "" if the judge does not say
  * @param proof the messages that show it, by their {@link raft.harness.cluster.Gist#number}
+ * @param trace what a node printed when it crashed, from the start of its stack trace; otherwise ""
  */
 public record Judgment(
         Outcome outcome,
@@ -28,7 +29,8 @@ public record Judgment(
         @Nullable Verdict checked,
         String finding,
         String node,
-        List<Long> proof) {
+        List<Long> proof,
+        String trace) {
     public static final Judgment VALID = new Judgment(Outcome.VALID, Rules.NONE, "");
 
     public Judgment(Outcome outcome, Rule rule, String words) {
@@ -36,7 +38,7 @@ public record Judgment(
     }
 
     private Judgment(Outcome outcome, Rule rule, String words, @Nullable Verdict checked) {
-        this(outcome, rule, words, -1, checked, words, "", List.of());
+        this(outcome, rule, words, -1, checked, words, "", List.of(), "");
     }
 
     public static Judgment violation(Rule rule, String words) {
@@ -45,17 +47,22 @@ public record Judgment(
 
     /** Returns a copy of this judgment with {@link #millis} set. */
     public Judgment at(long newMillis) {
-        return new Judgment(outcome, rule, words, newMillis, checked, finding, node, proof);
+        return new Judgment(outcome, rule, words, newMillis, checked, finding, node, proof, trace);
     }
 
     /** Returns a copy of this judgment with {@link #node} set. */
     public Judgment by(String culprit) {
-        return new Judgment(outcome, rule, words, millis, checked, finding, culprit, proof);
+        return new Judgment(outcome, rule, words, millis, checked, finding, culprit, proof, trace);
     }
 
     /** Returns a copy of this judgment with {@link #proof} set. */
     public Judgment shownBy(List<Long> messages) {
-        return new Judgment(outcome, rule, words, millis, checked, finding, node, messages);
+        return new Judgment(outcome, rule, words, millis, checked, finding, node, messages, trace);
+    }
+
+    /** Returns a copy of this judgment with {@link #trace} set. */
+    public Judgment withTrace(String printed) {
+        return new Judgment(outcome, rule, words, millis, checked, finding, node, proof, printed);
     }
 
     /** Returns a copy of this judgment whose words begin with the name of the rule. */
@@ -66,13 +73,22 @@ public record Judgment(
     /** Returns a copy of this judgment whose words begin with a heading and a colon. */
     public Judgment headed(String heading) {
         return new Judgment(
-                outcome, rule, heading + ": " + words, millis, checked, finding, node, proof);
+                outcome,
+                rule,
+                heading + ": " + words,
+                millis,
+                checked,
+                finding,
+                node,
+                proof,
+                trace);
     }
 
     /** Returns this judgment, but with a violation turned into an error of the lab. */
     Judgment excused() {
         return isViolation()
-                ? new Judgment(Outcome.ERROR, rule, words, millis, checked, finding, node, proof)
+                ? new Judgment(
+                        Outcome.ERROR, rule, words, millis, checked, finding, node, proof, trace)
                 : this;
     }
 

@@ -5,6 +5,8 @@ import raft.harness.judge.Traces.Reach;
 import raft.harness.judge.Traces.Trace;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,6 +26,7 @@ import java.util.stream.Stream;
  */
 public final class NodeLogs {
     private static final int LINES_MAX = 20;
+    private static final int TRACE_BYTES_MAX = 1 << 14;
 
     private final List<Pattern> failures;
     private final boolean strict;
@@ -31,6 +34,7 @@ public final class NodeLogs {
     private final List<Judgment> matches = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private final Map<String, String> lastExceptions = new TreeMap<>();
+    private String lastOutput = "";
 
     private NodeLogs(List<String> failures, boolean strict) {
         this.failures = failures.stream().map(Pattern::compile).toList();
@@ -78,8 +82,33 @@ public final class NodeLogs {
         return Map.copyOf(lastExceptions);
     }
 
+    /** Returns the last output of a process that ended by itself, or "" if none did. */
+    public String lastOutput() {
+        return lastOutput;
+    }
+
+    private static String text(Path log, long from, long to) {
+        try (InputStream in = Files.newInputStream(log)) {
+            in.skipNBytes(from);
+            return new String(
+                    in.readNBytes(Math.clamp(to - from, 0, TRACE_BYTES_MAX)),
+                    StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            return ""; // A crash also counts without its place.
+        }
+    }
+
     private void scan(String node, Path log, List<Exit> exits) throws IOException {
-        var uncaught = new Uncaught(node, exits);
+        for (Exit exit : exits) {
+            if (!exit.provoked()) {
+                lastOutput =
+                        text(
+                                log,
+                                Math.max(exit.logFrom(), exit.logTo() - TRACE_BYTES_MAX),
+                                exit.logTo());
+            }
+        }
+        var uncaught = new Uncaught(node, log, exits);
         Map<Long, String> matching = new TreeMap<>();
         Traces.scan(
                 log,
@@ -104,13 +133,17 @@ public final class NodeLogs {
                 });
         matching.values()
                 .forEach(
-                        line -> matches.add(Judgment.violation(Rules.LOG_LINE, node + " " + line)));
+                        line ->
+                                matches.add(
+                                        Judgment.violation(Rules.LOG_LINE, node + " " + line)
+                                                .withTrace(line)));
         uncaught.end();
     }
 
     /** Sorts the uncaught exceptions of one node into crashes and a warning. */
     private final class Uncaught {
         private final String node;
+        private final Path log;
         private final List<Exit> exits;
 
         /** For each exit, the last exception so far that may have caused it. */
@@ -119,8 +152,9 @@ public final class NodeLogs {
         private long survivedCount;
         private Trace survived = new Trace("", Reach.LOGGED, -1);
 
-        Uncaught(String node, List<Exit> exits) {
+        Uncaught(String node, Path log, List<Exit> exits) {
             this.node = node;
+            this.log = log;
             this.exits = exits;
         }
 
@@ -151,7 +185,9 @@ public final class NodeLogs {
 
         private void crashed(Trace trace) {
             if (crashes.size() < LINES_MAX) {
-                crashes.add(Judgment.violation(Rules.CRASH, node + " " + trace.words()));
+                crashes.add(
+                        Judgment.violation(Rules.CRASH, node + " " + trace.words())
+                                .withTrace(text(log, trace.offset(), Long.MAX_VALUE)));
             }
         }
 

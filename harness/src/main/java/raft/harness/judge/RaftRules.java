@@ -1,5 +1,7 @@
 package raft.harness.judge;
 
+import com.google.common.base.Throwables;
+
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.LogLine;
@@ -109,8 +111,17 @@ public final class RaftRules {
 
     /** Records a rule that a certain node broke. */
     public void broken(Rule rule, String node, String words) {
+        add(judge.apply(rule, words).by(node));
+    }
+
+    /** Records an exception that has ended a node. */
+    public void crashed(String words, Throwable cause) {
+        add(judge.apply(Rules.CRASH, words).withTrace(Throwables.getStackTraceAsString(cause)));
+    }
+
+    private void add(Judgment violation) {
         if (broken.size() < BROKEN_MAX) {
-            broken.add(judge.apply(rule, words).by(node));
+            broken.add(violation);
         }
     }
 

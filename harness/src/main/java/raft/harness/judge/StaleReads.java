@@ -1,9 +1,15 @@
 package raft.harness.judge;
 
+import org.jspecify.annotations.Nullable;
+
+import raft.checker.Budget;
+import raft.checker.Checker;
+import raft.checker.Verdict;
 import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.Value;
+import raft.checker.model.Model;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -58,6 +64,18 @@ public final class StaleReads {
         history.events().forEach(event -> events.addAll(reads.next(event)));
         events.addAll(reads.rest());
         return new History(history.header(), events);
+    }
+
+    /**
+     * Returns whether a wrong history of registers is right without the reads that may be old; null
+     * if the budget does not suffice.
+     */
+    public static @Nullable Boolean explainAll(History history, Model model, Budget budget) {
+        return switch (Checker.check(without(history), model, budget)) {
+            case Verdict.Valid _ -> true;
+            case Verdict.Violation _ -> false;
+            case Verdict.Unknown _ -> null;
+        };
     }
 
     /** Takes the next event of a history, and returns the events that the checker can see now. */

@@ -9,6 +9,8 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.regex.Matcher;
@@ -97,13 +99,32 @@ public final class Traces {
         traces.close();
     }
 
+    /** Returns the exceptions in a text. Their offsets count characters. */
+    public static List<Trace> all(String text) {
+        List<Trace> all = new ArrayList<>();
+        var traces = new Traces(all::add);
+        int offset = 0;
+        for (String line : text.split("\n", -1)) {
+            traces.see(line.stripTrailing(), offset);
+            offset += line.length() + 1;
+        }
+        traces.close();
+        return all;
+    }
+
     /** Returns the last exception in a text, or null if it has none. */
     public static @Nullable Trace last(String text) {
-        @Nullable Trace[] last = {null};
-        var traces = new Traces(trace -> last[0] = trace);
-        text.lines().forEach(line -> traces.see(line, 0));
-        traces.close();
-        return last[0];
+        List<Trace> all = all(text);
+        return all.isEmpty() ? null : all.getLast();
+    }
+
+    /** Returns a text from its last exception that can end a process, or "" if it has none. */
+    public static String fromLastFatal(String text) {
+        return all(text).reversed().stream()
+                .filter(trace -> trace.reach == Reach.PROCESS)
+                .findFirst()
+                .map(trace -> text.substring((int) trace.offset))
+                .orElse("");
     }
 
     private static void eachLine(Path log, ObjLongConsumer<String> lines) throws IOException {

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Promise;
-import raft.harness.judge.SavedFinding;
+import raft.harness.judge.FindingSignature;
 import raft.harness.workload.DataType;
 import raft.harness.workload.Workload;
 import raft.harness.workload.Workloads;
@@ -30,6 +30,14 @@ public record Asked(
         @Nullable Duration time,
         @Nullable Double availability,
         Set<Promise> waived) {
+
+    /** Leaves every choice open. */
+    public static final Asked NOTHING =
+            new Asked(
+                    new Clients(null, null, null, null, Duration.ZERO, null),
+                    new Faults(null, null, null, null, null, false, null),
+                    null,
+                    null);
 
     /** Asks for a run that checks every promise. */
     public Asked(
@@ -70,7 +78,7 @@ public record Asked(
             @Nullable FaultPlan plan,
             @Nullable Path planFile,
             boolean ofEarlierRelease,
-            @Nullable SavedFinding finding) {}
+            @Nullable FindingSignature finding) {}
 
     /**
      * Returns the workload as far as it is known before the subject is: perhaps without options.
@@ -107,7 +115,7 @@ public record Asked(
                         faults.finding));
     }
 
-    public Asked withFinding(@Nullable SavedFinding finding) {
+    public Asked withFinding(@Nullable FindingSignature finding) {
         return with(
                 new Faults(
                         faults.names,

@@ -10,8 +10,9 @@ import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Trigger;
 import raft.harness.files.FileFormat;
 import raft.harness.files.UserJson;
+import raft.harness.judge.FindingKind;
+import raft.harness.judge.FindingSignature;
 import raft.harness.judge.RunRecord;
-import raft.harness.judge.SavedFinding;
 
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
@@ -43,16 +44,21 @@ public final class PlanFile {
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long electionMillis,
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String brokenRule,
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean staleRead,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable FindingSignature signature,
             List<PlannedFault.Line> faults) {
-        private @Nullable SavedFinding finding() {
-            return brokenRule == null
-                    ? null
-                    : new SavedFinding(brokenRule, Boolean.TRUE.equals(staleRead));
+        private @Nullable FindingSignature finding() {
+            if (brokenRule == null) {
+                return null;
+            }
+            // A user may have changed the rule.
+            return signature != null && brokenRule.equals(signature.rule())
+                    ? signature
+                    : FindingSignature.ofRule(brokenRule, Boolean.TRUE.equals(staleRead));
         }
     }
 
     /** A plan, and the violation that it once showed, if its file names one. */
-    public record Content(FaultPlan plan, @Nullable SavedFinding finding) {}
+    public record Content(FaultPlan plan, @Nullable FindingSignature finding) {}
 
     /**
      * Returns the content of plan.json. If the record of a run is given, the content also says
@@ -64,7 +70,7 @@ public final class PlanFile {
 
     /** Returns the content of plan.json for a plan that may have shown a violation. */
     public static Document document(
-            FaultPlan plan, @Nullable RunRecord record, @Nullable SavedFinding finding) {
+            FaultPlan plan, @Nullable RunRecord record, @Nullable FindingSignature finding) {
         Map<Long, FaultAction> resolved = new HashMap<>();
         if (record != null) {
             record.faults()
@@ -75,7 +81,8 @@ public final class PlanFile {
                 stormField(plan),
                 electionField(plan),
                 finding == null ? null : finding.rule(),
-                (finding != null && finding.staleRead()) ? true : null,
+                (finding != null && finding.kind() == FindingKind.STALE_READ) ? true : null,
+                finding,
                 plan.faults().stream()
                         .map(fault -> PlannedFault.Line.of(fault, resolved.get(fault.id())))
                         .toList());
@@ -125,6 +132,27 @@ public final class PlanFile {
         return content(file, nodes).plan();
     }
 
+    /** Returns how many nodes the first fault of a plan names; 0 if it names none. */
+    public static int nodeCount(Path file) throws IOException {
+        return nodes(file).size();
+    }
+
+    private static List<String> nodes(Path file) throws IOException {
+        return UserJson.read(file, "a fault plan")
+                .tree()
+                .at("/faults/0/order")
+                .valueStream()
+                .map(node -> node.asString(""))
+                .sorted()
+                .toList();
+    }
+
+    /** Reads a plan for the nodes that it names itself. */
+    public static Content content(Path file) throws IOException {
+        List<String> nodes = nodes(file);
+        return content(file, nodes.isEmpty() ? Scenario.members(SimOptions.defaults(1, 5)) : nodes);
+    }
+
     /** Reads a plan as {@link #read} does, together with its finding. */
     public static Content content(Path file, List<String> nodes) throws IOException {
         UserJson json = UserJson.read(file, "a fault plan");
@@ -148,6 +176,13 @@ public final class PlanFile {
                             + " is not a fault plan of schema 1 to "
                             + SCHEMA
                             + "; the plan.json of any run shows the format");
+        }
+        if (document.signature != null
+                && FindingSignature.read(json.tree().path("signature")) == null) {
+            throw new IOException(
+                    file
+                            + ": \"signature\" needs a \"rule\" and a \"kind\"; add them, or remove"
+                            + " the field");
         }
         List<PlannedFault> faults = new ArrayList<>();
         for (PlannedFault.Line line : document.faults) {

@@ -55,6 +55,11 @@ public record Policy(
         /** Every uncaught exception is a crash, because the node needs all its threads. */
         NEEDS_ALL_THREADS,
         /**
+         * The nodes report each change of their state; see {@link
+         * raft.harness.judge.ReportedGoals}.
+         */
+        REPORTS_CHANGES,
+        /**
          * The nodes may be slow on purpose, so the run measures their {@link Pace} and adapts to
          * it.
          */
@@ -73,7 +78,7 @@ public record Policy(
     public static final Policy SIMULATED =
             new Policy(
                     Load.USUAL,
-                    Set.of(Trait.CHECKS_LOAD, Trait.NEEDS_ALL_THREADS),
+                    Set.of(Trait.CHECKS_LOAD, Trait.NEEDS_ALL_THREADS, Trait.REPORTS_CHANGES),
                     List.of(Judges.ACKNOWLEDGED, Judges.NODE_LOGS));
 
     /**

@@ -258,7 +258,18 @@ public final class StatusProbe implements Inspection, AutoCloseable {
                         json.path("to").asString(""),
                         json.path("reason").asString(""))
                 : new Transition(
-                        node, number, millis, topic, term, value(topic, json), words(topic, json));
+                        node,
+                        number,
+                        millis,
+                        topic,
+                        term,
+                        value(topic, json),
+                        words(topic, json),
+                        "",
+                        "",
+                        json.path("what").asString("").equals(Transition.INSTALL)
+                                ? Transition.INSTALL
+                                : "");
     }
 
     private static String value(String topic, JsonNode json) {

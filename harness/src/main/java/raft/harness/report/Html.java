@@ -82,4 +82,10 @@ public final class Html {
             at = close + 2;
         }
     }
+
+    /** Returns a command with a button that copies it. */
+    public static String command(String command) {
+        return "<div class=\"command\"><pre>%1$s</pre><button type=\"button\" class=\"noprint\" data-copy=\"%1$s\">Copy</button></div>"
+                .formatted(text(command));
+    }
 }

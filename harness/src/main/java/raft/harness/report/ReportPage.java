@@ -19,7 +19,6 @@ import raft.harness.why.Sent;
 import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -647,16 +646,11 @@ public final class ReportPage {
 
     private String repeat() {
         StringBuilder out = new StringBuilder("<h2>Repeat it</h2>");
-        String command =
-                run.results().path("repeat").asString(run.test().path("repeat").asString(""));
+        String command = RepeatCommand.of(run);
         if (command.isEmpty()) {
             out.append("<p class=\"muted\">The run's command was not recorded.</p>");
         } else {
-            command(out, command);
-            if (Files.exists(run.folder().resolve("plan.json"))) {
-                out.append("<p>With exactly the faults of this run:</p>");
-                command(out, withOwnPlan(command));
-            }
+            out.append(Html.command(command));
         }
         out.append("<details><summary>All parameters</summary><dl class=\"kv\">");
         for (Map.Entry<String, JsonNode> entry : run.test().properties()) {
@@ -668,26 +662,13 @@ public final class ReportPage {
         out.append("<h3 class=\"part\">");
         out.append(violated ? "Explain it in a terminal" : "Look closer in a terminal");
         out.append("</h3>");
-        String folder = run.results().path("run").asString(run.folder().toString());
-        command(
-                out,
-                (violated ? "./raft why " : "./raft history show --stats ")
-                        + ShellWords.quoted(folder));
+        out.append(
+                Html.command(
+                        violated
+                                ? RepeatCommand.explaining(run.folder())
+                                : ShellWords.lab("history show --stats ")
+                                        + ShortPath.argument(run.folder())));
+
         return out.toString();
-    }
-
-    /** Makes a command use the run's plan.json instead of the plan that the user gave, if any. */
-    private String withOwnPlan(String command) {
-        String given = " --plan " + ShellWords.quoted(text(run.test(), "planFile"));
-        String own = " --plan " + ShortPath.argument(run.folder().resolve("plan.json"));
-        // The words after "--" belong to the program under test.
-        String[] parts = command.split("(?= -- )", 2);
-        return parts[0].replace(given, "") + own + (parts.length > 1 ? parts[1] : "");
-    }
-
-    private static void command(StringBuilder out, String command) {
-        out.append("<div class=\"command\"><pre>").append(Html.text(command)).append("</pre>");
-        out.append("<button type=\"button\" class=\"noprint\" data-copy=\"");
-        out.append(Html.text(command)).append("\">Copy</button></div>");
     }
 }

@@ -8,6 +8,8 @@ import raft.checker.Verdict;
 import raft.checker.history.HistoryEvent;
 import raft.checker.model.Isolation;
 import raft.checker.txn.Anomaly;
+import raft.harness.judge.FaultTotals;
+import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Overheard;
@@ -56,6 +58,7 @@ import java.util.Map;
  * @param onlyStaleReads whether a wrong history of registers is right without the reads that may be
  *     old; null for other histories
  * @param situations see {@link raft.harness.faults.GoalCounts#byLabel}
+ * @param signatures the identities of its violations; the first is the run's finding
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Results(
@@ -91,7 +94,9 @@ public record Results(
         Overheard.@Nullable Reading messages,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> waived,
         @Nullable Boolean onlyStaleReads,
-        Map<String, Long> situations) {
+        Map<String, Long> situations,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<FindingSignature> signatures,
+        FaultTotals provenFaults) {
 
     /** Returns the indexes of an explanation's events, or null if there is no explanation. */
     public static @Nullable List<Long> eventsOf(Verdict.@Nullable Explanation why) {

@@ -6,6 +6,7 @@ import raft.checker.model.Isolation;
 import raft.harness.earlier.OlderResults;
 import raft.harness.files.FileFormat;
 import raft.harness.files.NewerFormatException;
+import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Overheard;
 
@@ -24,6 +25,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -33,7 +35,7 @@ import java.util.stream.Stream;
  */
 public final class RunFiles {
     private static final List<String> STAMPED =
-            List.of("test.json", "results.json", "history.jsonl");
+            List.of("test.json", "results.json", "history.jsonl", SearchSummary.FILE);
 
     private static final Pattern DATED = Pattern.compile("\\d{8}T\\d{6}-.*");
 
@@ -178,6 +180,15 @@ public final class RunFiles {
         }
     }
 
+    /** Returns {@link Results#signatures}; none for an older run. */
+    public List<FindingSignature> signatures() {
+        return results.path("signatures")
+                .valueStream()
+                .map(FindingSignature::read)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
     /** Returns whether the run has a verdict. */
     public boolean isFinished() {
         return results.has("verdict");
@@ -262,7 +273,7 @@ public final class RunFiles {
                 results.path("availability").path("longestUnavailableMillis").asLong(-1),
                 results.has("counts") ? succeeded : -1,
                 why,
-                results.path("repeat").asString(test.path("repeat").asString("")));
+                RepeatCommand.of(this));
     }
 
     private static long size(Path file) {

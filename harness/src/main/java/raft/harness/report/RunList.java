@@ -1,5 +1,7 @@
 package raft.harness.report;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.files.FileTools;
 
 import tools.jackson.core.JacksonException;
@@ -21,7 +23,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * All runs below a folder, newest first.
+ * All runs and searches below a folder, newest first.
  *
  * <p>The summaries are cached in the file {@code .runs.index} in that folder. So even with
  * thousands of runs, only runs whose files changed are opened, and only the requested summaries are
@@ -105,7 +107,10 @@ public final class RunList {
             if (line != null && line.stamp().equals(stamp)) {
                 runs.add(line.run());
             } else {
-                RunSummary summary = new RunFiles(folder).summary(run.name(), stamp);
+                RunSummary summary =
+                        SearchSummary.isSearch(folder)
+                                ? SearchSummary.of(folder, run.name(), stamp)
+                                : new RunFiles(folder).summary(run.name(), stamp);
                 kept.put(run.name(), Line.of(summary));
                 runs.add(summary);
                 changed = true;
@@ -136,7 +141,9 @@ public final class RunList {
             for (Path entry : entries) {
                 String name = prefix + entry.getFileName();
                 // Symbolic links such as "latest" are not runs of their own.
-                if (known.contains(name) || (isRun(entry) && !Files.isSymbolicLink(entry))) {
+                if (known.contains(name)
+                        || ((isRun(entry) || SearchSummary.isSearch(entry))
+                                && !Files.isSymbolicLink(entry))) {
                     found.add(new Found(RunFiles.started(entry), name));
                 } else if (depth < DEPTH_MAX) {
                     below.add(entry);
@@ -215,14 +222,20 @@ public final class RunList {
                 && (Files.isRegularFile(below) || isRun(below))) {
             return below.toRealPath();
         }
-        List<String> names =
-                found(load()).stream().map(Found::name).filter(n -> n.contains(word)).toList();
+        List<String> names = namesWith(word, false);
         if (names.size() == 1) {
             return root.resolve(names.getFirst());
         }
         List<String> ending = names.stream().filter(n -> n.endsWith(word)).toList();
         if (ending.size() == 1) {
             return root.resolve(ending.getFirst());
+        }
+        if (names.isEmpty() && findSearch(word) != null) {
+            throw new IOException(
+                    "'"
+                            + word
+                            + "' is a search, which has no history of its own; 'why' and 'history"
+                            + " open' show its findings");
         }
         throw new IOException(
                 names.isEmpty()
@@ -236,5 +249,34 @@ public final class RunList {
                                 + " runs: "
                                 + String.join(", ", names.subList(0, Math.min(4, names.size())))
                                 + (names.size() > 4 ? ", …" : ""));
+    }
+
+    /**
+     * Returns the search that a path or a part of a name means, or null if it means a run, or none
+     * or several searches.
+     */
+    public @Nullable Path findSearch(String word) throws IOException {
+        for (Path path : List.of(Path.of(word), root.resolve(word))) {
+            if (Files.isRegularFile(path) || isRun(path)) {
+                return null;
+            }
+            if (SearchSummary.isSearch(path)) {
+                return path;
+            }
+        }
+        List<String> names = namesWith(word, true);
+        return names.size() == 1 && namesWith(word, false).isEmpty()
+                ? root.resolve(names.getFirst())
+                : null;
+    }
+
+    private List<String> namesWith(String word, boolean ofSearches) throws IOException {
+        return found(load()).stream()
+                .map(Found::name)
+                .filter(
+                        name ->
+                                name.contains(word)
+                                        && SearchSummary.isSearch(root.resolve(name)) == ofSearches)
+                .toList();
     }
 }

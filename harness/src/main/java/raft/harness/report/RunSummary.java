@@ -1,5 +1,6 @@
 package raft.harness.report;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,9 @@ public record RunSummary(
 
     /** There are no results: the run is still in progress, or the harness was killed. */
     public static final String UNFINISHED = "unfinished";
+
+    /** The workload of an entry that is a whole search. */
+    public static final String SEARCH = "search";
 
     /** The run's files contain nothing that can be used. */
     public static final String UNREADABLE = "unreadable";
@@ -139,6 +143,12 @@ public record RunSummary(
         } catch (NumberFormatException e) {
             throw new StreamReadException(in, name + " is not a number", e);
         }
+    }
+
+    /** Returns whether this entry is a search, and so has no history. */
+    @JsonIgnore
+    public boolean isSearch() {
+        return workload.equals(SEARCH);
     }
 
     /** Returns the faults as shown in a table. */

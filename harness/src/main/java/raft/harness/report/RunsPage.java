@@ -21,7 +21,13 @@ public final class RunsPage {
     public static String html(List<RunSummary> runs, boolean nights) {
         StringBuilder body = new StringBuilder();
         body.append("<div class=\"head\"><div><h1>Runs</h1><ul class=\"facts\"><li><b>");
-        body.append(runs.size()).append("</b> runs</li>");
+        long searchCount = runs.stream().filter(RunSummary::isSearch).count();
+        body.append(runs.size() - searchCount).append("</b> runs</li>");
+        if (searchCount > 0) {
+            body.append("<li><b>")
+                    .append(searchCount)
+                    .append(searchCount == 1 ? "</b> search</li>" : "</b> searches</li>");
+        }
         Map<String, Integer> counts = new TreeMap<>();
         runs.forEach(run -> counts.merge(run.verdict(), 1, Integer::sum));
         counts.forEach(
@@ -92,7 +98,7 @@ public final class RunsPage {
         Map<String, Map<String, List<RunSummary>>> rows = new TreeMap<>();
         TreeSet<String> columns = new TreeSet<>();
         for (RunSummary run : runs) {
-            if (run.plantedBug() == null && !run.workload().isEmpty()) {
+            if (run.plantedBug() == null && !run.workload().isEmpty() && !run.isSearch()) {
                 String column =
                         run.cluster() + (run.nodes() > 0 ? ", " + run.nodes() + " nodes" : "");
                 columns.add(column);

@@ -1,8 +1,8 @@
 package raft.harness.report;
 
+import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Gate;
 import raft.harness.judge.Outcome;
-import raft.harness.judge.SavedFinding;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -82,7 +82,7 @@ public final class Summary {
     private static List<String> failedGate(
             Results.GateResult gate, UnaryOperator<List<String>> wrap) {
         List<String> line = List.of("  NOT ENOUGH: " + gate.words());
-        return gate.name().equals(SavedFinding.GATE) ? wrap.apply(line) : line;
+        return gate.name().equals(FindingSignature.GATE) ? wrap.apply(line) : line;
     }
 
     /** Returns whether the line with the verdict says what the diagnosis starts from. */

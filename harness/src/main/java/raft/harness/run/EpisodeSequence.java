@@ -47,6 +47,13 @@ final class EpisodeSequence {
 
     /** Returns settings that repeat all episodes so far, with the load of the last one. */
     Settings played() {
-        return played;
+        FaultPlan plan = played.plan();
+        long electionMillis = steering.measuredElectionMillis();
+        return plan == null || !plan.isPaced() || electionMillis == 0
+                ? played
+                : played.played(
+                        new FaultPlan(plan.faults(), plan.isStorm(), electionMillis),
+                        played.load(),
+                        played.time());
     }
 }

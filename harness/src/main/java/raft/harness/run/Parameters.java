@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.FaultChoice;
+import raft.harness.faults.FaultPlan;
 import raft.harness.files.ShellWords;
 import raft.harness.plan.Load;
 import raft.harness.plan.Settings;
@@ -24,11 +25,12 @@ import java.util.stream.Stream;
  * @param image the node's container image, or null if the user named none
  * @param bin the user's program, or null if the run does not use {@code --bin}
  * @param plantedBug id of the planted bug, or null for the correct node
- * @param faults the requested fault families, kinds and recipes, in the order of the command line
+ * @param faults the requested fault families, kinds and recipes, in the order of the command line;
+ *     for a given plan, its families
  * @param logFailures patterns of log lines that count as violations, in addition to crash reports
  * @param selfTest whether the client of another system is tested before the run
  * @param planFile file that the fault plan came from, or null if it was generated from the seed
- * @param repeat the exact command that repeats the run
+ * @param repeat the command that starts the same test without the files of this run
  * @param versions versions of the lab, Java and the operating system
  * @param faultIntervalMillis time from the start of a fault to its end, and from there to the next
  *     fault; null for the usual pace
@@ -65,13 +67,38 @@ public record Parameters(
      * @param arguments the options that name what is under test
      * @param folder the working folder, to which their paths are relative
      * @param processStart tells this process from a later one with the same ID
+     * @param programArguments the words after {@code --}, for the program of {@code --bin}
+     * @param optionsFile the project's file, if it names exactly what is under test
+     * @param fromSearch whether a search has steered the run, or {@code raft search} has recorded
+     *     it
      */
-    public record Source(List<String> arguments, String folder, long pid, long processStart) {
+    public record Source(
+            List<String> arguments,
+            String folder,
+            long pid,
+            long processStart,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> programArguments,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String optionsFile,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean fromSearch) {
         /** Returns the source of a run of this process. */
         public static Source here(List<String> arguments) {
+            return here(arguments, List.of(), null, false);
+        }
+
+        public static Source here(
+                List<String> arguments,
+                List<String> programArguments,
+                @Nullable Path optionsFile,
+                boolean fromSearch) {
             ProcessHandle self = ProcessHandle.current();
             return new Source(
-                    arguments, Path.of("").toAbsolutePath().toString(), self.pid(), start(self));
+                    arguments,
+                    Path.of("").toAbsolutePath().toString(),
+                    self.pid(),
+                    start(self),
+                    programArguments,
+                    optionsFile == null ? null : optionsFile.toString(),
+                    fromSearch);
         }
 
         public static boolean isAlive(long pid, long processStart) {
@@ -125,7 +152,7 @@ public record Parameters(
                 origin.plantedBug,
                 settings.members().size(),
                 load.workload(),
-                FaultChoice.parse(settings.faults().names()).labels(),
+                faultLabels(settings),
                 origin.logFailures,
                 origin.selfTest,
                 planFile == null ? null : planFile.toString(),
@@ -139,6 +166,16 @@ public record Parameters(
                 settings.faultIntervalMillis(),
                 settings.asked().availability(),
                 origin.source);
+    }
+
+    private static List<String> faultLabels(Settings settings) {
+        FaultPlan plan = settings.plan();
+        return plan == null
+                ? FaultChoice.parse(settings.faults().names()).labels()
+                : plan.faults().stream()
+                        .map(fault -> fault.kind().family().label())
+                        .distinct()
+                        .toList();
     }
 
     /** For a cluster of the shell, where the user is the only client and injects all faults. */

@@ -8,6 +8,8 @@ import raft.harness.faults.FaultOutcome;
 import raft.harness.files.JsonStrings;
 import raft.harness.files.Secrets;
 import raft.harness.judge.Evidence;
+import raft.harness.judge.FaultTotals;
+import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Gate;
 import raft.harness.judge.Judges;
 import raft.harness.judge.Judgment;
@@ -19,6 +21,7 @@ import raft.harness.judge.Rules;
 import raft.harness.judge.RunRecord;
 import raft.harness.judge.Silences;
 import raft.harness.report.Results;
+import raft.harness.why.Signatures;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.MapperFeature;
@@ -185,7 +188,22 @@ final class RunResults {
                 run.messages,
                 run.waived,
                 run.onlyStaleReads,
-                run.situations);
+                run.situations,
+                signatures(run.onlyStaleReads),
+                FaultTotals.of(record));
+    }
+
+    /** A process may end without a stack trace. Its last output then names the place. */
+    private List<FindingSignature> signatures(@Nullable Boolean onlyStaleReads) {
+        NodeLogs logs = evidence.nodeLogs();
+        boolean hasTrace = decision.all().stream().anyMatch(one -> !one.trace().isEmpty());
+        String lastOutput = logs == null || hasTrace ? "" : logs.lastOutput();
+        List<Judgment> masked = new ArrayList<>();
+        for (Judgment one : decision.all()) {
+            boolean lacksTrace = one.rule().equals(Rules.CRASH) && one.trace().isEmpty();
+            masked.add(one.withTrace(secrets.mask(lacksTrace ? lastOutput : one.trace())));
+        }
+        return Signatures.of(masked, onlyStaleReads);
     }
 
     private Map<String, Map<String, Long>> counts() {

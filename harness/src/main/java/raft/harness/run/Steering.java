@@ -45,4 +45,12 @@ public interface Steering {
     long stallNanosMin();
 
     boolean hadFastClocks();
+
+    /**
+     * Returns how long an election takes, if the last episode had to guess that to measure it;
+     * otherwise 0.
+     */
+    default long measuredElectionMillis() {
+        return 0;
+    }
 }

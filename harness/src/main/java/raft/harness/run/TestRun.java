@@ -5,7 +5,6 @@ import com.google.common.collect.Iterables;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.Budget;
-import raft.checker.Checker;
 import raft.checker.Verdict;
 import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
@@ -33,6 +32,7 @@ import raft.harness.files.Secrets;
 import raft.harness.files.ShellWords;
 import raft.harness.judge.Evidence;
 import raft.harness.judge.ExcusedNodes;
+import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Gate;
 import raft.harness.judge.Judge;
 import raft.harness.judge.Judges;
@@ -40,9 +40,9 @@ import raft.harness.judge.Judgment;
 import raft.harness.judge.NodeLogs;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.ReachedGoals;
+import raft.harness.judge.ReportedGoals;
 import raft.harness.judge.Rules;
 import raft.harness.judge.RunRecord;
-import raft.harness.judge.SavedFinding;
 import raft.harness.judge.StaleReads;
 import raft.harness.plan.Asked;
 import raft.harness.plan.Pace;
@@ -53,6 +53,7 @@ import raft.harness.plan.Settings;
 import raft.harness.report.Counterexample;
 import raft.harness.report.FirstWords;
 import raft.harness.report.RawAnswers;
+import raft.harness.report.RepeatCommand;
 import raft.harness.report.ReportPage;
 import raft.harness.report.Results;
 import raft.harness.report.ShortPath;
@@ -332,7 +333,7 @@ public final class TestRun {
         }
     }
 
-    private void savePlan(@Nullable SavedFinding finding) throws IOException {
+    private void savePlan(@Nullable FindingSignature finding) throws IOException {
         folder.save("plan.json", FileFormat.PLAN, PlanFile.document(plan, record, finding));
     }
 
@@ -479,6 +480,9 @@ public final class TestRun {
         try {
             if (witness != null) {
                 witness.readElections(record, startMillis);
+                if (policy.has(Trait.REPORTS_CHANGES)) {
+                    goals.raiseTo(ReportedGoals.of(TransitionFile.read(folder.path())));
+                }
             }
         } catch (IOException | JacksonException e) {
             fail("the nodes' state transitions could not be read back: " + e.getMessage());
@@ -710,7 +714,7 @@ public final class TestRun {
                                 new RunResults.Facts(
                                         folder.path(),
                                         tested(),
-                                        parameters().repeat(),
+                                        RepeatCommand.of(folder.path()),
                                         work.workload.model(),
                                         work.workload.functions(),
                                         gates,
@@ -729,7 +733,7 @@ public final class TestRun {
                                         checkSeconds));
         keepRawAnswers(history, decision.checked());
         if (decision.verdict().isViolation()) {
-            keepFinding(decision.verdict(), results);
+            keepFinding(results.signatures().getFirst());
         }
         try {
             folder.save("results.json", FileFormat.RESULTS, results);
@@ -743,12 +747,10 @@ public final class TestRun {
         return results;
     }
 
-    /** Names the broken rule in plan.json, so that a replay knows what it must check. */
-    private void keepFinding(Judgment violation, Results results) {
-        boolean isStaleRead =
-                violation.rule().isOfHistory() && Boolean.TRUE.equals(results.onlyStaleReads());
+    /** Names the finding in plan.json, so that a replay knows what it must check. */
+    private void keepFinding(FindingSignature finding) {
         try {
-            savePlan(new SavedFinding(violation.rule().name(), isStaleRead));
+            savePlan(finding);
         } catch (IOException e) {
             progress.accept("plan.json could not be written: " + e.getMessage());
         }
@@ -764,15 +766,9 @@ public final class TestRun {
         if (history == null || !(checked instanceof Verdict.Violation) || !hasRegisters()) {
             return null;
         }
-        if (waives(Promise.FRESH_READS)) {
-            return false;
-        }
-        return switch (Checker.check(
-                StaleReads.without(history), work.workload.profile().judge(), budget)) {
-            case Verdict.Valid _ -> true;
-            case Verdict.Violation _ -> false;
-            case Verdict.Unknown _ -> null;
-        };
+        return waives(Promise.FRESH_READS)
+                ? Boolean.FALSE
+                : StaleReads.explainAll(history, work.workload.profile().judge(), budget);
     }
 
     /** Keeps only the raw answers that can explain a violation. */
@@ -858,7 +854,7 @@ public final class TestRun {
         List<Gate> gates = new ArrayList<>(gatesOfRecord());
         gates.addAll(searchGates);
         Asked asked = work.settings.asked();
-        SavedFinding finding = asked.faults().finding();
+        FindingSignature finding = asked.faults().finding();
         if (finding != null && witness != null) {
             Stream.ofNullable(finding.failedGate(witness.reading(), asked.waived()))
                     .forEach(gates::add);

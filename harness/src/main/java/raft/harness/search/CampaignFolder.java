@@ -6,9 +6,12 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.coverage.Coverage;
 import raft.harness.files.FileFormat;
+import raft.harness.files.FileTools;
 import raft.harness.files.NewerFormatException;
 import raft.harness.files.UserJson;
 import raft.harness.judge.CoverageTotals;
+import raft.harness.judge.FaultTotals;
+import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
@@ -16,6 +19,7 @@ import raft.harness.os.SudoFiles;
 import raft.harness.plan.NodeChoice;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Seed;
+import raft.harness.report.SearchSummary;
 import raft.harness.shards.Shard;
 import raft.harness.shards.ShardFolders;
 
@@ -37,6 +41,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,8 +54,8 @@ import java.util.stream.Stream;
  * The folder of a campaign, which is a search through many seeds.
  *
  * <p>It contains {@code campaign.json} (parameters and results), {@code coverage.json}, {@code
- * failures.jsonl} (each failure is added when it is found), the whole scenarios of the first
- * failures, and the minimised scenarios of a few.
+ * failures.jsonl} (each failure is added when it is found), the {@link FindingsFile}, the whole
+ * scenarios of the first failures, and the minimised scenarios of a few.
  */
 public final class CampaignFolder {
     private static final DateTimeFormatter TIME =
@@ -59,6 +64,8 @@ public final class CampaignFolder {
             JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
     private static final JsonMapper PRETTY =
             JSON.rebuild().enable(SerializationFeature.INDENT_OUTPUT).build();
+
+    static final String FAILURES = "failures.jsonl";
 
     private final Path path;
 
@@ -127,7 +134,8 @@ public final class CampaignFolder {
      * @param explain the command that explains the failure
      * @param simulation see {@link Showed#simulation}
      * @param needsFile whether the seed alone means another run
-     * @param staleRead see {@link raft.harness.judge.SavedFinding#staleRead}
+     * @param staleRead whether the failure is only a stale read
+     * @param signature null in older files
      */
     public record Failure(
             long seed,
@@ -139,7 +147,16 @@ public final class CampaignFolder {
             String explain,
             String simulation,
             boolean needsFile,
-            boolean staleRead) {
+            boolean staleRead,
+            @Nullable FindingSignature signature) {
+        public FindingSignature finding() {
+            // An older search in virtual time did not tell stale reads apart.
+            return signature != null
+                    ? signature
+                    : FindingSignature.ofRule(
+                            rule, simulation.equals(Showed.REAL_TIME) ? staleRead : null);
+        }
+
         /** See {@link Rule#finder}. */
         @JsonProperty(access = JsonProperty.Access.READ_ONLY)
         public String finder() {
@@ -147,7 +164,8 @@ public final class CampaignFolder {
         }
 
         public Showed showed() {
-            return new Showed(simulation, Outcome.VIOLATION.label(), rule, digest, null, null);
+            return new Showed(
+                    simulation, Outcome.VIOLATION.label(), rule, digest, null, null, signature);
         }
     }
 
@@ -185,25 +203,19 @@ public final class CampaignFolder {
      */
     public record Query(NodeChoice nodes, @Nullable String workload, int nodeCount, String words) {}
 
-    /**
-     * Returns the failures of a search in real time, the most serious first; none for any other
-     * folder.
-     */
-    public static List<Failure> failuresInRealTime(Path folder) throws IOException {
-        return new CampaignFolder(folder)
-                .failures().stream()
-                        .filter(one -> one.simulation.equals(Showed.REAL_TIME))
-                        .toList();
+    /** Returns the folder of an existing search. */
+    public static CampaignFolder at(Path folder) {
+        return new CampaignFolder(folder);
     }
 
     public static boolean isOne(Path folder) {
         return Files.exists(folder.resolve("campaign.json"))
-                || Files.exists(folder.resolve("failures.jsonl"));
+                || Files.exists(folder.resolve(FAILURES));
     }
 
-    /** Returns whether a search has ended with a verdict for each of its seeds. */
-    public static boolean isConclusive(Path folder) throws IOException {
-        return new CampaignFolder(folder).totals().unknownSeeds().isEmpty();
+    /** Returns the verdict of a search that has ended. */
+    public Outcome verdict() throws IOException {
+        return SearchSummary.verdict(document("campaign.json", FileFormat.SEARCH));
     }
 
     private CampaignFolder(Path path) {
@@ -278,10 +290,38 @@ public final class CampaignFolder {
             merged.failed(failure);
         }
         SearchTotals totals = each.stream().reduce(SearchTotals::plus).orElseThrow();
-        merged.ended(parameters, totals, Map.of());
+        merged.takeFindings(largest.values(), root, totals.seconds());
         List<Shard> missing = new ArrayList<>(Shard.split(shardCount));
         missing.removeAll(largest.keySet());
-        return new SearchResult(merged, parameters, totals, failures, missing, null);
+        SearchResult result = new SearchResult(merged, parameters, totals, failures, missing, null);
+        String cluster =
+                first.document("campaign.json", FileFormat.SEARCH).path("cluster").asString("");
+        merged.ended(result, Map.of("cluster", cluster));
+        return result;
+    }
+
+    /**
+     * Keeps one run for each distinct finding of the shards. Their scenarios must be here already.
+     */
+    private void takeFindings(Collection<CampaignFolder> shards, Path root, double seconds)
+            throws IOException {
+        List<SavedFinding> all = new ArrayList<>();
+        for (CampaignFolder shard : shards) {
+            all.addAll(shard.distinctFindings());
+        }
+        while (!all.isEmpty()) {
+            SavedFinding first = all.getFirst();
+            long count = all.stream().filter(first::isSame).mapToLong(SavedFinding::count).sum();
+            Path inStore = FindingsFile.inStore(first.evidence());
+            Path copy =
+                    first.hasRun() ? root.resolve(inStore) : path.resolve(inStore.getFileName());
+            // The file of a shard may name any folder of this machine.
+            if (Files.exists(first.evidence().resolve("results.json"))) {
+                FileTools.copyTree(first.evidence(), copy);
+            }
+            findings().add(first.with(count, copy), seconds);
+            all.removeIf(first::isSame);
+        }
     }
 
     /**
@@ -393,34 +433,44 @@ public final class CampaignFolder {
         return Stream.of(wholeScenario(seed), scenario(seed));
     }
 
-    /** Adds a line to findings.jsonl, so that other programs can follow a search in real time. */
-    void found(Finding finding, double seconds) throws IOException {
-        Map<String, Object> line = new LinkedHashMap<>();
-        line.put("seconds", seconds);
-        line.put("rule", finding.rule());
-        line.put("staleRead", finding.kind() == Finding.Kind.STALE_READ);
-        line.put(
-                "preconditions",
-                finding.preconditions().stream().map(Precondition::words).toList());
-        line.put("run", finding.run().folder().toString());
-        Files.writeString(
-                path.resolve("findings.jsonl"),
-                JSON.writeValueAsString(FileFormat.FINDING_LINES.stamped(line)) + "\n",
-                StandardOpenOption.CREATE,
-                StandardOpenOption.APPEND);
+    public FindingsFile findings() {
+        return new FindingsFile(path);
+    }
+
+    /**
+     * Returns the findings. An older or killed search in virtual time has only its failures, of
+     * which the first of each rule counts.
+     */
+    public List<SavedFinding> distinctFindings() throws IOException {
+        List<SavedFinding> saved = findings().read();
+        if (!saved.isEmpty()) {
+            return saved;
+        }
+        Map<FindingSignature, SavedFinding> bySignature = new LinkedHashMap<>();
+        for (Failure failure : failures()) {
+            Path file =
+                    Files.exists(scenario(failure.seed))
+                            ? scenario(failure.seed)
+                            : wholeScenario(failure.seed);
+            bySignature.merge(
+                    failure.finding(),
+                    new SavedFinding(failure.finding(), List.of(), failure.what, 1, file),
+                    (first, _) -> first.with(first.count() + 1, first.evidence()));
+        }
+        return List.copyOf(bySignature.values());
     }
 
     /** Saves a failure. */
     public void failed(Failure failure) throws IOException {
         Files.writeString(
-                path.resolve("failures.jsonl"),
+                path.resolve(FAILURES),
                 JSON.writeValueAsString(FileFormat.SEARCH_LINES.stamped(failure)) + "\n",
                 StandardOpenOption.CREATE,
                 StandardOpenOption.APPEND);
     }
 
     List<Failure> failures() throws IOException {
-        Path file = path.resolve("failures.jsonl");
+        Path file = path.resolve(FAILURES);
         return !Files.exists(file)
                 ? List.of()
                 : Files.readAllLines(file).stream()
@@ -443,10 +493,13 @@ public final class CampaignFolder {
     }
 
     /** Saves the results of the whole campaign, with more fields for campaign.json. */
-    public void ended(Parameters parameters, SearchTotals totals, Map<String, Object> more)
-            throws IOException {
+    public void ended(SearchResult result, Map<String, Object> more) throws IOException {
+        SearchTotals totals = result.totals();
         Map<String, Object> document = new LinkedHashMap<>(more);
-        JSON.valueToTree(parameters).forEachEntry(document::put);
+        JSON.valueToTree(result.parameters()).forEachEntry(document::put);
+        document.put("verdict", result.outcome().label());
+        document.put("findings", findings().read().stream().map(SavedFinding::title).toList());
+        document.put("provenFaults", totals.provenFaults());
         document.put("seeds", totals.seedCount());
         document.put("failures", totals.failureCount());
         document.put("unknown", totals.unknownSeeds().size());
@@ -478,7 +531,7 @@ public final class CampaignFolder {
         return JSON.treeToValue(document, Parameters.class);
     }
 
-    private SearchTotals totals() throws IOException {
+    SearchTotals totals() throws IOException {
         JsonNode document = document("campaign.json", FileFormat.SEARCH);
         JsonNode coverage =
                 Files.exists(path.resolve("coverage.json"))
@@ -494,7 +547,8 @@ public final class CampaignFolder {
                 coverage.has("roles") ? Coverage.of(coverage) : null,
                 document.hasNonNull(CoverageTotals.FIELD)
                         ? JSON.treeToValue(document.get(CoverageTotals.FIELD), CoverageTotals.class)
-                        : CoverageTotals.NONE);
+                        : CoverageTotals.NONE,
+                FaultTotals.read(document.path("provenFaults")));
     }
 
     private JsonNode document(String name, FileFormat format) throws IOException {

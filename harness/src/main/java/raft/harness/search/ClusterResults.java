@@ -68,6 +68,7 @@ public record ClusterResults(
                                         && statistics.coverage.goals().reached().isEmpty())
                         ? null
                         : statistics.coverage,
-                messages);
+                messages,
+                statistics.provenFaults());
     }
 }

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
+import raft.harness.judge.FindingKind;
 import raft.harness.plan.Scenario;
 
 import java.io.IOException;
@@ -68,7 +69,7 @@ final class Confirmation {
         if (episodes.isEmpty()) {
             return List.of(whole.with(FaultPlan.NONE).lasting(time.toNanos()));
         }
-        boolean isStall = suspicion.kind() == Finding.Kind.STALL;
+        boolean isStall = suspicion.kind() == FindingKind.STALL;
         // Nodes that only answer late have not stalled.
         Scenario base =
                 isStall

@@ -1,54 +1,82 @@
 package raft.harness.search;
 
+import raft.harness.coverage.Coverage;
 import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.GoalCounts;
 import raft.harness.faults.Promise;
 import raft.harness.os.User;
+import raft.harness.plan.Policy;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
 
+import java.util.List;
 import java.util.Set;
 
 /**
- * Says what stands between some runs and a goal that they have missed.
+ * Says what stands between some runs and a goal that they have missed. It gives only advice that
+ * the user of these nodes can follow.
  *
  * @param nodeCount 0 unless the user has chosen it
  */
 public record CoverageAdvisor(
         Subject subject, int nodeCount, Set<Promise> waived, GoalCounts counts) {
-    private static final String VIRTUAL_TIME = "--bin in virtual time";
+    /** What snapshots need if the user's nodes decide when to take them. */
+    public static final String FREQUENT_SNAPSHOTS = "frequent, readable snapshots";
+
     private static final String NAMES = "readable messages (docs/messages.md)";
 
     /** Returns what the goal needs, or "" if more runs may reach it. */
     public String needs(CoverageGoal goal) {
-        return goal.needs().stream()
-                .map(this::lack)
-                .filter(words -> !words.isEmpty())
-                .findFirst()
-                .orElse("");
+        List<String> lacks =
+                goal.needs().stream().map(this::lack).filter(words -> !words.isEmpty()).toList();
+        if (lacks.contains(Coverage.OTHER_NODES)) {
+            return Coverage.OTHER_NODES;
+        }
+        return lacks.isEmpty() ? "" : lacks.getFirst();
     }
 
     private String lack(CoverageGoal.Need need) {
-        boolean isProgram = subject instanceof Programs;
         return switch (need) {
-            case LEADER -> unlessWatched(CoverageGoal.NEW_LEADER, NAMES);
-            case MESSAGES -> unlessWatched(CoverageGoal.TWO_LEADERS, NAMES);
-            case LOGS -> unlessWatched(CoverageGoal.STALE_CANDIDATE, NAMES);
-            case PROGRAM -> isProgram ? "" : VIRTUAL_TIME;
-            case VIRTUAL_TIME -> subject.isVirtual() ? "" : VIRTUAL_TIME;
+            case LEADER -> unlessWatched(CoverageGoal.NEW_LEADER, ofUser(NAMES));
+            case MESSAGES -> unlessWatched(CoverageGoal.TWO_LEADERS, ofUser(NAMES));
+            case LOGS -> unlessWatched(CoverageGoal.STALE_CANDIDATE, ofUser(NAMES));
+            case PROGRAM -> ofProgram("");
+            case VIRTUAL_TIME ->
+                    subject.isVirtual() ? "" : ofProgram("virtual time (docs/programs.md)");
             case RESTARTS -> toRestart();
-            case POWER -> isProgram ? lack(CoverageGoal.Need.VIRTUAL_TIME) : toCutPower();
-            case MEMBERS ->
-                    isProgram ? "--run, with remove_member in the client" : toChangeMembers();
-            case SNAPSHOTS ->
-                    counts.count(CoverageGoal.SNAPSHOT) > 0 ? "" : "frequent, readable snapshots";
-            case SYNCS -> "a program that calls fsync, and many runs";
+            case POWER ->
+                    subject instanceof Programs
+                            ? lack(CoverageGoal.Need.VIRTUAL_TIME)
+                            : toCutPower();
+            case MEMBERS -> toChangeMembers();
+            case SNAPSHOTS -> counts.count(CoverageGoal.SNAPSHOT) > 0 ? "" : toSendSnapshots();
+            case SYNCS -> ofProgram("a program that calls fsync, and many runs");
             case RETRIES ->
                     subject instanceof Programs bin && bin.abilities().retries()
                             ? ""
-                            : "\"retries\":true in init_ok";
+                            : ofProgram("\"retries\":true in init_ok");
         };
+    }
+
+    /** Returns advice that fits only a program of {@code --bin}. */
+    private String ofProgram(String advice) {
+        return subject instanceof Programs ? advice : Coverage.OTHER_NODES;
+    }
+
+    /** Returns advice that fits only nodes which the user can change. */
+    private String ofUser(String advice) {
+        boolean isBuiltIn = subject.choice().image() == null && !subject.needsUserFiles();
+        return isBuiltIn ? Coverage.OTHER_NODES : advice;
+    }
+
+    /** The lab supplies the service and the client for a solution of MIT's labs. */
+    private boolean hasLabService() {
+        return subject.policy().has(Policy.Trait.REPORTS_DELIVERIES);
+    }
+
+    private String toSendSnapshots() {
+        return hasLabService() ? "InstallSnapshot in your Raft" : ofUser(FREQUENT_SNAPSHOTS);
     }
 
     private String unlessWatched(CoverageGoal goal, String lack) {
@@ -72,7 +100,11 @@ public record CoverageAdvisor(
     }
 
     private String toChangeMembers() {
+        boolean hasOwnClient = subject.hasClientProgram() && !hasLabService();
         return unlessWatched(
-                CoverageGoal.MEMBER_REMOVED, "remove_member in the client (docs/clients.md)");
+                CoverageGoal.MEMBER_REMOVED,
+                hasOwnClient
+                        ? "remove_member in the client (docs/clients.md)"
+                        : Coverage.OTHER_NODES);
     }
 }

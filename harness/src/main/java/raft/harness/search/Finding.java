@@ -5,22 +5,16 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.history.HistoryEvent;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.PlannedFault;
-import raft.harness.faults.Promise;
-import raft.harness.files.ShellWords;
+import raft.harness.judge.FindingKind;
+import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
-import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
 import raft.harness.plan.Scenario;
 import raft.harness.report.Explained;
 import raft.harness.report.Results;
-import raft.harness.report.RunFiles;
-import raft.harness.report.ShortPath;
 import raft.harness.why.Diagnosis;
-import raft.harness.workload.Workloads;
 
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Set;
@@ -30,7 +24,7 @@ import java.util.stream.Stream;
 /**
  * The first thing that went wrong in a run.
  *
- * @param rule the name of the broken rule
+ * @param words what the judges say
  * @param run the run that shows it
  * @param failedCount how many of {@code runCount} runs of the same plan have shown it on a new
  *     cluster. If none has, the runs played only the last faults
@@ -38,8 +32,7 @@ import java.util.stream.Stream;
  * @param preconditions those of the episodes in which it showed
  */
 public record Finding(
-        Kind kind,
-        String rule,
+        FindingSignature signature,
         String words,
         RunResult run,
         int failedCount,
@@ -47,50 +40,17 @@ public record Finding(
         int rounds,
         Set<Precondition> preconditions) {
 
-    /** The most serious kind comes first. */
-    public enum Kind {
-        LOST_WRITE("a lost or wrong write", true),
-        BROKEN_RULE("a broken rule of Raft", true),
-        CRASH("a crash", false),
-        /** The server leaves such a delivery out, so it causes no other finding. */
-        WRONG_DELIVERY("a wrong delivery", true),
-        STALL("a stall", false),
-        WRONG_ANSWER("a wrong answer", false),
-        STALE_READ("a stale read", false);
-
-        private final String words;
-
-        /** Leases and timeouts assume that computing takes little time. Safety does not. */
-        final boolean countsAtAnySpeed;
-
-        Kind(String words, boolean countsAtAnySpeed) {
-            this.words = words;
-            this.countsAtAnySpeed = countsAtAnySpeed;
-        }
-
-        public String words() {
-            return words;
-        }
-    }
-
-    private Finding(Kind kind, String rule, String words, RunResult run) {
-        this(kind, rule, words, run, 0, 0, 1, Set.of());
-    }
-
-    private static final List<Rule> OF_PROCESSES =
-            List.of(Rules.CRASH, Rules.PROGRAM, Rules.LOG_LINE);
-
-    /** Returns null if the run has no violation. A broken rule is the cause of what follows it. */
+    /** Returns null if the run has no violation. */
     static @Nullable Finding of(RunResult run) throws IOException {
-        Finding worst = worstOf(run);
-        if (worst == null) {
+        Finding whole = withoutPreconditions(run);
+        if (whole == null) {
             return null;
         }
         // The reads that show a lost write often begin the next episode.
         List<List<PlannedFault>> last =
-                PlanParts.last(worst.episodes(), worst.kind == Kind.LOST_WRITE ? 2 : 1);
+                PlanParts.last(whole.episodes(), whole.kind() == FindingKind.LOST_WRITE ? 2 : 1);
         Set<Long> begun =
-                worst.faults().stream().map(Results.FaultResult::id).collect(Collectors.toSet());
+                whole.faults().stream().map(Results.FaultResult::id).collect(Collectors.toSet());
         last =
                 last.stream()
                         .map(
@@ -100,9 +60,8 @@ public record Finding(
                                                 .toList())
                         .toList();
         return new Finding(
-                worst.kind,
-                worst.rule,
-                worst.words,
+                whole.signature,
+                whole.words,
                 run,
                 0,
                 0,
@@ -110,82 +69,55 @@ public record Finding(
                 Precondition.of(run.scenario().options().nodeCount(), last));
     }
 
-    private static @Nullable Finding worstOf(RunResult run) {
-        Symptom worst = worstOf(run.results());
-        return worst == null ? null : new Finding(worst.kind, worst.rule, worst.words, run);
-    }
-
-    /** What went wrong, whatever the faults were. */
-    private record Symptom(Kind kind, String rule, String words) {
-        String name() {
-            return kind == Kind.BROKEN_RULE ? rule : kind.words;
-        }
-    }
-
-    private static @Nullable Symptom worstOf(Results results) {
-        if (Outcome.of(results.verdict()) != Outcome.VIOLATION) {
+    /** Returns null if the run has no violation. */
+    static @Nullable Finding withoutPreconditions(RunResult run) {
+        Results results = run.results();
+        if (run.outcome() != Outcome.VIOLATION) {
             return null;
         }
-        Symptom worst = null;
-        for (Results.BrokenRule broken : results.brokenRules()) {
-            Kind kind = kindOf(Rules.named(broken.rule()));
-            if (worst == null || kind.compareTo(worst.kind) < 0) {
-                worst = new Symptom(kind, broken.rule(), broken.words());
-            } else if (kind == Kind.CRASH && worst.kind == Kind.CRASH) {
-                // The end of a process and its last exception are told apart.
-                worst = new Symptom(kind, worst.rule, worst.words + "\n" + broken.words());
-            }
-        }
-        if (results.explanation() == null || (worst != null && worst.kind.countsAtAnySpeed)) {
-            return worst;
-        }
-        Kind kind =
-                results.onlyStaleReads() == null
-                        ? Kind.WRONG_ANSWER
-                        : results.onlyStaleReads() ? Kind.STALE_READ : Kind.LOST_WRITE;
-        return worst != null && worst.kind.compareTo(kind) < 0
-                ? worst
-                : new Symptom(kind, Rules.LINEARIZABILITY.name(), results.explanation());
+        FindingSignature signature = results.signatures().getFirst();
+        // The end of a process and its last exception are two judgments.
+        String words =
+                results.brokenRules().stream()
+                        .filter(broken -> broken.rule().equals(signature.rule()))
+                        .map(Results.BrokenRule::words)
+                        .limit(signature.kind() == FindingKind.CRASH ? Long.MAX_VALUE : 1)
+                        .collect(Collectors.joining("\n"));
+        return new Finding(
+                signature,
+                words.isEmpty() ? String.valueOf(results.explanation()) : words,
+                run,
+                0,
+                0,
+                1,
+                Set.of());
     }
 
-    private static Kind kindOf(Rule rule) {
-        if (rule.equals(Rules.DURABLE_WRITES)) {
-            return Kind.LOST_WRITE;
-        }
-        if (rule.equals(Rules.DELIVERY)) {
-            return Kind.WRONG_DELIVERY;
-        }
-        return OF_PROCESSES.contains(rule)
-                ? Kind.CRASH
-                : rule.isLiveness() ? Kind.STALL : Kind.BROKEN_RULE;
+    public FindingKind kind() {
+        return signature.kind();
     }
 
-    /** Returns its kind and its preconditions in words. */
+    public String rule() {
+        return signature.rule();
+    }
+
+    /** Returns what the folder of a search keeps of it. */
+    SavedFinding saved(long count) {
+        return new SavedFinding(
+                signature,
+                preconditions.stream().map(Precondition::words).toList(),
+                words,
+                count,
+                run.folder());
+    }
+
+    /** Returns its signature and its preconditions in words. */
     public String title() {
-        return kind.words + circumstances();
-    }
-
-    /** Returns words that are equal for the same finding in another search. */
-    public String name() {
-        return new Symptom(kind, rule, words).name() + circumstances();
-    }
-
-    /** Returns the {@link #name} for the violation of a single test, or null if it has none. */
-    public static @Nullable String nameOf(Results test) {
-        Symptom worst = worstOf(test);
-        return worst == null ? null : worst.name();
-    }
-
-    private String circumstances() {
-        return preconditions.isEmpty()
-                ? ""
-                : preconditions.stream()
-                        .map(Precondition::words)
-                        .collect(Collectors.joining(", ", " [", "]"));
+        return saved(1).title();
     }
 
     boolean isSame(@Nullable Finding other) {
-        return other != null && kind == other.kind && rule.equals(other.rule);
+        return other != null && signature.equals(other.signature);
     }
 
     /**
@@ -203,22 +135,22 @@ public record Finding(
     }
 
     Finding seenIn(int failed, int all, int roundCount) {
-        return new Finding(kind, rule, words, run, failed, all, roundCount, preconditions);
+        return new Finding(signature, words, run, failed, all, roundCount, preconditions);
     }
 
     /** Returns whether it counts without a second try at true speed. */
     boolean isCertain() throws IOException {
-        if (kind.countsAtAnySpeed || run.topSpeed() == 1) {
+        if (kind().countsAtAnySpeed() || run.topSpeed() == 1) {
             return true;
         }
         // An overload can end in a stall much later, but not in a stale read.
-        List<List<PlannedFault>> episodes = kind == Kind.STALL ? List.of() : episodes();
+        List<List<PlannedFault>> episodes = kind() == FindingKind.STALL ? List.of() : episodes();
         return !episodes.isEmpty() && episodes.getLast().getFirst().id() >= run.trueFromFault();
     }
 
     /** Returns whether it is the crash of a node that the lab could not start again. */
     boolean showsFailedRestart() {
-        return kind == Kind.CRASH
+        return kind() == FindingKind.CRASH
                 && run.results().faults().stream()
                         .anyMatch(
                                 fault ->
@@ -228,7 +160,7 @@ public record Finding(
 
     /** Returns whether the explanation of its run says that a node has forgotten something. */
     boolean showsForgetting() {
-        if (rule.equals(Rules.PERSISTENT_STATE.name())) {
+        if (rule().equals(Rules.PERSISTENT_STATE.name())) {
             return true;
         }
         Explained explained = Explained.of(run.folder());
@@ -241,7 +173,7 @@ public record Finding(
      */
     private @Nullable Long stepMillis() {
         return run.results().brokenRules().stream()
-                .filter(broken -> broken.rule().equals(rule) && kind != Kind.STALL)
+                .filter(broken -> broken.rule().equals(rule()) && kind() != FindingKind.STALL)
                 .limit(1)
                 .map(Results.BrokenRule::millis)
                 .filter(millis -> millis != -1)
@@ -277,7 +209,7 @@ public record Finding(
         }
         // A write is lost soon after its answer, although only a much later read may show that.
         int count = begunBy(times.getMax(), all);
-        if (kind == Kind.LOST_WRITE) {
+        if (kind() == FindingKind.LOST_WRITE) {
             count = Math.min(count, begunBy(times.getMin(), all) + 2);
         }
         return all.subList(0, Math.max(1, count));
@@ -298,50 +230,14 @@ public record Finding(
         return (int) episodes.stream().filter(one -> one.getFirst().id() <= lastId).count();
     }
 
-    /** Returns whether {@link #repeat} uses fast clocks. */
-    public boolean repeatsFast() {
-        return kind.countsAtAnySpeed && run.scenario().plan().isPaced() && !faults().isEmpty();
-    }
-
-    /** Returns the command for a regression test. */
-    public String repeat() {
-        if (!repeatsFast()) {
-            return run.results().repeat() + " --test-count 5";
-        }
-        List<String> words =
-                new ArrayList<>(List.of("--plan", ShortPath.of(run.folder().resolve("plan.json"))));
-        new RunFiles(run.folder())
-                .test()
-                .at("/source/arguments")
-                .forEach(word -> words.add(word.asString("")));
-        if (Collections.disjoint(
-                words,
-                List.of("--run", "--bin", "--system", "--compose", "--image", "--cluster"))) {
-            // A search of our own node is simulated by default.
-            ShellWords.add(words, "--cluster", "docker");
-        }
-        String workload = run.scenario().load().workload();
-        ShellWords.add(
-                words,
-                "--workload",
-                Workloads.parse(workload).name().equals(Scenario.REGISTER) ? null : workload);
-        ShellWords.add(
-                words, "--waive", run.waived().isEmpty() ? null : Promise.labels(run.waived()));
-        return ShellWords.lab("search ") + ShellWords.line(words);
-    }
-
-    public String explain() {
-        return ShellWords.lab("why ") + ShortPath.argument(run.folder());
-    }
-
     /** Returns the times of the run at which it showed; they are empty if they are unknown. */
     private LongSummaryStatistics millis() throws IOException {
         Results results = run.results();
         LongSummaryStatistics times = new LongSummaryStatistics();
         List<Long> involved = results.counterexampleEvents();
-        if (kind == Kind.STALL) {
+        if (kind() == FindingKind.STALL) {
             times.accept((long) (results.seconds() * 1_000));
-        } else if (involved != null && rule.equals(Rules.LINEARIZABILITY.name())) {
+        } else if (involved != null && Rules.named(rule()).isOfHistory()) {
             run.events().stream()
                     .filter(event -> involved.contains(event.index()))
                     .mapToLong(HistoryEvent::timeNanos)

@@ -2,7 +2,6 @@ package raft.harness.search;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.judge.Outcome;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Seed;
 
@@ -35,13 +34,7 @@ public record Original(Scenario scenario, Showed showed, @Nullable Path file, @N
             // The lab prints a seed for 'sim replay' only if its run failed.
             Showed showed =
                     seed.isOfOtherSimulation()
-                            ? new Showed(
-                                    String.valueOf(seed.simulation()),
-                                    Outcome.VIOLATION.label(),
-                                    "",
-                                    null,
-                                    null,
-                                    null)
+                            ? Showed.violation(String.valueOf(seed.simulation()), null)
                             : Showed.NOTHING;
             return new Original(planned, showed, null, seed);
         }

@@ -2,12 +2,14 @@ package raft.harness.search;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.judge.FindingKind;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.SimOptions;
 import raft.harness.plan.episodes.OutlineAgenda;
 import raft.harness.plan.episodes.OutlinePosition;
 import raft.harness.plan.episodes.StormGenerator;
 import raft.harness.report.FirstWords;
+import raft.harness.report.RepeatCommand;
 import raft.harness.run.RunFolder;
 import raft.harness.subject.Subject;
 
@@ -15,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -64,7 +67,7 @@ final class RealLoop implements SearchLoop {
             Subject subject, SearchOptions options, CampaignFolder folder, SearchListener listener)
             throws IOException {
         RealRunner runner =
-                new RealRunner(subject, options.root, options.labVersion, listener::tell);
+                new RealRunner(subject, options.root, options.context.inSearch(), listener::tell);
         runner.buildImages();
         int size = options.nodes > 0 || subject.takesAnySize() ? options.nodes : FIXED_SIZE;
         return new RealLoop(runner, size, options, folder, listener);
@@ -106,9 +109,25 @@ final class RealLoop implements SearchLoop {
     }
 
     @Override
-    public SavedFailure.Retry retry(SavedFailure saved, Deadline share, Deadline end)
+    public SavedFailure.Result retry(SavedFailure saved, Deadline share, Deadline end)
             throws IOException, InterruptedException {
-        RetryFeed feed = new RetryFeed(saved, options, share);
+        boolean knewStaleReads = sawStaleRead();
+        SavedFailure.Result result = play(saved, share, end);
+        boolean wasHidden =
+                result.retry() == SavedFailure.Retry.UNCHECKED && sawStaleRead() && !knewStaleReads;
+        if (!wasHidden || end.hasPassed() || listener.isStopped()) {
+            return result;
+        }
+        return result.followedBy(play(saved, share, end));
+    }
+
+    private boolean sawStaleRead() {
+        return returned.stream().anyMatch(one -> one.kind() == FindingKind.STALE_READ);
+    }
+
+    private SavedFailure.Result play(SavedFailure saved, Deadline share, Deadline end)
+            throws IOException, InterruptedException {
+        RetryFeed feed = new RetryFeed(saved, options, share, sawStaleRead());
         RunPool.Job job =
                 pool.start(feed.empty, feed, feed.conditions(), run -> retried(feed, run));
         while (pool.isRunning(job) && !listener.isStopped() && !end.plus(GRACE).hasPassed()) {
@@ -119,7 +138,7 @@ final class RealLoop implements SearchLoop {
             pool.poll();
         }
         pool.abortAll();
-        return feed.retry;
+        return feed.result();
     }
 
     private void retried(RetryFeed feed, RunResult run) throws IOException {
@@ -136,6 +155,7 @@ final class RealLoop implements SearchLoop {
     @Override
     public SearchTotals generate(Deadline end) throws IOException, InterruptedException {
         budget = end;
+        returned.sort(Comparator.comparing(Finding::kind));
         for (Finding one : returned) {
             triage.saw(one, budget);
         }
@@ -187,11 +207,12 @@ final class RealLoop implements SearchLoop {
                             finding.rule(),
                             finding.words(),
                             "",
-                            finding.repeat(),
-                            finding.explain(),
+                            RepeatCommand.of(finding.run().folder()),
+                            RepeatCommand.explaining(finding.run().folder()),
                             Showed.REAL_TIME,
                             true,
-                            finding.kind() == Finding.Kind.STALE_READ));
+                            finding.kind() == FindingKind.STALE_READ,
+                            finding.signature()));
         }
         if (!result.runs().isEmpty()) {
             RunFolder.pointLatest(
@@ -204,13 +225,7 @@ final class RealLoop implements SearchLoop {
         ScenarioFile.write(
                 folder.wholeScenario(seed),
                 triage.unshrunk(finding),
-                new Showed(
-                        Showed.REAL_TIME,
-                        Outcome.VIOLATION.label(),
-                        finding.rule(),
-                        null,
-                        null,
-                        null));
+                Showed.violation(Showed.REAL_TIME, finding.signature()));
     }
 
     @Override
@@ -374,7 +389,7 @@ final class RealLoop implements SearchLoop {
                             pool.startsCheaply() ? Math.min(widthMax, parallelism.width() + 2) : 1,
                             !sure.isOfStart() && generator.stormCount() > 0);
             if (reported != null) {
-                folder.found(reported, seconds);
+                folder.findings().add(reported.saved(1), seconds);
             }
             budget = budget.plus(Duration.ofNanos(System.nanoTime() - sinceNanos));
             lookedSeconds = statistics.seconds();

@@ -7,13 +7,11 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.Budget;
 import raft.harness.cluster.UnservedException;
 import raft.harness.files.FileTools;
-import raft.harness.files.ShellWords;
 import raft.harness.plan.Asked;
 import raft.harness.plan.Load;
 import raft.harness.plan.Policy;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
-import raft.harness.program.ProgramFiles;
 import raft.harness.report.Results;
 import raft.harness.run.Parameters;
 import raft.harness.run.TestRun;
@@ -37,7 +35,7 @@ public final class RealRunner implements Runner {
 
     private final Subject subject;
     private final Path root;
-    private final String labVersion;
+    private final SubjectRun.Context context;
     private final Consumer<String> notices;
     private final ProgramProfile profile;
     private final String searchId = Parameters.newRunId();
@@ -49,10 +47,11 @@ public final class RealRunner implements Runner {
      * @param root the folder of all runs
      * @param notices receives sentences for the user, on any thread
      */
-    public RealRunner(Subject subject, Path root, String labVersion, Consumer<String> notices) {
+    public RealRunner(
+            Subject subject, Path root, SubjectRun.Context context, Consumer<String> notices) {
         this.subject = subject;
         this.root = root;
-        this.labVersion = labVersion;
+        this.context = context;
         this.notices = notices;
         this.profile = new ProgramProfile(notices);
     }
@@ -81,7 +80,13 @@ public final class RealRunner implements Runner {
                         members,
                         first.options().seed());
         SubjectRun run =
-                new SubjectRun(subject, settings, first.options(), origin(members), labVersion);
+                new SubjectRun(
+                        subject,
+                        settings,
+                        first.options(),
+                        SubjectRun.ProgramOrigin.of(subject, members),
+                        null,
+                        context);
         List<Path> folders = new ArrayList<>();
         List<UnservedException> unserved = new ArrayList<>();
         WarmCluster warm = new WarmCluster(profile, first, more, conditions, handle);
@@ -158,15 +163,6 @@ public final class RealRunner implements Runner {
                 Duration.ofNanos(scenario.runNanos()),
                 null,
                 conditions.waived());
-    }
-
-    private SubjectRun.@Nullable ProgramOrigin origin(List<String> members) {
-        if (!(subject instanceof Programs bin)) {
-            return null;
-        }
-        List<String> words = new ArrayList<>(bin.originWords());
-        ShellWords.add(words, "--nodes", members.size());
-        return new SubjectRun.ProgramOrigin(words, ProgramFiles.of(bin.program()), false);
     }
 
     private TestRun.Control control(WarmCluster warm, RunHandle handle) {

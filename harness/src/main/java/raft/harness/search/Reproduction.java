@@ -2,10 +2,10 @@ package raft.harness.search;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Gate;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.RunRecord;
-import raft.harness.judge.SavedFinding;
 import raft.harness.plan.NodeChoice;
 import raft.harness.plan.Scenario;
 import raft.harness.program.ProgramFiles;
@@ -139,7 +139,12 @@ public record Reproduction(Scenario scenario, String note, Pass pass, Showed ori
      */
     public String note(SimRun.Result replay, NodeChoice nodes) {
         String difference = note.isEmpty() ? original.difference(replay, nodes) : note;
-        return (difference + " " + caveat(replay)).strip();
+        FindingSignature finding = original.finding();
+        String other =
+                finding == null || difference.isEmpty()
+                        ? ""
+                        : finding.otherFinding(replay.signatures());
+        return (difference + " " + other + caveat(replay)).strip();
     }
 
     /** Says that a passing replay did not test the saved failure's rule, or returns "". */
@@ -148,13 +153,13 @@ public record Reproduction(Scenario scenario, String note, Pass pass, Showed ori
         if (gate != null) {
             return "This pass shows no fix: " + gate.words() + ".";
         }
-        SavedFinding finding = original.finding();
+        FindingSignature finding = original.finding();
         return finding == null || replay.failed() ? "" : finding.caveat(replay.messages());
     }
 
     /** Returns null unless the replay passed while the saved failure's rule was off. */
     private static @Nullable Gate failedGate(Showed saved, SimRun.Result replay) {
-        SavedFinding finding = saved.finding();
+        FindingSignature finding = saved.finding();
         return finding == null || replay.judgment().outcome() != Outcome.VALID
                 ? null
                 : finding.failedGate(replay.messages(), Set.of());

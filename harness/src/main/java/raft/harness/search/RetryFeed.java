@@ -5,6 +5,9 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Promise;
+import raft.harness.judge.FindingKind;
+import raft.harness.judge.FindingSignature;
+import raft.harness.judge.Rules;
 import raft.harness.plan.Load;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.episodes.StormPlanner;
@@ -18,17 +21,22 @@ final class RetryFeed implements Runner.EpisodeSource {
     private static final int ROUNDS_MAX = 12;
 
     final Scenario empty;
-    SavedFailure.Retry retry = SavedFailure.Retry.NO_TIME;
 
     private final SavedFailure saved;
     private final List<FaultPlan> plans;
     private final Set<Promise> waived;
     private final Deadline share;
+    private final boolean endsAtWrongAnswer;
+    private SavedFailure.Result result = SavedFailure.Result.NO_TIME;
 
     /** How many plans have been played to their end. */
     private int roundCount = -1;
 
-    RetryFeed(SavedFailure saved, SearchOptions options, Deadline share) {
+    /**
+     * @param hasStaleReads whether the nodes are known to have those, which would end the run
+     *     before it can show a lost write
+     */
+    RetryFeed(SavedFailure saved, SearchOptions options, Deadline share, boolean hasStaleReads) {
         Scenario scenario = saved.scenarios().getFirst();
         this.saved = saved;
         this.plans =
@@ -37,6 +45,10 @@ final class RetryFeed implements Runner.EpisodeSource {
                         .toList();
         this.waived = options.waived;
         this.share = share;
+        FindingSignature finding = saved.finding();
+        this.endsAtWrongAnswer =
+                finding.kind() == FindingKind.STALE_READ
+                        || (Rules.named(finding.rule()).isOfHistory() && !hasStaleReads);
         this.empty = StormFeed.emptyCluster(saved.seed(), scenario.options().nodeCount(), options);
     }
 
@@ -49,7 +61,7 @@ final class RetryFeed implements Runner.EpisodeSource {
                 plans.stream()
                         .flatMap(plan -> plan.faults().stream())
                         .anyMatch(fault -> fault.kind().family() == FaultKind.Family.DISK);
-        return new Runner.Conditions(waived, false, hasDiskFaults, saved.finding().staleRead());
+        return new Runner.Conditions(waived, false, hasDiskFaults, endsAtWrongAnswer);
     }
 
     @Override
@@ -63,25 +75,40 @@ final class RetryFeed implements Runner.EpisodeSource {
         return StormFeed.episode(empty, plans.get(roundCount % plans.size()), load);
     }
 
-    /** Sets {@link #retry}, and returns what the run has shown, or null. */
+    SavedFailure.Result result() {
+        return result;
+    }
+
+    /** Sets {@link #result}, and returns what the run has shown, or null. */
     @Nullable Finding ended(RunResult run) throws IOException {
         Finding seen = Finding.of(run);
-        if (seen != null && (!run.wasAborted() || seen.kind().countsAtAnySpeed)) {
-            SavedFailure.Retry same =
-                    seen.isCertain() ? SavedFailure.Retry.CAME_BACK : SavedFailure.Retry.SUSPECTED;
-            retry =
-                    seen.rule().equals(saved.finding().rule())
-                            ? same
-                            : SavedFailure.Retry.OTHER_FAILURE;
+        if (seen != null && (!run.wasAborted() || seen.kind().countsAtAnySpeed())) {
+            result = failed(seen);
         } else if (!run.wasAborted() && (roundCount > 0 || !run.isComplete())) {
-            boolean hadAllFaults =
-                    run.results().faults().stream()
-                            .noneMatch(fault -> fault.injected().equals("skipped"));
-            retry =
-                    run.isComplete() && hadAllFaults
-                            ? saved.passed(run.results().messages(), waived)
-                            : SavedFailure.Retry.UNCHECKED;
+            result = new SavedFailure.Result(passed(run), null);
         }
         return seen;
+    }
+
+    private SavedFailure.Result failed(Finding seen) throws IOException {
+        if (saved.finding().isAmong(seen.run().results().signatures())) {
+            return new SavedFailure.Result(
+                    seen.isCertain() ? SavedFailure.Retry.CAME_BACK : SavedFailure.Retry.SUSPECTED,
+                    null);
+        }
+        // Only a stale read lets the run go on, and hides no other violation.
+        boolean wasWhole =
+                seen.kind() == FindingKind.STALE_READ && !endsAtWrongAnswer && roundCount > 0;
+        return new SavedFailure.Result(
+                wasWhole ? passed(seen.run()) : SavedFailure.Retry.UNCHECKED, seen.signature());
+    }
+
+    private SavedFailure.Retry passed(RunResult run) {
+        boolean hadAllFaults =
+                run.results().faults().stream()
+                        .noneMatch(fault -> fault.injected().equals("skipped"));
+        return run.isComplete() && hadAllFaults
+                ? saved.passed(run.results().messages(), waived)
+                : SavedFailure.Retry.UNCHECKED;
     }
 }

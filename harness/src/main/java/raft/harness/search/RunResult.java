@@ -16,7 +16,7 @@ import java.util.Set;
  * What a run of a search has shown.
  *
  * @param scenario all that it has played
- * @param topSpeed the highest speed of its clocks
+ * @param topSpeed the highest speed of its clocks, or {@link #VIRTUAL_TIME}
  * @param trueFromFault the first fault from which they had their true speed until the end
  */
 public record RunResult(
@@ -27,6 +27,8 @@ public record RunResult(
         long trueFromFault,
         boolean wasAborted,
         Cost cost) {
+    public static final int VIRTUAL_TIME = 0;
+
     /**
      * The true time for which clusters have existed, and two parts of it.
      *

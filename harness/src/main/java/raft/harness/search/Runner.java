@@ -3,6 +3,7 @@ package raft.harness.search;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.Promise;
+import raft.harness.judge.FindingKind;
 import raft.harness.plan.Scenario;
 
 import java.io.IOException;
@@ -34,7 +35,7 @@ public interface Runner {
                     finding.run().waived(),
                     atTrueSpeed,
                     false,
-                    finding.kind() == Finding.Kind.STALE_READ);
+                    finding.kind() == FindingKind.STALE_READ);
         }
     }
 

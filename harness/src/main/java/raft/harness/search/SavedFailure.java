@@ -5,9 +5,8 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Promise;
-import raft.harness.files.UserJson;
+import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Overheard;
-import raft.harness.judge.SavedFinding;
 import raft.harness.plan.Load;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.Scenario;
@@ -30,7 +29,7 @@ import java.util.Set;
  *
  * @param scenarios the smallest first. In real time, only their plans and their size count
  */
-record SavedFailure(long seed, SavedFinding finding, List<Scenario> scenarios) {
+record SavedFailure(long seed, FindingSignature finding, List<Scenario> scenarios) {
     private static final int COUNT_MAX = 10;
     private static final int LAST_EPISODES = 3;
 
@@ -38,7 +37,7 @@ record SavedFailure(long seed, SavedFinding finding, List<Scenario> scenarios) {
     enum Retry {
         CAME_BACK("came back"),
         SUSPECTED("came back, but with fast clocks"),
-        OTHER_FAILURE("now fails in another way"),
+
         PASSED("did not come back this time"),
         UNCHECKED("could not be checked"),
         NO_TIME("got no time; raise --budget");
@@ -47,6 +46,20 @@ record SavedFailure(long seed, SavedFinding finding, List<Scenario> scenarios) {
 
         Retry(String words) {
             this.words = words;
+        }
+    }
+
+    /**
+     * @param other what showed instead of it, or null
+     */
+    record Result(Retry retry, @Nullable FindingSignature other) {
+        static final Result NO_TIME = new Result(Retry.NO_TIME, null);
+
+        /** Returns the result of both tries. */
+        Result followedBy(Result next) {
+            return next.retry == Retry.NO_TIME
+                    ? this
+                    : new Result(next.retry, other == null ? next.other : other);
         }
     }
 
@@ -63,11 +76,14 @@ record SavedFailure(long seed, SavedFinding finding, List<Scenario> scenarios) {
                         file
                                 + " is not the plan of a finding in real time; play it with 'raft"
                                 + " test --plan'");
-        if (subject.isVirtual() || nodeCount(file) < 1 || nodeCount(file) > Search.NODES_MAX) {
+        if (subject.isVirtual()
+                || PlanFile.nodeCount(file) < 1
+                || PlanFile.nodeCount(file) > Search.NODES_MAX) {
             throw refusal;
         }
         Scenario whole = ofPlan(file, options.firstSeed, options);
-        SavedFinding finding = PlanFile.content(file, Scenario.members(whole.options())).finding();
+        FindingSignature finding =
+                PlanFile.content(file, Scenario.members(whole.options())).finding();
         if (finding == null || !whole.plan().isPaced()) {
             throw refusal;
         }
@@ -80,8 +96,11 @@ record SavedFailure(long seed, SavedFinding finding, List<Scenario> scenarios) {
         return new SavedFailure(options.firstSeed, finding, List.of(whole));
     }
 
-    String words(Retry retry) {
-        return "Saved failure %d, %s: %s".formatted(seed, finding.rule(), retry.words);
+    String words(Result result) {
+        String other =
+                result.other == null ? "" : ". Another finding showed: " + result.other.words();
+        return "Saved failure %d (%s) %s%s"
+                .formatted(seed, finding.words(), result.retry.words, other);
     }
 
     /** Returns what a valid run of it means. */
@@ -115,11 +134,8 @@ record SavedFailure(long seed, SavedFinding finding, List<Scenario> scenarios) {
                     scenarios.removeIf(one -> !fits(one, options, wanted, subject));
                     if (!scenarios.isEmpty()) {
                         all.putIfAbsent(
-                                failure.seed() + failure.rule(),
-                                new SavedFailure(
-                                        failure.seed(),
-                                        new SavedFinding(failure.rule(), failure.staleRead()),
-                                        scenarios));
+                                failure.seed() + failure.finding().words(),
+                                new SavedFailure(failure.seed(), failure.finding(), scenarios));
                     }
                 }
             } catch (IOException | RuntimeException e) {
@@ -160,12 +176,8 @@ record SavedFailure(long seed, SavedFinding finding, List<Scenario> scenarios) {
     }
 
     private static Scenario ofPlan(Path file, long seed, SearchOptions options) throws IOException {
-        List<String> members = options.members(nodeCount(file));
+        List<String> members = options.members(PlanFile.nodeCount(file));
         return Scenario.ofRealNodes(seed, members, PlanFile.read(file, members), Load.USUAL);
-    }
-
-    private static int nodeCount(Path plan) throws IOException {
-        return UserJson.read(plan, "a fault plan").tree().at("/faults/0/order").size();
     }
 
     /** A file must not make the search do what it would not do by itself. */

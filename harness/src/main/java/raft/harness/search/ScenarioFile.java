@@ -8,6 +8,7 @@ import raft.checker.history.Value;
 import raft.harness.faults.PlannedFault;
 import raft.harness.files.FileFormat;
 import raft.harness.files.UserJson;
+import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.NodeChoice;
 import raft.harness.plan.PlanFile;
@@ -188,7 +189,8 @@ public final class ScenarioFile {
                                     nodes.path("bin").stringValue(null),
                                     nodes.path("bug").stringValue(null))
                             : null,
-                    showed.path("program").stringValue(null));
+                    showed.path("program").stringValue(null),
+                    FindingSignature.read(showed.path("signature")));
         }
         Path results = file.resolveSibling("results.json");
         String verdict = Outcome.VIOLATION.label();
@@ -199,7 +201,7 @@ public final class ScenarioFile {
                             .path("verdict")
                             .asString(verdict);
         }
-        return new Showed("", verdict, "", null, null, null);
+        return new Showed("", verdict, "", null, null, null, null);
     }
 
     /** Adds the options that older files lack, with values that keep their runs the same. */

@@ -13,7 +13,6 @@ import raft.harness.plan.Asked;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.SimulatedFaults;
 import raft.harness.plan.episodes.Episodes;
-import raft.harness.program.ProcessGuard;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
@@ -30,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Searches a subject for bugs (docs/search.md), in four phases:
@@ -38,7 +38,7 @@ import java.util.Set;
  *   <li>Retry the failures of earlier searches, in a part of the budget.
  *   <li>Generate storms of episodes, and run them.
  *   <li>Save what they have covered, with what the missing goals need.
- *   <li>Shrink the findings.
+ *   <li>Shrink the findings, and save a run of each.
  * </ol>
  *
  * <p>{@link VirtualLoop} runs one seed after another in memory. {@link RealLoop} feeds warm
@@ -110,10 +110,7 @@ public final class Search {
                                 ? SavedFailure.all(subject, options, parameters, listener)
                                 : List.of();
         CampaignFolder folder =
-                CampaignFolder.create(
-                        options.isSaved ? options.root : ProcessGuard.LAB.temporaryFolder(),
-                        options.firstSeed,
-                        Instant.now());
+                CampaignFolder.create(options.root, options.firstSeed, Instant.now());
         try (SearchLoop loop =
                 subject.isVirtual()
                         ? new VirtualLoop(subject, options, parameters, folder, listener)
@@ -129,6 +126,8 @@ public final class Search {
                 retry(saved, loop, Deadline.after(time.dividedBy(BUDGET_PER_RETRIES)), listener);
             } else {
                 repeat(saved.getFirst(), loop, Deadline.after(time), listener);
+                // The plan has used up the budget, and what it has shown may need a confirmation.
+                budget = Deadline.after(USUAL_BUDGET);
             }
 
             SearchTotals totals = loop.generate(budget);
@@ -141,10 +140,6 @@ public final class Search {
                         new CoverageAdvisor(subject, options.nodes, waived, coverage.goals())
                                 ::needs);
             }
-            folder.ended(
-                    parameters,
-                    totals,
-                    clusters == null ? Map.of() : clusters.statistics().figures());
             List<CampaignFolder.Failure> failures =
                     folder.failures().stream()
                             .sorted(Comparator.comparingLong(CampaignFolder.Failure::seed))
@@ -152,7 +147,13 @@ public final class Search {
             SearchResult result =
                     new SearchResult(folder, parameters, totals, failures, List.of(), clusters);
 
-            loop.shrink(result);
+            Map<String, Object> figures = new TreeMap<>(Map.of("cluster", subject.kind()));
+            figures.putAll(clusters == null ? Map.of() : clusters.statistics().figures());
+            // A second Ctrl-C may end the last phase.
+            folder.ended(result, figures);
+
+            loop.saveFindings();
+            folder.ended(result, figures);
             return result;
         } finally {
             // This removes only the empty folder of a search that could not begin.
@@ -180,7 +181,7 @@ public final class Search {
                     Deadline.after(Duration.ofMillis((long) (1e3 * end.secondsLeft() / left--)));
             boolean hasTime = !end.hasPassed() && !listener.isStopped();
             listener.print(
-                    one.words(hasTime ? loop.retry(one, share, end) : SavedFailure.Retry.NO_TIME));
+                    one.words(hasTime ? loop.retry(one, share, end) : SavedFailure.Result.NO_TIME));
         }
     }
 
@@ -188,11 +189,13 @@ public final class Search {
     private static void repeat(
             SavedFailure saved, SearchLoop loop, Deadline end, SearchListener listener)
             throws IOException, InterruptedException {
-        SavedFailure.Retry retry;
+        SavedFailure.Result result = SavedFailure.Result.NO_TIME;
         do {
-            retry = loop.retry(saved, end, Deadline.after(NO_LIMIT));
-        } while (retry == SavedFailure.Retry.PASSED && !end.hasPassed() && !listener.isStopped());
-        listener.print(saved.words(retry));
+            result = result.followedBy(loop.retry(saved, end, Deadline.after(NO_LIMIT)));
+        } while (result.retry() == SavedFailure.Retry.PASSED
+                && !end.hasPassed()
+                && !listener.isStopped());
+        listener.print(saved.words(result));
     }
 
     private static CampaignFolder.Parameters parameters(Subject subject, SearchOptions options) {

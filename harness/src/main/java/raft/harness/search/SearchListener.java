@@ -1,5 +1,7 @@
 package raft.harness.search;
 
+import org.jspecify.annotations.Nullable;
+
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 
@@ -14,11 +16,12 @@ public interface SearchListener {
     /** Offers a line about the progress, perhaps many times in a second. */
     default void progress(String line) {}
 
-    /** Takes a failure in virtual time as soon as it happens. */
-    default void failed(CampaignFolder.Failure failure) {}
-
-    /** Takes a finding in real time as soon as it is shrunk. */
-    default void found(Finding finding) {}
+    /**
+     * Takes a finding as soon as it is shrunk and saved.
+     *
+     * @param recorded null if the finding did not show when its run was recorded
+     */
+    default void found(SavedFinding saved, @Nullable Finding recorded) {}
 
     /** Returns whether a saved file is the user's own. */
     default boolean trusts(Path file) {

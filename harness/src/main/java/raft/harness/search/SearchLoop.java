@@ -15,14 +15,14 @@ interface SearchLoop extends AutoCloseable {
      * @param share when to stop repeating it
      * @param end when to give up
      */
-    SavedFailure.Retry retry(SavedFailure saved, Deadline share, Deadline end)
+    SavedFailure.Result retry(SavedFailure saved, Deadline share, Deadline end)
             throws IOException, InterruptedException;
 
     /** Runs new storms, until there were enough of them or of their findings. */
     SearchTotals generate(Deadline budget) throws IOException, InterruptedException;
 
-    /** Shrinks the findings that have waited for the end. */
-    default void shrink(SearchResult result) throws IOException, InterruptedException {}
+    /** Shrinks and saves the findings that have waited for the end. */
+    default void saveFindings() throws IOException, InterruptedException {}
 
     default @Nullable ClusterResults clusters() {
         return null;

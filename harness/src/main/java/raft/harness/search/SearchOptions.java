@@ -61,10 +61,14 @@ public final class SearchOptions {
     /** Whether the findings of earlier searches in {@link #root} run first. */
     public boolean retries;
 
-    /** Whether the search's own folder outlives the process. */
-    public boolean isSaved = true;
+    /**
+     * Whether it precedes a test. It then saves only one seed of each finding, and counts the
+     * others.
+     */
+    public boolean isOfTest;
 
-    public String labVersion = "";
+    public SubjectRun.Context context = new SubjectRun.Context("", null, false);
+
     public String labCommit = "";
 
     public SearchOptions(Path root) {

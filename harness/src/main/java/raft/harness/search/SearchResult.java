@@ -3,13 +3,11 @@ package raft.harness.search;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.coverage.Coverage;
+import raft.harness.judge.Gate;
 import raft.harness.judge.Outcome;
-import raft.harness.judge.Rules;
 import raft.harness.shards.Shard;
 
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * What a search has shown, or the shards of one.
@@ -28,8 +26,6 @@ public record SearchResult(
     /** With this many one-minute runs, our node should often meet every rare situation. */
     private static final int ENOUGH_SEEDS = 2_000;
 
-    private static final int RULES_MAX = 3;
-
     public Outcome outcome() {
         if (clusters != null) {
             return clusters.verdict().outcome();
@@ -42,6 +38,28 @@ public record SearchResult(
         return !failures.isEmpty()
                 ? Outcome.VIOLATION
                 : isComplete ? Outcome.VALID : Outcome.UNKNOWN;
+    }
+
+    /**
+     * Returns the gates that a test fails because it began with this search, if no finding has a
+     * run.
+     */
+    public List<Gate> failedGates() {
+        if (clusters != null) {
+            return clusters.verdict().failedGates();
+        }
+        return failures.stream()
+                .limit(1)
+                .map(
+                        one ->
+                                new Gate(
+                                        "search",
+                                        false,
+                                        "seed "
+                                                + one.seed()
+                                                + " failed in the search, but not in its"
+                                                + " repetition"))
+                .toList();
     }
 
     /**
@@ -66,13 +84,5 @@ public record SearchResult(
                 && isLarge
                 && isPlain
                 && !coverage.never().isEmpty();
-    }
-
-    /** Returns the first failure of each rule, for a few rules. */
-    public List<CampaignFolder.Failure> firstOfEachRule() {
-        Map<String, CampaignFolder.Failure> first = new TreeMap<>();
-        failures.forEach(one -> first.putIfAbsent(one.rule(), one));
-        first.remove(Rules.SIMULATOR.name());
-        return first.values().stream().limit(RULES_MAX).toList();
     }
 }

@@ -4,6 +4,7 @@ import raft.harness.coverage.Coverage;
 import raft.harness.faults.GoalCounts;
 import raft.harness.faults.Promise;
 import raft.harness.judge.CoverageTotals;
+import raft.harness.judge.FaultTotals;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.episodes.OutlineAgenda;
 import raft.harness.report.Results;
@@ -21,6 +22,7 @@ public final class SearchStatistics {
     private final Set<Integer> sizes = new TreeSet<>();
     private CoverageTotals messages = CoverageTotals.NONE;
     private RunResult.Cost cost = RunResult.Cost.NONE;
+    private FaultTotals provenFaults = FaultTotals.NONE;
     private long clusterCount;
     private long stormCount;
     private long episodeCount;
@@ -41,6 +43,7 @@ public final class SearchStatistics {
     void add(StormFeed feed, RunResult run) {
         Results results = run.results();
         cost = cost.plus(run.cost());
+        provenFaults = provenFaults.plus(results.provenFaults());
         messages =
                 messages.plus(
                         results.faults().isEmpty() || feed.shape.isExtra()
@@ -73,7 +76,9 @@ public final class SearchStatistics {
     void add(RetryFeed feed, RunResult run) {
         stormCount += Math.max(feed.roundCount(), run.outcome() == Outcome.VIOLATION ? 1 : 0);
         nodeSeconds += run.results().seconds();
-        hasCompleteStorm = feed.retry == SavedFailure.Retry.PASSED;
+        messages = messages.plus(CoverageTotals.of(run.results().messages()));
+        provenFaults = provenFaults.plus(run.results().provenFaults());
+        hasCompleteStorm = feed.result().retry() == SavedFailure.Retry.PASSED;
     }
 
     /** Returns the true time since the search began. */
@@ -83,6 +88,10 @@ public final class SearchStatistics {
 
     CoverageTotals messages() {
         return messages;
+    }
+
+    FaultTotals provenFaults() {
+        return provenFaults;
     }
 
     boolean hasCompleteStorm() {

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.coverage.Coverage;
 import raft.harness.judge.CoverageTotals;
+import raft.harness.judge.FaultTotals;
 import raft.harness.judge.Outcome;
 import raft.harness.sim.SimRun;
 
@@ -31,9 +32,10 @@ public record SearchTotals(
         double seconds,
         long heapBytes,
         @Nullable Coverage coverage,
-        CoverageTotals messages) {
+        CoverageTotals messages,
+        FaultTotals provenFaults) {
     static final SearchTotals NONE =
-            new SearchTotals(0, 0, List.of(), 0, 0, 0, null, CoverageTotals.NONE);
+            new SearchTotals(0, 0, List.of(), 0, 0, 0, null, CoverageTotals.NONE, FaultTotals.NONE);
     private static final int UNKNOWN_NAMED_MAX = 10;
 
     /**
@@ -48,11 +50,22 @@ public record SearchTotals(
                 seconds,
                 0,
                 run.coverage(),
-                CoverageTotals.of(run.messages()));
+                CoverageTotals.of(run.messages()),
+                run.provenFaults());
     }
 
     SearchTotals withHeap() {
-        return plus(new SearchTotals(0, 0, List.of(), 0, 0, usedHeap(), null, CoverageTotals.NONE));
+        return plus(
+                new SearchTotals(
+                        0,
+                        0,
+                        List.of(),
+                        0,
+                        0,
+                        usedHeap(),
+                        null,
+                        CoverageTotals.NONE,
+                        FaultTotals.NONE));
     }
 
     /** Returns the totals of two parts of the same search, which ran at the same time. */
@@ -71,7 +84,8 @@ public record SearchTotals(
                 Math.max(seconds, other.seconds),
                 Math.max(heapBytes, other.heapBytes),
                 all,
-                messages.plus(other.messages));
+                messages.plus(other.messages),
+                provenFaults.plus(other.provenFaults));
     }
 
     /** Returns what was found, as one line. */

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rules;
-import raft.harness.judge.SavedFinding;
 import raft.harness.plan.NodeChoice;
 import raft.harness.plan.Simulation;
 import raft.harness.program.ProgramFiles;
@@ -22,6 +22,7 @@ import raft.harness.sim.SimRun;
  * @param digest fingerprint of all events in hexadecimal, or null if that is unknown
  * @param nodes what was tested, or null if that is unknown
  * @param program {@link ProgramFiles#fingerprint} of the user's program, or null if that is unknown
+ * @param signature null if the run has passed, and in older files
  */
 public record Showed(
         String simulation,
@@ -29,12 +30,13 @@ public record Showed(
         String rule,
         @Nullable String digest,
         @Nullable NodeChoice nodes,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String program) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String program,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable FindingSignature signature) {
     /** Stands for the simulation if the program ran in real time. */
     public static final String REAL_TIME = "none";
 
     /** For a scenario that has not run yet. */
-    public static final Showed NOTHING = new Showed("", "", "", null, null, null);
+    public static final Showed NOTHING = new Showed("", "", "", null, null, null, null);
 
     /** Returns the result of a run of this simulation. */
     public static Showed of(SimRun.Result result, NodeChoice nodes) {
@@ -44,14 +46,28 @@ public record Showed(
                 result.judgment().rule().name(),
                 Long.toHexString(result.digest()),
                 nodes,
-                null);
+                null,
+                result.signature());
+    }
+
+    /** Returns the violation of a run whose events and nodes are unknown. */
+    public static Showed violation(String simulation, @Nullable FindingSignature signature) {
+        return new Showed(
+                simulation,
+                Outcome.VIOLATION.label(),
+                signature == null ? "" : signature.rule(),
+                null,
+                null,
+                null,
+                signature);
     }
 
     /** Returns this record with the fingerprint of the program that ran, if one did. */
     public Showed by(@Nullable ProgramFiles ran) {
         return ran == null || ran.fingerprint().isEmpty()
                 ? this
-                : new Showed(simulation, verdict, rule, digest, nodes, ran.fingerprint());
+                : new Showed(
+                        simulation, verdict, rule, digest, nodes, ran.fingerprint(), signature);
     }
 
     /**
@@ -76,10 +92,11 @@ public record Showed(
     }
 
     /** Returns null unless the run broke a known rule. */
-    public @Nullable SavedFinding finding() {
-        return Outcome.VIOLATION.label().equals(verdict) && !rule.isEmpty()
-                ? new SavedFinding(rule, false)
-                : null;
+    public @Nullable FindingSignature finding() {
+        if (!Outcome.VIOLATION.label().equals(verdict) || rule.isEmpty()) {
+            return null;
+        }
+        return signature != null ? signature : FindingSignature.ofRule(rule, null);
     }
 
     /** Returns whether the scenario gives the same events here, if the nodes are the same. */

@@ -60,7 +60,7 @@ public final class Shrinker {
     }
 
     /**
-     * Shrinks a run in virtual time. It must go on breaking the same rule, and not later than the
+     * Shrinks a run in virtual time. It must go on showing the same finding, and not later than the
      * shell can follow.
      *
      * @param progress receives each smaller scenario that still fails, and its result
@@ -108,7 +108,7 @@ public final class Shrinker {
             }
             boolean fails =
                     result.failed()
-                            && result.judgment().rule().equals(failure.judgment().rule())
+                            && result.signatures().equals(failure.signatures())
                             && (failure.afterRun() || !result.afterRun());
             if (fails) {
                 progress.accept(scenario, result);

@@ -10,7 +10,7 @@ import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Needs;
 import raft.harness.files.Secrets;
 import raft.harness.files.ShellWords;
-import raft.harness.judge.Rules;
+import raft.harness.judge.FindingSignature;
 import raft.harness.plan.Load;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.Policy;
@@ -25,6 +25,7 @@ import raft.harness.run.Parameters;
 import raft.harness.run.TestRun;
 import raft.harness.sim.SimulatedCluster;
 import raft.harness.subject.Choice;
+import raft.harness.subject.Programs;
 import raft.harness.subject.Setup;
 import raft.harness.subject.Subject;
 
@@ -45,9 +46,30 @@ public final class SubjectRun {
      *
      * @param words its options in the command that repeats the run
      * @param files the program as it was before the run
-     * @param replays whether the scenario comes from a file, so that the seed decides nothing
      */
-    public record ProgramOrigin(List<String> words, ProgramFiles files, boolean replays) {}
+    public record ProgramOrigin(List<String> words, ProgramFiles files) {
+        /** Returns the origin for a run of a search, or null if the subject is no such program. */
+        static @Nullable ProgramOrigin of(Subject subject, List<String> members) {
+            if (!(subject instanceof Programs bin)) {
+                return null;
+            }
+            List<String> words = new ArrayList<>(bin.originWords());
+            ShellWords.add(words, "--nodes", members.size());
+            return new ProgramOrigin(words, ProgramFiles.of(bin.program()));
+        }
+    }
+
+    /**
+     * What the command knows about all its runs.
+     *
+     * @param optionsFile see {@link Parameters.Source#optionsFile}
+     * @param fromSearch see {@link Parameters.Source#fromSearch}
+     */
+    public record Context(String labVersion, @Nullable Path optionsFile, boolean fromSearch) {
+        Context inSearch() {
+            return new Context(labVersion, optionsFile, true);
+        }
+    }
 
     /** Starts the cluster; see {@link Subject#start}. */
     @FunctionalInterface
@@ -59,21 +81,27 @@ public final class SubjectRun {
     private final Settings settings;
     private final SimOptions simulation;
     private final @Nullable ProgramOrigin program;
-    private final String labVersion;
+    private final @Nullable Path replayed;
+    private final Context context;
     private final String runId = Parameters.newRunId();
     private @Nullable Cluster started;
 
+    /**
+     * @param replayed the file of the scenario, or null if the seed decides the run
+     */
     public SubjectRun(
             Subject subject,
             Settings settings,
             SimOptions simulation,
             @Nullable ProgramOrigin program,
-            String labVersion) {
+            @Nullable Path replayed,
+            Context context) {
         this.subject = subject;
         this.settings = settings;
         this.simulation = simulation;
         this.program = program;
-        this.labVersion = labVersion;
+        this.replayed = replayed;
+        this.context = context;
     }
 
     /**
@@ -169,27 +197,22 @@ public final class SubjectRun {
         if (program == null && started instanceof SimulatedCluster simulated) {
             CampaignFolder.keep(simulated.coverage(), folder);
         }
-        String rule =
-                !results.brokenRules().isEmpty()
-                        ? results.brokenRules().getFirst().rule()
-                        : results.explanation() == null
-                                ? ""
-                                : (results.anomaly() == null
-                                                ? Rules.LINEARIZABILITY
-                                                : Rules.ISOLATION)
-                                        .name();
+        FindingSignature signature =
+                results.signatures().isEmpty() ? null : results.signatures().getFirst();
+
         ScenarioFile.write(
                 folder.resolve(ScenarioFile.NAME),
                 played(results),
                 new Showed(
                                 subject.isVirtual() ? Simulation.name() : Showed.REAL_TIME,
                                 results.verdict(),
-                                rule,
+                                signature == null ? "" : signature.rule(),
                                 !wasStopped && started instanceof SimulatedCluster simulated
                                         ? Long.toHexString(simulated.digest())
                                         : null,
                                 subject.choice().simulatedNodes(),
-                                null)
+                                null,
+                                signature)
                         .by(program == null ? null : program.files));
     }
 
@@ -206,10 +229,14 @@ public final class SubjectRun {
                 !choice.nodes().skipsSelfTest(),
                 command(),
                 List.of(
-                        labVersion,
+                        context.labVersion,
                         "java " + Runtime.version(),
                         System.getProperty("os.name") + " " + System.getProperty("os.version")),
-                Parameters.Source.here(subject.arguments()));
+                Parameters.Source.here(
+                        subject.arguments(),
+                        choice.binArguments(),
+                        context.optionsFile,
+                        context.fromSearch));
     }
 
     private Parameters.Command command() {
@@ -224,13 +251,14 @@ public final class SubjectRun {
         } else {
             before.addAll(program.words);
         }
+        ShellWords.add(before, "--replay", replayed);
         before.addAll(choice.nodes().words());
         List<String> after = new ArrayList<>(choice.variantWords());
         if (!choice.binArguments().isEmpty()) {
             after.add("--");
             after.addAll(choice.binArguments());
         }
-        boolean seedDecides = subject.isVirtual() && (program == null || !program.replays());
+        boolean seedDecides = subject.isVirtual() && replayed == null;
         return new Parameters.Command(before, seedDecides ? Simulation.name() : null, after);
     }
 }

@@ -5,6 +5,7 @@ import com.google.common.collect.Sets;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.Promise;
+import raft.harness.judge.FindingKind;
 import raft.harness.plan.Scenario;
 
 import java.io.IOException;
@@ -44,11 +45,11 @@ final class Triage {
     /** The findings before shrinking, which may have had more preconditions. */
     private final List<Finding> seenAs = new ArrayList<>();
 
-    private final Map<Finding.Kind, ClusterResults.Unconfirmed> unconfirmed =
-            new EnumMap<>(Finding.Kind.class);
+    private final Map<FindingKind, ClusterResults.Unconfirmed> unconfirmed =
+            new EnumMap<>(FindingKind.class);
     private final Set<Promise> waived = EnumSet.noneOf(Promise.class);
     private final IdentityHashMap<Finding, Scenario> unshrunk = new IdentityHashMap<>();
-    private final Set<Finding.Kind> triedKinds = EnumSet.noneOf(Finding.Kind.class);
+    private final Set<FindingKind> triedKinds = EnumSet.noneOf(FindingKind.class);
     private boolean endsSearch;
 
     Triage(SearchOptions options, RunPool pool, SearchListener observer) {
@@ -63,7 +64,7 @@ final class Triage {
         // An abort can look like a crash or a stall.
         if (!isNews(seen)
                 || (seen.run().wasAborted()
-                        && !seen.kind().countsAtAnySpeed
+                        && !seen.kind().countsAtAnySpeed()
                         && seen.run().results().explanation() == null)) {
             return;
         }
@@ -104,7 +105,7 @@ final class Triage {
 
     private boolean mayBeConfirmedNow(Finding seen) {
         return confirmations.size() < (pool.startsCheaply() ? 2 : 1)
-                && (seen.kind() == Finding.Kind.STALL
+                && (seen.kind() == FindingKind.STALL
                         || confirmations.stream().noneMatch(one -> one.suspicion.explains(seen)));
     }
 
@@ -195,9 +196,9 @@ final class Triage {
         }
         findings.add(best);
         unshrunk.put(best, sure.scenario());
-        observer.found(best);
+        observer.found(best.saved(1), best);
         Promise excuse = excuse(best);
-        boolean isDeep = excuse == null && best.kind() != Finding.Kind.WRONG_DELIVERY;
+        boolean isDeep = excuse == null && best.kind() != FindingKind.WRONG_DELIVERY;
         endsSearch = options.failsFast || (!options.hasLimit() && isDeep && hasBegun);
         Promise waiver = excuse == null ? null : waiver(best, excuse);
         if (waiver != null && !endsSearch && !observer.isStopped() && waived.add(waiver)) {
@@ -236,7 +237,7 @@ final class Triage {
 
     /** A lease that fast clocks break would otherwise end every cluster. */
     boolean endsRunsAtWrongAnswers() {
-        ClusterResults.Unconfirmed read = unconfirmed.get(Finding.Kind.STALE_READ);
+        ClusterResults.Unconfirmed read = unconfirmed.get(FindingKind.STALE_READ);
         return read == null
                 || !read.suspicion().preconditions().isEmpty()
                 || waived.contains(Promise.FRESH_READS);

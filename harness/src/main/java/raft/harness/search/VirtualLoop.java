@@ -4,9 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.bin.ProgramRuns;
 import raft.harness.files.ShellWords;
-import raft.harness.judge.Judgment;
+import raft.harness.judge.FindingKind;
+import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
-import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.ScenarioGenerator;
@@ -19,17 +19,15 @@ import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 
 /**
  * Runs many seeds on several threads. Each run stays in memory and on one thread, and depends only
@@ -41,7 +39,7 @@ final class VirtualLoop implements SearchLoop {
 
     private static final int USUAL_JOBS = 2;
     private static final int ENOUGH_FAILURES = 5;
-    private static final int SHRINK_SECONDS = 20;
+
     private static final int PROGRESS_SECONDS = 5;
 
     /** Number of failures whose scenario is saved, so that later versions can repeat them. */
@@ -53,11 +51,12 @@ final class VirtualLoop implements SearchLoop {
     private final SearchListener listener;
     private final NodeCode code;
     private final ScenarioGenerator storms;
+    private final VirtualFindings findings;
     private final long startNanos;
     private final AtomicLong startedCount = new AtomicLong();
 
-    /** The saved failures that came back, by their seeds, which do not run again. */
-    private final Map<Long, Scenario> returned = new HashMap<>();
+    /** The seeds of the saved failures that came back. They do not run again. */
+    private final Set<Long> returned = new HashSet<>();
 
     private SearchTotals totals = SearchTotals.NONE;
     private volatile boolean isOver;
@@ -83,8 +82,9 @@ final class VirtualLoop implements SearchLoop {
                         options.nodes,
                         parameters.workSeconds() * 1_000L,
                         Objects.requireNonNullElse(options.workload, Scenario.REGISTER));
+        this.findings = new VirtualFindings(subject, code, options, folder, listener);
         String difference =
-                options.isSaved && subject instanceof Programs bin
+                subject instanceof Programs bin
                         ? bin.runs().difference(scenario(options.firstSeed))
                         : "";
         if (!difference.isEmpty()) {
@@ -103,25 +103,24 @@ final class VirtualLoop implements SearchLoop {
     }
 
     @Override
-    public SavedFailure.Retry retry(SavedFailure saved, Deadline share, Deadline end) {
+    public SavedFailure.Result retry(SavedFailure saved, Deadline share, Deadline end) {
         SavedFailure.Retry retry = SavedFailure.Retry.PASSED;
         for (Scenario scenario : saved.scenarios()) {
             SimRun.Result result = run(scenario);
-            Rule rule = result.judgment().rule();
-            if (result.failed() && !rule.equals(Rules.SIMULATOR)) {
-                if (returned.putIfAbsent(saved.seed(), scenario) == null) {
+            if (result.failed() && !result.judgment().rule().equals(Rules.SIMULATOR)) {
+                if (returned.add(saved.seed())) {
                     note(saved.seed(), scenario, result);
                 }
-                return rule.name().equals(saved.finding().rule())
-                        ? SavedFailure.Retry.CAME_BACK
-                        : SavedFailure.Retry.OTHER_FAILURE;
+                return saved.finding().isAmong(result.signatures())
+                        ? new SavedFailure.Result(SavedFailure.Retry.CAME_BACK, null)
+                        : new SavedFailure.Result(SavedFailure.Retry.UNCHECKED, result.signature());
             }
             retry =
                     result.judgment().outcome() == Outcome.VALID
                             ? saved.passed(result.messages(), options.waived)
                             : SavedFailure.Retry.UNCHECKED;
         }
-        return retry;
+        return new SavedFailure.Result(retry, null);
     }
 
     @Override
@@ -162,7 +161,7 @@ final class VirtualLoop implements SearchLoop {
                 return;
             }
             long seed = options.seed(number);
-            if (!returned.containsKey(seed)) {
+            if (!returned.contains(seed)) {
                 Scenario scenario = scenario(seed);
                 note(seed, scenario, run(scenario));
             }
@@ -174,8 +173,7 @@ final class VirtualLoop implements SearchLoop {
             return SimRun.run(scenario, code, null);
         } catch (RuntimeException e) {
             // A failure of the simulator says nothing about the node, but it must be reported.
-            Judgment crash = Judgment.violation(Rules.SIMULATOR, "the simulator failed: " + e);
-            return new SimRun.Result(crash, 0, 0, 0, 0, List.of(), null, List.of(), false, null);
+            return SimRun.Result.ofSimulator(e);
         }
     }
 
@@ -197,7 +195,14 @@ final class VirtualLoop implements SearchLoop {
     }
 
     private void save(long seed, Scenario scenario, SimRun.Result result) throws IOException {
-        boolean needsFile = options.faults != null || returned.containsKey(seed);
+        FindingSignature signature = Objects.requireNonNull(result.signature());
+        long count = findings.add(seed, scenario, result, seconds());
+        // A night may have thousands of seeds that fail alike.
+        if (options.isOfTest && count > 1) {
+            return;
+        }
+        listener.print("seed " + seed + ": " + signature.words());
+        boolean needsFile = options.faults != null || returned.contains(seed);
         List<String> words = new ArrayList<>(List.of(Seed.here(seed).toString()));
         ShellWords.add(
                 words,
@@ -222,9 +227,9 @@ final class VirtualLoop implements SearchLoop {
                                 + ShellWords.doubleQuoted("load " + run + "; goto violation; why"),
                         Simulation.name(),
                         needsFile,
-                        false);
-        listener.failed(failure);
-        if (needsFile || totals.failureCount() <= SAVED_MAX) {
+                        signature.kind() == FindingKind.STALE_READ,
+                        signature);
+        if (needsFile || count == 1 || totals.failureCount() <= SAVED_MAX) {
             ScenarioFile.write(
                     folder.wholeScenario(seed),
                     scenario,
@@ -234,44 +239,8 @@ final class VirtualLoop implements SearchLoop {
     }
 
     @Override
-    public void shrink(SearchResult result) throws IOException, InterruptedException {
-        int seconds =
-                options.shrinking == null
-                        ? SHRINK_SECONDS
-                        : Math.toIntExact(options.shrinking.toSeconds());
-        // Ctrl-C ends only the phase in which it was pressed.
-        BooleanSupplier stopped = listener.isStopped() ? () -> false : listener::isStopped;
-        for (CampaignFolder.Failure found : result.firstOfEachRule()) {
-            if (seconds > 0 && !stopped.getAsBoolean()) {
-                shrink(found, seconds, stopped);
-            }
-        }
-    }
-
-    private void shrink(CampaignFolder.Failure found, int seconds, BooleanSupplier stopped)
-            throws IOException, InterruptedException {
-        long seed = found.seed();
-        Scenario scenario = returned.getOrDefault(seed, scenario(seed));
-        SimRun.Result failure = run(scenario);
-        String other = found.showed().difference(failure, parameters.nodes());
-        if (!other.isEmpty()) {
-            listener.print("seed " + seed + " was not shrunk. " + other);
-            return;
-        }
-        listener.tell("shrinking seed " + seed + " for up to " + seconds + " s");
-        Path file = folder.scenario(seed);
-        Shrunk small =
-                Shrunk.of(scenario, failure, code, parameters.nodes(), seconds, stopped, file);
-        listener.print(
-                "seed %d shrunk: %s -> %s"
-                        .formatted(seed, Shrinker.size(scenario), Shrinker.size(small.scenario())));
-        listener.print(
-                "  %s%s%s   (%s)"
-                        .formatted(
-                                ShellWords.lab("sim replay "),
-                                ShortPath.argument(file),
-                                parameters.nodes().words(),
-                                small.secondRun()));
+    public void saveFindings() throws IOException, InterruptedException {
+        findings.saveAll();
     }
 
     private double seconds() {

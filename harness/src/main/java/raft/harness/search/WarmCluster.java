@@ -48,6 +48,10 @@ final class WarmCluster implements Steering, AutoCloseable {
     private double readySeconds;
     private boolean hasWrongAnswer;
     private boolean needsExactTiming;
+
+    /** Whether the last episode was one of the {@link Calibrator}. */
+    private boolean wasMeasuring;
+
     private long trueFromFault = Long.MAX_VALUE;
 
     WarmCluster(
@@ -188,6 +192,7 @@ final class WarmCluster implements Steering, AutoCloseable {
         handle.setLeaderChanges(Math.max(0, record.leaderChanges().size() - 1));
         Scenario measuring = calibrator == null ? null : calibrator.next(record);
         if (measuring != null) {
+            wasMeasuring = true;
             limitAcceleration(nodes);
             return measuring;
         }
@@ -225,6 +230,7 @@ final class WarmCluster implements Steering, AutoCloseable {
                                 costs.affordsRestart(),
                                 costs.isWorn()));
         if (next != null) {
+            wasMeasuring = false;
             needsExactTiming = directsClients(next);
             trueFromFault = Math.min(trueFromFault, record.faults().size() + 1L);
         }
@@ -289,6 +295,12 @@ final class WarmCluster implements Steering, AutoCloseable {
     @Override
     public boolean hadFastClocks() {
         return clock.topSpeed() > 1;
+    }
+
+    @Override
+    public long measuredElectionMillis() {
+        Calibration measured = calibrator == null ? profile.calibration() : calibrator.result();
+        return wasMeasuring && measured != null ? measured.electionMillis() : 0;
     }
 
     // ---- The end

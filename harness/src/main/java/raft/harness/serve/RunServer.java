@@ -10,6 +10,8 @@ import raft.harness.report.Page;
 import raft.harness.report.ReportPage;
 import raft.harness.report.RunList;
 import raft.harness.report.RunsPage;
+import raft.harness.report.SearchSummary;
+import raft.harness.search.SearchPage;
 
 import tools.jackson.databind.json.JsonMapper;
 
@@ -31,7 +33,8 @@ import java.util.stream.Stream;
  * Serves all runs to browsers on this machine.
  *
  * <p>{@code /} shows the list of runs, and {@code /api/runs} returns it as JSON. Other URLs name
- * files and folders below the folder of all runs. For a run's folder, the server shows the report.
+ * files and folders below the folder of all runs. For a run's folder, the server shows the report,
+ * and for a search's its findings.
  *
  * <p>The server listens on the loopback address only, and the Host header must name that address.
  * Without this check, a foreign web page in the same browser could point its own domain at
@@ -155,6 +158,8 @@ public final class RunServer implements AutoCloseable {
         } else if (Files.exists(folder.resolve("test.json"))
                 || Files.exists(folder.resolve("history.jsonl"))) {
             page(exchange, ReportPage.html(folder, 0, Long.MAX_VALUE, "/"));
+        } else if (SearchSummary.isSearch(folder)) {
+            page(exchange, SearchPage.html(folder, folder, "<a href=\"/\">← All runs</a>"));
         } else if (index != null && Files.isRegularFile(index)) {
             file(exchange, index);
         } else {

@@ -9,14 +9,21 @@ import raft.checker.history.HistoryHeader;
 import raft.checker.history.TxnStep;
 import raft.harness.coverage.Coverage;
 import raft.harness.judge.Evidence;
+import raft.harness.judge.FaultTotals;
+import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Judge;
 import raft.harness.judge.Judges;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Overheard;
 import raft.harness.judge.ReachedGoals;
+import raft.harness.judge.Rules;
 import raft.harness.judge.RunRecord;
+import raft.harness.judge.StaleReads;
 import raft.harness.plan.Scenario;
 import raft.harness.run.Interpreter;
+import raft.harness.why.Signatures;
+import raft.harness.workload.DataType;
+import raft.harness.workload.Profile;
 import raft.harness.workload.Workload;
 
 import java.time.Duration;
@@ -47,6 +54,7 @@ public final class SimRun {
      * @param afterRun whether a safety rule broke only during the final liveness check
      * @param messages what the lab understood of the messages between nodes; null if it did not
      *     need to read them
+     * @param signature null unless the run failed
      */
     public record Result(
             Judgment judgment,
@@ -58,7 +66,34 @@ public final class SimRun {
             @Nullable Coverage coverage,
             List<RunRecord.FaultRecord> faults,
             boolean afterRun,
-            Overheard.@Nullable Reading messages) {
+            Overheard.@Nullable Reading messages,
+            @Nullable FindingSignature signature,
+            FaultTotals provenFaults) {
+        /** Returns the result of a run in which the simulator itself has failed. */
+        public static Result ofSimulator(RuntimeException failure) {
+            Judgment crash =
+                    Judgment.violation(Rules.SIMULATOR, "the simulator failed: " + failure);
+            FindingSignature signature = FindingSignature.ofRule(Rules.SIMULATOR.name(), null);
+            return new Result(
+                    crash,
+                    0,
+                    0,
+                    0,
+                    0,
+                    List.of(),
+                    null,
+                    List.of(),
+                    false,
+                    null,
+                    signature,
+                    FaultTotals.NONE);
+        }
+
+        /** Returns its signature as a list, which is empty if the run has passed. */
+        public List<FindingSignature> signatures() {
+            return signature == null ? List.of() : List.of(signature);
+        }
+
         public boolean failed() {
             return judgment.isViolation();
         }
@@ -153,7 +188,22 @@ public final class SimRun {
                 coverage,
                 record.faults(),
                 brokenAfterwards && unsafe,
-                overheard == null ? null : overheard.reading());
+                overheard == null ? null : overheard.reading(),
+                signature(scenario, events, verdict),
+                FaultTotals.of(record));
+    }
+
+    private static @Nullable FindingSignature signature(
+            Scenario scenario, List<HistoryEvent> events, Judgment verdict) {
+        if (!verdict.isViolation()) {
+            return null;
+        }
+        Profile profile = scenario.makeWorkload().profile();
+        Boolean onlyStaleReads =
+                verdict.rule().isOfHistory() && profile.data() == DataType.REGISTER
+                        ? StaleReads.explainAll(history(scenario, events), profile.judge(), BUDGET)
+                        : null;
+        return Signatures.of(List.of(verdict), onlyStaleReads).getFirst();
     }
 
     private static Judge historyJudge(Scenario scenario) {

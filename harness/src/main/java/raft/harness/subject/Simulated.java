@@ -11,11 +11,15 @@ import raft.harness.sim.SimulatedCluster;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Our own node in virtual time, perhaps with a planted bug. */
 public final class Simulated implements Subject {
     private final Choice choice;
     private final Installation lab;
+
+    /** Planting a bug starts the Java compiler, so that happens once. */
+    private @Nullable NodeCode code;
 
     Simulated(Choice choice, Installation lab) {
         this.choice = choice;
@@ -53,13 +57,19 @@ public final class Simulated implements Subject {
 
     @Override
     public NodeCode code() throws IOException {
-        return code(Subjects.plantedBug(choice, _ -> {}), lab);
+        return code(_ -> {});
+    }
+
+    private synchronized NodeCode code(Consumer<String> progress) throws IOException {
+        if (code == null) {
+            code = code(Subjects.plantedBug(choice, progress), lab);
+        }
+        return code;
     }
 
     @Override
     public Cluster start(Setup setup) throws IOException {
-        SimulatedCluster started =
-                code(Subjects.plantedBug(choice, setup.progress()), lab).start(setup.simulation());
+        SimulatedCluster started = code(setup.progress()).start(setup.simulation());
         started.nodeLog(new NodeLogFiles(setup.folder()));
         return started;
     }

@@ -31,11 +31,24 @@ final class Frames {
                     "\\bat"
                         + " (?:\\S*/)?((?:\\w+\\.)*)[\\w$]+\\.[\\w$<>-]+\\(\\w+\\.(?:java|kt|scala):");
 
+    /** The function of a frame, as Python, the JVM and Node.js name it. */
+    private static final Pattern FUNCTION =
+            Pattern.compile("(?:, in|\\bat) (?:\\S*[./])?([\\w$<>]+)(?: ?\\(|$)");
+
+    /** Go names the function in the line before its file. */
+    private static final Pattern GO_FUNCTION = Pattern.compile("(\\w+)\\([^()]*\\)$");
+
     /**
+     * @param function "" if the trace does not name it
      * @param line from 1
      * @param jvmPackage null unless the frame is one of the JVM; "" for the default package
      */
-    record Frame(String file, int line, boolean isOfLibrary, @Nullable String jvmPackage) {
+    record Frame(
+            String file,
+            String function,
+            int line,
+            boolean isOfLibrary,
+            @Nullable String jvmPackage) {
         /**
          * Returns the file of a project that this frame means, or null. The same name is not
          * enough.
@@ -111,17 +124,24 @@ final class Frames {
     static List<Frame> of(String trace) {
         boolean isPython = PYTHON.matcher(trace).find();
         List<Frame> frames = new ArrayList<>();
+        String previous = "";
         for (String line : trace.lines().toList()) {
             Matcher place = (isPython ? PYTHON : OTHER).matcher(line);
             if (place.find() && Integer.parseInt(place.group(2)) > 0) {
                 Matcher jvm = JVM.matcher(line);
+                Matcher function =
+                        place.group(1).endsWith(".go")
+                                ? GO_FUNCTION.matcher(previous)
+                                : FUNCTION.matcher(line);
                 frames.add(
                         new Frame(
                                 place.group(1),
+                                function.find() ? function.group(1) : "",
                                 Integer.parseInt(place.group(2)),
                                 LIBRARY.matcher(line).find(),
                                 jvm.find() ? jvm.group(1).replaceFirst("\\.$", "") : null));
             }
+            previous = line;
         }
         return isPython ? frames.reversed() : frames;
     }

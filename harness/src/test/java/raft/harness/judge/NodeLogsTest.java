@@ -33,8 +33,10 @@ final class NodeLogsTest {
 
         assertThat(read(log, ENDED, "check.um").findings())
                 .containsExactly(
-                        Judgment.violation(Rules.CRASH, "db1 panic: out of order"),
-                        Judgment.violation(Rules.LOG_LINE, "db1 WARN checksum"));
+                        Judgment.violation(Rules.CRASH, "db1 panic: out of order")
+                                .withTrace("panic: out of order\n at x\nWARN checksum\n"),
+                        Judgment.violation(Rules.LOG_LINE, "db1 WARN checksum")
+                                .withTrace("WARN checksum"));
         assertThat(read(log, ENDED).findings()).hasSize(1);
     }
 
@@ -74,6 +76,7 @@ final class NodeLogsTest {
     @Test
     void theUserCanMakeAnyExceptionAViolation() throws IOException {
         assertThat(read(TRACEBACK + "EOFError\n", List.of(), "Traceback").findings())
+                .usingRecursiveFieldByFieldElementComparatorIgnoringFields("trace")
                 .containsExactly(
                         Judgment.violation(
                                 Rules.LOG_LINE,
@@ -89,6 +92,7 @@ final class NodeLogsTest {
                         List.of(new Exit("db1", 0, first.length())));
 
         assertThat(logs.findings())
+                .usingRecursiveFieldByFieldElementComparatorIgnoringFields("trace")
                 .containsExactly(Judgment.violation(Rules.CRASH, "db1 KeyError: 7"));
         assertThat(logs.warnings())
                 .singleElement()

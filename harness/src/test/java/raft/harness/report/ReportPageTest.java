@@ -162,7 +162,7 @@ final class ReportPageTest {
                 .contains("data-failing")
                 .contains("kill-one was ")
                 .containsOnlyOnce("<p>n1 and n2 both led term 2")
-                .contains("data-copy=\"./raft why runs/7\"");
+                .contains("data-copy=\"./raft why " + folder + "\"");
     }
 
     @Test
@@ -242,16 +242,14 @@ final class ReportPageTest {
     }
 
     @Test
-    void commandWithTheFaultsOfTheRunNamesOnlyItsOwnPlan() throws IOException {
+    void theCommandToRepeatNamesTheRunWhereItIsNow() throws IOException {
         Path run = Files.createDirectory(folder.resolve("my run"));
-        Path plan = Files.writeString(run.resolve("plan.json"), "{}");
-        Files.writeString(
-                run.resolve("test.json"),
-                """
-                {"planFile":"a b.json","repeat":"./raft test --plan 'a b.json' --seed 3 -- -v"}
-                """);
+        Files.writeString(run.resolve("plan.json"), "{}");
+        Files.writeString(run.resolve("test.json"), "{\"source\":{}}");
+        Files.writeString(run.resolve("results.json"), "{\"repeat\":\"./raft replay old\"}");
+
         assertThat(Files.readString(ReportPage.write(run)))
-                .contains(Html.text("./raft test --seed 3 --plan '" + plan + "' -- -v"));
+                .contains(Html.text("./raft replay '" + run + "'"));
     }
 
     @Test

@@ -5,19 +5,25 @@ import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryWriter;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.GoalCounts;
+import raft.harness.judge.FindingSignature;
+import raft.harness.judge.Judgment;
+import raft.harness.judge.Rules;
 import raft.harness.plan.Load;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.episodes.ClusterCapabilities;
 import raft.harness.report.Results;
+import raft.harness.why.Signatures;
 
 import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -80,7 +86,7 @@ final class FakeRunner implements Runner {
         Played played = new Played(first, conditions, more.equals(EpisodeSource.NONE));
         ObjectNode results = results(played);
         hasStarted |= !results.path("verdict").asString().equals("error");
-        while (results.path("verdict").asString().equals("valid") && !handle.isFinishing()) {
+        while (goesOn(results, conditions) && !handle.isFinishing()) {
             Scenario next =
                     more.next(
                             new ClusterProgress(
@@ -119,7 +125,7 @@ final class FakeRunner implements Runner {
                         Scenario.members(first.options()),
                         1);
         HistoryWriter.write(run.resolve("history.jsonl"), new History(header, List.of()));
-        results.put("run", run.toString());
+        results.put("run", run.toString()).set("signatures", JSON.valueToTree(signatures(results)));
         return new RunResult(
                 played.scenario,
                 conditions.waived(),
@@ -130,18 +136,46 @@ final class FakeRunner implements Runner {
                 RunResult.Cost.NONE);
     }
 
+    private static boolean goesOn(ObjectNode results, Conditions conditions) {
+        boolean hasOnlyWrongAnswer =
+                results.has("explanation") && results.path("brokenRules").isEmpty();
+        return results.path("verdict").asString().equals("valid")
+                || (hasOnlyWrongAnswer && !conditions.endsAtWrongAnswer());
+    }
+
+    private static List<FindingSignature> signatures(ObjectNode results) {
+        List<Judgment> violations = new ArrayList<>();
+        for (JsonNode broken : results.path("brokenRules")) {
+            violations.add(
+                    Judgment.violation(Rules.named(broken.path("rule").asString()), "")
+                            .withTrace(broken.path("words").asString()));
+        }
+        if (results.has("explanation")) {
+            violations.add(Judgment.violation(Rules.LINEARIZABILITY, ""));
+        }
+        return Signatures.of(
+                violations,
+                results.has("onlyStaleReads") ? results.get("onlyStaleReads").asBoolean() : null);
+    }
+
     private ObjectNode results(Played played) {
         ObjectNode results =
                 JSON.createObjectNode()
                         .put("verdict", "valid")
                         .put("linearizability", "valid")
                         .put("operations", 1);
+        results.putObject("provenFaults");
         Stream.of("reasons", "brokenRules", "gates", "leaders", "faults")
                 .forEach(results::putArray);
         played.scenario
                 .plan()
                 .faults()
-                .forEach(fault -> results.withArray("faults").addObject().put("id", fault.id()));
+                .forEach(
+                        fault ->
+                                results.withArray("faults")
+                                        .addObject()
+                                        .put("id", fault.id())
+                                        .put("injected", "installed"));
         results.putObject("situations");
         bugs.accept(played, results);
         return results;

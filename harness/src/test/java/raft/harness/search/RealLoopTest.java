@@ -13,11 +13,11 @@ import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Promise;
+import raft.harness.judge.FindingKind;
 import raft.harness.judge.Overheard;
 import raft.harness.judge.Readings;
 import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
-import raft.harness.judge.SavedFinding;
 import raft.harness.plan.Scenario;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -60,7 +60,7 @@ final class RealLoopTest {
         public void progress(String line) {}
 
         @Override
-        public void found(Finding finding) {
+        public void found(SavedFinding saved, Finding finding) {
             printed.add(finding);
         }
 
@@ -146,7 +146,7 @@ final class RealLoopTest {
                             }
                         });
 
-        assertThat(totals.findings()).extracting(Finding::kind).containsExactly(Finding.Kind.CRASH);
+        assertThat(totals.findings()).extracting(Finding::kind).containsExactly(FindingKind.CRASH);
     }
 
     @Test
@@ -210,7 +210,7 @@ final class RealLoopTest {
 
         assertThat(totals.findings())
                 .extracting(Finding::kind)
-                .containsExactly(Finding.Kind.BROKEN_RULE, Finding.Kind.STALE_READ);
+                .containsExactly(FindingKind.BROKEN_RULE, FindingKind.STALE_READ);
         assertThat(totals.waived())
                 .containsExactlyInAnyOrder(Promise.FRESH_READS, Promise.DURABILITY);
         assertThat(runner.runs.getLast().scenario().plan().faults())
@@ -330,7 +330,7 @@ final class RealLoopTest {
                                 breaks(Rules.LIVENESS, results);
                             }
                         });
-        assertThat(printed).extracting(Finding::kind).containsExactly(Finding.Kind.STALL);
+        assertThat(printed).extracting(Finding::kind).containsExactly(FindingKind.STALL);
         assertThat(totals.waived()).containsExactly(Promise.PROGRESS);
     }
 
@@ -408,7 +408,7 @@ final class RealLoopTest {
                         });
         assertThat(search(runner, Integer.MAX_VALUE, Duration.ofHours(1)).findings())
                 .extracting(Finding::kind)
-                .contains(Finding.Kind.CRASH);
+                .contains(FindingKind.CRASH);
     }
 
     @Test
@@ -468,7 +468,7 @@ final class RealLoopTest {
         SavedFailure saved =
                 new SavedFailure(
                         failure.seed(),
-                        new SavedFinding(failure.rule(), false),
+                        failure.finding(),
                         SavedFailure.read(
                                 first, failure.seed(), false, new SearchOptions(first.path())));
         assertThat(saved.scenarios().getFirst().plan().faults()).hasSize(1);
@@ -485,7 +485,42 @@ final class RealLoopTest {
                         });
         Deadline far = Deadline.after(Duration.ofHours(1));
         try (var loop = new RealLoop(harder, 3, new SearchOptions(root), first, new Listener())) {
-            assertThat(loop.retry(saved, far, far)).isEqualTo(SavedFailure.Retry.CAME_BACK);
+            assertThat(loop.retry(saved, far, far).retry()).isEqualTo(SavedFailure.Retry.CAME_BACK);
+        }
+    }
+
+    @Test
+    void aFixedLostWriteIsToldFromAStaleRead() throws Exception {
+        search(
+                (run, results) -> {
+                    if (run.faultCount() > 0) {
+                        readsStale(results);
+                        results.put("onlyStaleReads", false);
+                    }
+                });
+        CampaignFolder first = CampaignFolder.newestFirst(root).getFirst();
+        CampaignFolder.Failure lost = first.failures().getFirst();
+        SearchOptions options = new SearchOptions(root);
+        SavedFailure saved =
+                new SavedFailure(
+                        lost.seed(),
+                        lost.finding(),
+                        SavedFailure.read(first, lost.seed(), false, options));
+        Runner fixed =
+                new FakeRunner(
+                        Files.createDirectory(root.resolve("later")),
+                        (run, results) -> {
+                            if (run.faultCount() > 0) {
+                                readsStale(results);
+                            }
+                        });
+        Deadline far = Deadline.after(Duration.ofHours(1));
+
+        try (var loop = new RealLoop(fixed, 3, options, first, new Listener())) {
+            assertThat(saved.words(loop.retry(saved, far, far)))
+                    .endsWith(
+                            "(a lost or wrong write) did not come back this time. Another finding"
+                                    + " showed: a stale read");
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+import raft.harness.judge.FaultTotals;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Overheard;
@@ -17,12 +18,24 @@ import java.util.List;
 final class ReproductionTest {
     private static SimRun.Result pass(Overheard.Reading messages) {
         return new SimRun.Result(
-                Judgment.VALID, 0, 0, 0, 0, List.of(), null, List.of(), false, messages);
+                Judgment.VALID,
+                0,
+                0,
+                0,
+                0,
+                List.of(),
+                null,
+                List.of(),
+                false,
+                messages,
+                null,
+                FaultTotals.NONE);
     }
 
     @Test
     void aReplayIsInconclusiveIfTheSavedRuleWasOff() {
-        Showed showed = new Showed(Simulation.name(), "violation", Readings.VOTE, null, null, null);
+        Showed showed =
+                new Showed(Simulation.name(), "violation", Readings.VOTE, null, null, null, null);
         Reproduction saved =
                 new Reproduction(
                         Scenario.ofSeed(1, 5_000, null), "", Reproduction.Pass.PLAIN, showed);

@@ -12,6 +12,7 @@ import raft.harness.coverage.Coverage;
 import raft.harness.coverage.CoverageSummary;
 import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
+import raft.harness.files.FileTools;
 import raft.harness.judge.Outcome;
 import raft.harness.netns.Namespaces;
 import raft.harness.plan.Scenario;
@@ -52,7 +53,9 @@ final class SearchTest {
                 new SearchListener() {
                     @Override
                     public void print(String line) {
-                        printed.add(line);
+                        if (line.startsWith("Saved failure")) {
+                            printed.add(line);
+                        }
                     }
 
                     @Override
@@ -73,29 +76,25 @@ final class SearchTest {
         long seed = search(wrong, options -> options.firstSeed = 700).failures().getFirst().seed();
 
         SearchResult again = search(wrong, _ -> {});
-        assertThat(printed).singleElement().asString().endsWith(": came back");
+        assertThat(printed).singleElement().asString().endsWith(") came back");
         assertThat(again.failures()).extracting(CampaignFolder.Failure::seed).containsExactly(seed);
 
         assertThat(search(withMajority(MAJORITY), options -> options.count = 1).failures())
                 .isEmpty();
-        assertThat(printed).singleElement().asString().endsWith(": did not come back this time");
+        assertThat(printed).singleElement().asString().endsWith(") did not come back this time");
     }
 
     @Test
     void savedFailuresOfOthersDoNotRun() throws Exception {
         Subject wrong = withMajority("1");
         SearchResult first = search(wrong, _ -> {});
-        Consumer<SearchOptions> brief =
-                options -> {
-                    options.count = 1;
-                    options.isSaved = false;
-                };
+        Consumer<SearchOptions> brief = options -> options.count = 1;
 
         search(TestSubjects.program(TestSubjects.HOME.resolve("examples/raft.py")), brief);
         assertThat(printed).as("of another program").isEmpty();
 
         isTrusted = false;
-        search(wrong, brief);
+        FileTools.deleteTree(search(wrong, brief).folder().path());
         assertThat(printed).as("of another user").isEmpty();
 
         isTrusted = true;

@@ -57,7 +57,7 @@ final class StoredStormTest {
         Files.writeString(file, saved(plan));
         assertThat(PlanFile.read(file, NODES)).isEqualTo(plan);
 
-        Showed showed = new Showed("", "valid", "", null, null, null);
+        Showed showed = new Showed("", "valid", "", null, null, null, null);
         ScenarioFile.write(file, Scenario.ofSeed(1, 1_000).with(plan), showed);
         assertThat(ScenarioFile.read(file).plan()).isEqualTo(plan);
     }

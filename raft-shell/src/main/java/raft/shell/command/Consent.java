@@ -49,6 +49,11 @@ public final class Consent implements InSession {
         refuseIf(refusal(nodes, saved));
     }
 
+    /** Like {@link #require(NodeChoice, Path)}, for options that the user has never tested. */
+    public void require(String options, Path saved) {
+        refuseIf(isGiven ? "" : ask(saved, options));
+    }
+
     /** Returns why the lab may not start the nodes that a file names, or "". */
     public String refusal(NodeChoice nodes, Path saved) {
         return isGiven || OwnPrograms.ofUser().includes(nodes, saved)
@@ -56,7 +61,10 @@ public final class Consent implements InSession {
                 : ask(saved, nodes.words().strip());
     }
 
-    /** Like {@link #require}, for the options of a cluster that is running on this machine. */
+    /**
+     * Like {@link #require(NodeChoice, Path)}, for the options of a cluster that is running on this
+     * machine.
+     */
     public void requireToJoin(String options, Path saved) {
         refuseIf(isGiven || Trust.ofUser().problem(saved).isEmpty() ? "" : ask(saved, options));
     }

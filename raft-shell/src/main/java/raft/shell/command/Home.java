@@ -48,8 +48,8 @@ public final class Home {
      * programs too, so the project must be one that the user trusts.
      */
     public static Path histories() {
-        Path project = projectFile();
-        return project == null || !Trust.ofUser().problem(project).isEmpty()
+        Path project = trustedProjectFile();
+        return project == null
                 ? output().resolve("histories")
                 : project.resolveSibling("histories");
     }
@@ -73,6 +73,12 @@ public final class Home {
             }
         }
         return null;
+    }
+
+    /** Returns the {@link #projectFile} if the user trusts it, otherwise null. */
+    public static @Nullable Path trustedProjectFile() {
+        Path file = projectFile();
+        return file != null && Trust.ofUser().problem(file).isEmpty() ? file : null;
     }
 
     /** Returns the folder for the jar of our node with a planted bug. */

@@ -7,6 +7,8 @@ import raft.harness.plan.NodeChoice;
 import raft.harness.program.Program;
 import raft.harness.report.RunFiles;
 import raft.harness.run.PlantedBug;
+import raft.harness.subject.Choice;
+import raft.harness.subject.Subject;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Decides which programs a saved run may start without {@link Consent}. The owner of the run's
@@ -31,25 +34,49 @@ public record OwnPrograms(Path notes, Path project, Trust trust) {
             Pattern.compile("python[0-9.]*|node|ruby|perl|php|lua|java( -jar)?");
 
     public static OwnPrograms ofUser() {
-        Path options = Home.projectFile();
-        Trust trust = Trust.ofUser();
+        Path options = Home.trustedProjectFile();
         return new OwnPrograms(
                 ProjectFolder.cache().resolve("tested"),
-                options == null || !trust.problem(options).isEmpty()
-                        ? Path.of("").toAbsolutePath()
-                        : options.resolveSibling(""),
-                trust);
+                options == null ? Path.of("").toAbsolutePath() : options.resolveSibling(""),
+                Trust.ofUser());
     }
 
     /** Notes that the user has asked to test these nodes. */
     public void add(NodeChoice nodes) {
+        commands(nodes).forEach(this::add);
+    }
+
+    /** Notes that the user has asked to test this subject in the working folder. */
+    public void add(Subject subject) {
+        Choice choice = subject.choice();
+        add(choice.simulatedNodes());
+        if (!choice.isOwnNode()) {
+            add(command(Path.of("").toAbsolutePath(), subject.arguments(), choice.binArguments()));
+        }
+    }
+
+    private void add(List<String> command) {
         try {
-            for (List<String> command : commands(nodes)) {
-                Files.createDirectories(notes);
-                Files.writeString(note(command), ShellWords.line(command));
-            }
+            Files.createDirectories(notes);
+            Files.writeString(note(command), ShellWords.line(command));
         } catch (IOException e) { // The user will be asked.
         }
+    }
+
+    /** Returns whether the user has tested the subject of these options in this folder. */
+    public boolean wasTested(Path folder, List<String> options, List<String> programArguments) {
+        try {
+            return wasTested(command(folder, options, programArguments));
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static List<String> command(
+            Path folder, List<String> options, List<String> programArguments) {
+        return Stream.of(List.of("in", folder.toString()), options, List.of("--"), programArguments)
+                .flatMap(List::stream)
+                .toList();
     }
 
     /**

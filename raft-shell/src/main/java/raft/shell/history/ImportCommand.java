@@ -15,6 +15,7 @@ import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryIndex;
 import raft.harness.files.FileFormat;
 import raft.harness.files.ShellWords;
+import raft.harness.judge.FaultTotals;
 import raft.harness.judge.Outcome;
 import raft.harness.report.Results;
 import raft.harness.report.Statistics;
@@ -225,7 +226,9 @@ final class ImportCommand implements Callable<Integer> {
                 null,
                 List.of(),
                 null,
-                Map.of());
+                Map.of(),
+                List.of(),
+                FaultTotals.NONE);
     }
 
     private static Results.FaultResult fault(FaultSpan span) {

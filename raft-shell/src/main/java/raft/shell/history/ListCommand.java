@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 @Command(
         name = "list",
         mixinStandardHelpOptions = true,
-        description = "List recorded runs, newest first",
+        description = "List recorded runs and searches, newest first",
         footer = {"Example: raft history list --verdict violation"})
 public final class ListCommand implements Callable<Integer> {
     static final List<String> VERDICTS =
@@ -134,7 +134,7 @@ public final class ListCommand implements Callable<Integer> {
                             run.operations() < 0 ? "-" : Long.toString(run.operations()),
                             time(run.seconds()),
                             (run.plantedBug() == null ? "" : run.plantedBug() + " ")
-                                    + run.faultWords());
+                                    + (run.isSearch() ? searchWords(run) : run.faultWords()));
             out.println(cut(line.stripTrailing(), width));
         }
         if (shown.size() < fittingCount) {
@@ -143,6 +143,10 @@ public final class ListCommand implements Callable<Integer> {
             out.println(fittingCount + " of " + newest.allCount() + " runs");
         }
         return 0;
+    }
+
+    private static String searchWords(RunSummary search) {
+        return "search" + (search.why().isEmpty() ? "" : ": " + search.why());
     }
 
     private boolean fits(RunSummary run) {

@@ -9,6 +9,7 @@ import picocli.CommandLine.Parameters;
 
 import raft.harness.os.OperatingSystem;
 import raft.harness.report.ReportPage;
+import raft.harness.search.SearchPage;
 import raft.shell.command.DurationOption;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -30,7 +31,7 @@ final class OpenCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "RUN",
             defaultValue = "latest",
-            description = "a recorded run (default: latest)")
+            description = "a recorded run or search (default: latest)")
     private String run = "latest";
 
     @Option(
@@ -60,6 +61,36 @@ final class OpenCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        Path search = histories.runs().findSearch(run);
+        Path target = search == null ? writeReport() : writePage(search);
+
+        Path shown = target.toAbsolutePath().normalize();
+        if (histories.json()) {
+            histories
+                    .out()
+                    .println(
+                            JsonMapper.shared()
+                                    .writeValueAsString(Map.of("page", shown.toString())));
+        } else {
+            histories.out().println(shown);
+            if (!noBrowser && !browse(shown)) {
+                histories.err().println("open it in a browser, or run './raft serve'");
+            }
+        }
+        return 0;
+    }
+
+    private Path writePage(Path search) throws IOException {
+        Path target = file == null ? search.resolve("index.html") : file;
+        String html = SearchPage.html(search, target.toAbsolutePath().resolveSibling(""), "");
+        try {
+            return Files.writeString(target, html);
+        } catch (IOException e) {
+            throw Histories.cannotWrite(target, e);
+        }
+    }
+
+    private Path writeReport() throws IOException {
         Path folder = histories.find(run);
         if (!Files.isDirectory(folder)) {
             throw histories.usage(
@@ -81,20 +112,7 @@ final class OpenCommand implements Callable<Integer> {
         } catch (IOException e) {
             throw Histories.cannotWrite(target, e);
         }
-        Path shown = target.toAbsolutePath().normalize();
-        if (histories.json()) {
-            histories
-                    .out()
-                    .println(
-                            JsonMapper.shared()
-                                    .writeValueAsString(Map.of("page", shown.toString())));
-        } else {
-            histories.out().println(shown);
-            if (!noBrowser && !browse(shown)) {
-                histories.err().println("open it in a browser, or run './raft serve'");
-            }
-        }
-        return 0;
+        return target;
     }
 
     /** Opens the page on the desktop. Returns false if that is not possible. */

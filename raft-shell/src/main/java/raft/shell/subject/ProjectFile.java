@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 
 import org.jspecify.annotations.Nullable;
 
+import picocli.CommandLine;
 import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -152,6 +153,39 @@ public final class ProjectFile implements IParameterPreprocessor, InSession {
             user.tookOptions(shown(file) + ": " + summary(words, ignored));
         }
         return false;
+    }
+
+    /**
+     * Returns the file's options that say what is under test, for use in the working folder.
+     *
+     * @throws ParameterException if the file cannot be read
+     */
+    static List<String> subjectWords(Path file) {
+        CommandSpec spec = new CommandLine(new SubjectOptions.All()).getCommandSpec();
+        List<String> words = new ArrayList<>();
+        for (WrittenOption option : options(file, spec)) {
+            String name = option.name().text().replace("--node-image", "--image");
+            OptionSpec known = spec.findOption(name);
+            if (known != null) {
+                requireValues(option, Math.min(1, known.arity().max()), file, spec);
+                words.add(name);
+                option.values()
+                        .forEach(value -> words.add(RelativePaths.withHome(name, value.text())));
+            }
+        }
+        return RelativePaths.rebased(words, file.resolveSibling(""));
+    }
+
+    /** Returns the value that the project's file gives a variable with {@code --env}, or null. */
+    static @Nullable String variable(String name) {
+        Path file = Home.trustedProjectFile();
+        List<String> words = file == null ? List.of() : subjectWords(file);
+        for (int i = words.size() - 1; i > 0; i--) {
+            if (words.get(i - 1).equals("--env") && words.get(i).startsWith(name + "=")) {
+                return words.get(i).substring(name.length() + 1);
+            }
+        }
+        return null;
     }
 
     private static boolean knows(CommandSpec spec, String option) {

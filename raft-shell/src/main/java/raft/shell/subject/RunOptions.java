@@ -118,7 +118,9 @@ public class RunOptions {
     }
 
     private static String inherited(String name) {
-        String value = System.getenv(name);
+        String exported = System.getenv(name);
+        // A command that the lab has printed leaves out the value of a secret.
+        String value = exported == null ? ProjectFile.variable(name) : exported;
         if (value == null) {
             throw new UsageException(
                     "--env %1$s takes its value from your environment, which has none; export %1$s, or write --env %1$s=VALUE"

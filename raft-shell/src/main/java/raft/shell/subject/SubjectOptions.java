@@ -169,12 +169,9 @@ public class SubjectOptions extends RunOptions {
         }
         List<String> words =
                 source.path("arguments").valueStream().map(word -> word.asString("")).toList();
-        All options = new All();
-        new CommandLine(options)
-                .setExpandAtFiles(false)
-                .parseArgs(
-                        RelativePaths.rebased(words, Path.of(source.path("folder").asString("")))
-                                .toArray(String[]::new));
+        All options =
+                parse(RelativePaths.rebased(words, Path.of(source.path("folder").asString(""))));
+
         // A guest starts no nodes, so it does not need their secrets.
         options.environment.values().removeIf(INHERITED::equals);
         Choice choice = options.choice(List.of());
@@ -182,5 +179,17 @@ public class SubjectOptions extends RunOptions {
             consent.accept(ShellWords.line(words));
         }
         return subject(choice);
+    }
+
+    /**
+     * @throws picocli.CommandLine.ParameterException if the words have any other option
+     */
+    static All parse(List<String> words) {
+        All options = new All();
+        new CommandLine(options)
+                .setExpandAtFiles(false)
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .parseArgs(words.toArray(String[]::new));
+        return options;
     }
 }

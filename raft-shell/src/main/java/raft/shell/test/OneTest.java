@@ -9,6 +9,7 @@ import raft.checker.history.TxnStep;
 import raft.harness.cluster.Cluster;
 import raft.harness.files.Secrets;
 import raft.harness.judge.Gate;
+import raft.harness.plan.Policy;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
 import raft.harness.plan.SimOptions;
@@ -20,6 +21,7 @@ import raft.harness.subject.Setup;
 import raft.harness.subject.Subject;
 import raft.shell.command.Home;
 import raft.shell.command.OwnPrograms;
+import raft.shell.subject.SavedSubject;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,7 +34,7 @@ import java.util.function.Supplier;
 /** One run of {@code ./raft test}. */
 final class OneTest {
     /** Asking Git takes too long for each run. */
-    static final Supplier<String> VERSION = Suppliers.memoize(Home::version);
+    private static final Supplier<String> VERSION = Suppliers.memoize(Home::version);
 
     final TestRequest request;
     final Settings settings;
@@ -58,11 +60,19 @@ final class OneTest {
                                 : program.simulated(settings, request.repeated()),
                         program == null
                                 ? null
-                                : new SubjectRun.ProgramOrigin(
-                                        program.words(size, request.repeated()),
-                                        program.files,
-                                        program.replays()),
-                        VERSION.get());
+                                : new SubjectRun.ProgramOrigin(program.words(size), program.files),
+                        request.replayed(),
+                        context(subject));
+    }
+
+    /**
+     * Returns what the runs of a subject save about this command, and notes that the user has asked
+     * to test it.
+     */
+    static SubjectRun.Context context(Subject subject) {
+        OwnPrograms.ofUser().add(subject);
+        return new SubjectRun.Context(
+                VERSION.get(), SavedSubject.optionsFileOf(subject.choice()), false);
     }
 
     /**
@@ -82,23 +92,20 @@ final class OneTest {
         BooleanSupplier isStopped = () -> stop.isRequested() || isOver.getAsBoolean();
         Budget budget = new Budget(checkTime, Runtime.getRuntime().maxMemory() / 2);
         Secrets secrets = subject.choice().nodes().newSecrets();
-        Results results =
-                run.run(
-                        subject.policy(),
-                        setup -> start(setup, stop),
-                        new TestRun.Control(
-                                root,
-                                budget,
-                                progress,
-                                _ -> {},
-                                isStopped,
-                                searchGates,
-                                secrets,
-                                null));
-        if (run.hasScenario()) {
-            OwnPrograms.ofUser().add(subject.choice().simulatedNodes());
-        }
-        return results;
+        return run.run(
+                policy(),
+                setup -> start(setup, stop),
+                new TestRun.Control(
+                        root, budget, progress, _ -> {}, isStopped, searchGates, secrets, null));
+    }
+
+    /** A replay in real time has nothing more to show after a violation. */
+    private Policy policy() {
+        boolean replaysFinding =
+                settings.asked().faults().finding() != null && !subject.isVirtual();
+        return replaysFinding
+                ? subject.policy().with(Policy.Trait.ENDS_AT_VIOLATION, true)
+                : subject.policy();
     }
 
     /**

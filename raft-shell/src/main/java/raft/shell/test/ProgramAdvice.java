@@ -4,34 +4,20 @@ import raft.harness.files.ShellWords;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
 import raft.harness.report.Results;
+import raft.harness.report.ShortPath;
 import raft.harness.subject.Programs;
 
 import java.nio.file.Path;
-import java.util.List;
 
 /** What the user can do next after a test of a program. */
 record ProgramAdvice(Programs tested, Settings settings) {
-    /**
-     * Returns lines that tell the user how to repeat a failed run and, if possible, shrink it.
-     *
-     * @param file the run's scenario
-     */
-    List<String> again(Path file) {
-        String scenario = ShellWords.quoted(file.toString());
-        Double availability = settings.asked().availability();
-        List<String> arguments = tested.choice().binArguments();
-        String again =
-                ShellWords.lab("test")
-                        + bin()
-                        + " --replay "
-                        + scenario
-                        + (availability == null ? "" : " --availability " + availability)
-                        + (arguments.isEmpty() ? "" : " -- " + ShellWords.line(arguments));
-        return tested.isVirtual() && availability == null
-                ? List.of(
-                        "Repeat it, even after changing the program: " + again,
-                        "Make it smaller: " + ShellWords.lab("sim shrink ") + scenario + bin())
-                : List.of("Repeat its faults, even after changing the program: " + again);
+    /** Returns the command that shrinks a failed run, or "" if it has none. */
+    String shrink(Path scenario) {
+        return tested.isVirtual()
+                        && settings.asked().availability() == null
+                        && tested.choice().binArguments().isEmpty()
+                ? ShellWords.lab("sim shrink ") + ShortPath.argument(scenario)
+                : "";
     }
 
     /** Returns advice on how to test more after a valid run, or "". It may have several lines. */

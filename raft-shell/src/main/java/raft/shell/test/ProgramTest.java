@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.bin.ProgramRuns;
 import raft.harness.course.Course;
 import raft.harness.files.ShellWords;
-import raft.harness.judge.SavedFinding;
 import raft.harness.plan.Asked;
 import raft.harness.plan.Chapter;
 import raft.harness.plan.Scenario;
@@ -13,7 +12,6 @@ import raft.harness.plan.Settings;
 import raft.harness.plan.SimOptions;
 import raft.harness.program.Abilities;
 import raft.harness.program.ProgramFiles;
-import raft.harness.search.ScenarioFile;
 import raft.harness.subject.Programs;
 import raft.harness.workload.Workloads;
 
@@ -67,16 +65,6 @@ final class ProgramTest {
                 asked.time(),
                 asked.availability(),
                 asked.waived());
-    }
-
-    /** Returns the scenario of {@code --replay}, or null. */
-    @Nullable Scenario replay() throws IOException {
-        return options.replay == null ? null : ScenarioFile.read(options.replay);
-    }
-
-    /** Returns the violation that the scenario of {@code --replay} showed, or null. */
-    @Nullable SavedFinding replayedFinding() throws IOException {
-        return options.replay == null ? null : ScenarioFile.showed(options.replay).finding();
     }
 
     /** Warns if a program in virtual time answers differently in two runs of one seed. */
@@ -146,22 +134,12 @@ final class ProgramTest {
                 : usual.withNetwork(options.maelstrom.network());
     }
 
-    /** Returns whether the run's scenario comes from a file, so that its seed decides nothing. */
-    boolean replays() {
-        return options.replay != null;
-    }
+    /** Returns the options about the program and its nodes, for test.json. */
+    List<String> words(int nodes) {
 
-    /**
-     * Returns the options about the program and its nodes, for the command that repeats a run.
-     *
-     * @param repeated the scenario that the run repeats, or null
-     */
-    List<String> words(int nodes, @Nullable Scenario repeated) {
         List<String> words = new ArrayList<>(tested.originWords());
         words.addAll(options.maelstrom.words(nodes));
         ShellWords.add(words, "--chapter", chapter);
-        ShellWords.add(words, "--replay", options.replay);
-        ShellWords.add(words, "--search", options.search == null || repeated == null ? null : "1s");
         return words;
     }
 }

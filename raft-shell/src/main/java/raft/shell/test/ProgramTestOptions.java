@@ -18,7 +18,7 @@ final class ProgramTestOptions {
     @Option(
             names = "--replay",
             paramLabel = "FILE",
-            description = "with --bin: repeat a run from its scenario.json")
+            description = "with --bin or --cluster sim: repeat a run from its scenario.json")
     @Nullable Path replay;
 
     @Option(
@@ -38,14 +38,14 @@ final class ProgramTestOptions {
     @Nullable Duration search;
 
     /** Returns what is wrong with the options, or "". */
-    String problem(boolean hasProgram) {
+    String problem(boolean hasProgram, boolean isVirtual) {
         if (search != null && (search.isZero() || replay != null || chapter != null)) {
             return "--search needs a time above 0, and cannot be used with --replay or --chapter";
         }
         if (!hasProgram) {
             return !maelstrom.arguments.isEmpty()
                     ? "unexpected argument '" + maelstrom.arguments.getFirst() + "'"
-                    : maelstrom.isGiven() || replay != null || chapter != null
+                    : maelstrom.isGiven() || (replay != null && !isVirtual) || chapter != null
                             ? "--replay, --chapter and the options of Maelstrom need --bin PROGRAM"
                             : "";
         }

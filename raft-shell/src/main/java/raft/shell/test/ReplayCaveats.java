@@ -2,8 +2,8 @@ package raft.shell.test;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Overheard;
-import raft.harness.judge.SavedFinding;
 import raft.harness.plan.Asked;
 
 import java.util.List;
@@ -14,7 +14,7 @@ final class ReplayCaveats {
 
     /** Returns what one valid run has left unchecked, if it repeats a saved plan. */
     static List<String> ofRun(Asked.Faults faults, Overheard.@Nullable Reading messages) {
-        SavedFinding finding = faults.finding();
+        FindingSignature finding = faults.finding();
         if (finding != null) {
             String caveat = finding.caveat(messages);
             return caveat.isEmpty() ? List.of() : List.of(caveat);
@@ -29,12 +29,18 @@ final class ReplayCaveats {
                         + ".");
     }
 
-    /** Returns the last words of a command whose runs have all passed. */
-    static String ofPlan(int runCount) {
+    /**
+     * Returns the last words of a command whose runs have all passed.
+     *
+     * @param isReplay whether the user has typed {@code replay}, which has other options
+     */
+    static String ofPlan(int runCount, boolean isReplay) {
         String passes =
                 runCount == 1 ? "One pass of a plan proves" : runCount + " passes of a plan prove";
         return passes
-                + " little: a bug may need another timing of the same faults. Raise --test-count,"
-                + " or test without --plan.";
+                + " little: a bug may need another timing of the same faults. "
+                + (isReplay
+                        ? "Raise --budget, or search again."
+                        : "Raise --test-count, or test without --plan.");
     }
 }

@@ -2,15 +2,17 @@ package raft.shell.test;
 
 import com.google.common.base.Suppliers;
 
+import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine;
 
-import raft.harness.search.CampaignFolder;
 import raft.harness.search.Finding;
+import raft.harness.search.SavedFinding;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
 import raft.harness.subject.Subject;
 import raft.shell.command.Home;
-import raft.shell.command.OwnPrograms;
+import raft.shell.command.OutputForm;
 import raft.shell.command.ProgressLine;
 import raft.shell.command.Trust;
 
@@ -26,21 +28,21 @@ final class SearchConsole implements SearchListener, AutoCloseable {
     private final CommandLine command;
     private final BooleanSupplier stopped;
     private final ProgressLine progress;
-    private final boolean printsFindings;
+    private final OutputForm form;
     private long nextProgressNanos = System.nanoTime();
 
-    SearchConsole(CommandLine command, BooleanSupplier stopped, boolean printsFindings) {
+    SearchConsole(CommandLine command, BooleanSupplier stopped, OutputForm form) {
         this.command = command;
         this.stopped = stopped;
-        this.printsFindings = printsFindings;
+        this.form = form;
         this.progress = ProgressLine.onStandardError(command.getErr(), "");
     }
 
     /** Returns the default options, and notes that the user has asked to test these nodes. */
     static SearchOptions options(Subject subject, Path root) {
-        OwnPrograms.ofUser().add(subject.choice().simulatedNodes());
+
         SearchOptions options = new SearchOptions(root);
-        options.labVersion = OneTest.VERSION.get();
+        options.context = OneTest.context(subject);
         options.labCommit = COMMIT.get();
         return options;
     }
@@ -60,25 +62,17 @@ final class SearchConsole implements SearchListener, AutoCloseable {
     }
 
     @Override
-    public void found(Finding finding) {
-        if (printsFindings) {
+    public void found(SavedFinding saved, @Nullable Finding recorded) {
+        if (form == OutputForm.TEXT) {
             progress.clear();
-            SearchReport.print(finding, command);
+            FindingView.print(saved, recorded, command);
         }
     }
 
     @Override
     public synchronized void print(String line) {
         progress.clear();
-        SimOutput.print(command.getOut(), line);
-    }
-
-    @Override
-    public void failed(CampaignFolder.Failure failure) {
-        if (printsFindings) {
-            SearchReport.lines(failure, COMMIT.get(), Runtime.version().toString())
-                    .forEach(this::print);
-        }
+        SearchReport.say(form == OutputForm.TEXT ? command.getOut() : command.getErr(), "", line);
     }
 
     @Override

@@ -1,112 +1,39 @@
 package raft.shell.test;
 
-import picocli.CommandLine;
-
 import raft.harness.coverage.Coverage;
 import raft.harness.coverage.CoverageSummary;
+import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.Promise;
 import raft.harness.files.ShellWords;
-import raft.harness.plan.Scenario;
+import raft.harness.judge.CoverageTotals;
 import raft.harness.plan.episodes.OutlineAgenda;
-import raft.harness.report.Explained;
 import raft.harness.report.FirstWords;
-import raft.harness.report.Results;
 import raft.harness.report.ShortPath;
 import raft.harness.report.Summary;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.ClusterResults;
-import raft.harness.search.Finding;
-import raft.harness.search.Precondition;
+import raft.harness.search.CoverageAdvisor;
 import raft.harness.search.RunResult;
+import raft.harness.search.SavedFinding;
 import raft.harness.search.SearchResult;
+import raft.harness.search.SearchTotals;
 import raft.harness.search.SearchVerdict;
-import raft.harness.search.Showed;
 import raft.harness.shards.ShardFolders;
-import raft.harness.why.Inquiry;
-import raft.shell.view.DiagnosisView;
 import raft.shell.view.TextLines;
 
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
+import java.util.Map;
 
-/** The text of a search: its findings, what it has covered, and its verdict. */
+/** The end of a search: a list of its findings, what it has covered, and its verdict. */
 final class SearchReport {
-    private static final int FAULTS_SHOWN_MAX = 12;
-
     private SearchReport() {}
-
-    static void print(Finding finding, CommandLine command) {
-        PrintWriter out = command.getOut();
-        out.println();
-        out.println("Finding: " + finding.title());
-        Explained explained = TestOutput.explained(finding.run().results(), command.getErr());
-        if (explained == null) {
-            say(out, "  ", finding.words());
-            if (finding.isOfStart()) {
-                say(out, "  ", Inquiry.DURING_START);
-            }
-        } else {
-            DiagnosisView view = new DiagnosisView(explained.diagnosis(), columns() - 2);
-            Stream.concat(view.firstScreen().stream(), view.rawProof().stream())
-                    .forEach(line -> out.println(("  " + line).stripTrailing()));
-            out.println();
-        }
-        printFaults(finding, out);
-        if (finding.preconditions().contains(Precondition.WRONG_CLOCK)
-                && finding.kind() == Finding.Kind.STALE_READ) {
-            say(
-                    out,
-                    "  ",
-                    "One node's clock ran too slowly. Leases may assume a bound on that; if yours"
-                            + " do, add --waive wrong-clocks.");
-        }
-        out.println("  To explain: " + finding.explain());
-        out.println(
-                (finding.repeatsFast()
-                                ? "  To repeat with fast clocks: "
-                                : "  To repeat at true speed: ")
-                        + finding.repeat());
-        out.println();
-        out.flush();
-    }
-
-    static List<String> lines(CampaignFolder.Failure failure, String commit, String java) {
-        List<String> lines =
-                new ArrayList<>(List.of("seed " + failure.seed() + ": " + failure.scenario()));
-        failure.what().lines().forEach(line -> lines.add("  " + line));
-        lines.add(
-                "  repeat it: %s   (commit %s, java %s)".formatted(failure.repeat(), commit, java));
-
-        return lines;
-    }
-
-    /** Prints the failures of merged shards, and where their files are now. */
-    static void printFailures(SearchResult merged, PrintWriter out) {
-        CampaignFolder.Parameters search = merged.parameters();
-        merged.failures()
-                .forEach(one -> lines(one, search.commit(), search.java()).forEach(out::println));
-        for (CampaignFolder.Failure failure : merged.firstOfEachRule()) {
-            long seed = failure.seed();
-            if (Files.exists(merged.folder().plan(seed))) {
-                out.println(
-                        "the plan of seed "
-                                + seed
-                                + " for --plan: "
-                                + ShortPath.of(merged.folder().plan(seed)));
-            }
-            Path file = merged.folder().scenario(seed);
-            if (Files.exists(file)) {
-                out.println("seed " + seed + " shrunk:");
-                out.println(
-                        "  ./raft sim replay " + ShortPath.argument(file) + search.nodes().words());
-            }
-        }
-    }
 
     private static String words(ClusterResults.Unconfirmed one) {
         return "Not counted: "
@@ -127,7 +54,7 @@ final class SearchReport {
     }
 
     /** Returns what a search has checked and reached. */
-    static List<String> coverage(SearchResult result) {
+    private static List<String> coverage(SearchResult result) {
         List<String> lines = new ArrayList<>(result.totals().messages().lines());
         Coverage coverage = result.totals().coverage();
         if (coverage != null) {
@@ -141,14 +68,23 @@ final class SearchReport {
         return lines;
     }
 
-    /** Returns the findings of a search in real time, its coverage, and its verdict. */
-    static List<String> conclusion(SearchResult result, ClusterResults clusters) {
+    /** Returns the findings of a search, its coverage, and its verdict. */
+    static List<String> conclusion(SearchResult result) throws IOException {
         List<String> lines = new ArrayList<>();
-        for (Finding finding : clusters.findings()) {
-            lines.add(
-                    "Finding %d: %s (%s)"
-                            .formatted(lines.size() + 1, finding.title(), finding.rule()));
+        for (SavedFinding finding : result.folder().findings().read()) {
+            String seeds = finding.count() > 1 ? ", in " + finding.count() + " seeds" : "";
+            lines.add("Finding %d: %s%s".formatted(lines.size() + 1, finding.title(), seeds));
         }
+        lines.addAll(
+                result.clusters() == null
+                        ? endOfSeeds(result)
+                        : endOfClusters(result, result.clusters()));
+        return lines;
+    }
+
+    private static List<String> endOfClusters(SearchResult result, ClusterResults clusters) {
+        List<String> lines = new ArrayList<>();
+
         clusters.failures().forEach(run -> lines.add(words(run)));
         clusters.unconfirmed().forEach(one -> lines.add(words(one)));
         lines.addAll(coverage(result));
@@ -158,7 +94,11 @@ final class SearchReport {
                     "Interrupted Raft's operations in %d of %d ways."
                             .formatted(outlines.playedCount(), outlines.knownCount()));
         }
-        if (outlines.lacksSnapshots()) {
+        Coverage coverage = result.totals().coverage();
+        if (outlines.lacksSnapshots()
+                && coverage != null
+                && coverage.remedy(CoverageGoal.SNAPSHOT)
+                        .equals(CoverageAdvisor.FREQUENT_SNAPSHOTS)) {
             lines.add(
                     "A node missed %d writes, and the lab saw no snapshot. If your Raft has snapshots, lower their threshold to about 50 entries."
                             .formatted(OutlineAgenda.SNAPSHOT_WRITES_MAX));
@@ -175,32 +115,35 @@ final class SearchReport {
         return lines;
     }
 
-    /**
-     * Prints the end of a search.
-     *
-     * @param why the command that explains the newest failure in virtual time
-     */
-    static void printEnd(SearchResult result, boolean hasLimit, String why, PrintWriter out) {
-        if (result.clusters() != null) {
-            SimOutput.printWrapped(out, conclusion(result, result.clusters()));
-            return;
-        }
-        SimOutput.printWrapped(out, coverage(result));
+    private static List<String> endOfSeeds(SearchResult result) {
+        List<String> lines = new ArrayList<>(coverage(result));
         if (result.lacksSituations()) {
-            out.println(
+            lines.add(
                     "some situations never occurred, although this many seeds should reach all of"
                             + " them");
         }
         if (!result.missing().isEmpty()) {
-            out.println(ShardFolders.words(result.missing()));
+            lines.add(ShardFolders.words(result.missing()));
+        }
+        lines.add(result.totals().words());
+        return lines;
+    }
+
+    /**
+     * @param hasLimit whether the user has said when the search ends
+     */
+    static void printEnd(SearchResult result, boolean hasLimit, PrintWriter out)
+            throws IOException {
+        SimOutput.printWrapped(out, conclusion(result));
+        if (result.clusters() != null) {
+            return;
         }
         CampaignFolder.Parameters search = result.parameters();
-        boolean isEarly =
-                !hasLimit
-                        && !result.failures().isEmpty()
-                        && result.totals().seedCount() < search.count() / search.shard().of();
-        out.println(
-                result.totals().words() + (isEarly ? "; stopped early, use --count for more" : ""));
+        if (!hasLimit
+                && !result.failures().isEmpty()
+                && result.totals().seedCount() < search.count() / search.shard().of()) {
+            out.println("The search stopped early; use --count for more.");
+        }
         if (!result.neverSucceeded().isEmpty()) {
             String workload =
                     search.workload() == null
@@ -218,71 +161,34 @@ final class SearchReport {
                             + search.nodes().words());
         }
         out.println("Saved in " + ShortPath.of(result.folder().path()));
-        if (!result.failures().isEmpty()) {
-            // A failure in real time cannot be replayed, so only its own run explains it.
-            CampaignFolder.Failure first = result.failures().getFirst();
-            out.println(
-                    "To explain: "
-                            + (Showed.REAL_TIME.equals(first.simulation())
-                                    ? first.explain()
-                                    : why));
-        }
         out.flush();
     }
 
-    private static void printFaults(Finding finding, PrintWriter out) {
-        Scenario scenario = finding.run().scenario();
-        List<Results.FaultResult> begun = finding.faults();
-        int count =
-                finding.failedCount() > 0 && !begun.isEmpty()
-                        ? scenario.plan().faults().size() / finding.rounds()
-                        : begun.size();
-        say(
-                out,
-                "  ",
-                (count == 0
-                                ? "A run without faults"
-                                : "A plan of " + count + (count == 1 ? " fault" : " faults"))
-                        + " on "
-                        + scenario.options().nodeCount()
-                        + (scenario.options().nodeCount() == 1 ? " node" : " nodes")
-                        + (finding.rounds() > 1 && count > 0
-                                ? ", played " + finding.rounds() + " times in a row,"
-                                : "")
-                        + (finding.failedCount() > 0
-                                ? " failed in "
-                                        + finding.failedCount()
-                                        + " of "
-                                        + finding.runCount()
-                                        + " runs"
-                                : " failed")
-                        + (finding.run().topSpeed() > 1
-                                ? ", with clocks at up to "
-                                        + finding.run().topSpeed()
-                                        + " times their speed."
-                                : ", at true speed."));
-        if (finding.failedCount() == 0 && finding.runCount() > 0) {
-            say(
-                    out,
-                    "  ",
-                    "It did not happen again in "
-                            + finding.runCount()
-                            + (finding.runCount() == 1 ? " try" : " tries")
-                            + " on new clusters, so it needs the long past of its cluster, or"
-                            + " rare timing.");
+    /** Prints a line of JSON for each finding, and a last one for the whole search. */
+    static void printJson(SearchResult result, PrintWriter out, PrintWriter err)
+            throws IOException {
+        List<SavedFinding> findings = result.folder().findings().read();
+        findings.forEach(finding -> out.println(TestOutput.json(finding, err)));
+        SearchTotals totals = result.totals();
+        ObjectNode json =
+                JsonMapper.shared()
+                        .createObjectNode()
+                        .put("verdict", result.outcome().label())
+                        .put("search", result.folder().path().toString())
+                        .put("findings", findings.size())
+                        .put("seeds", totals.seedCount())
+                        .put("seconds", totals.seconds())
+                        .putPOJO("provenFaults", totals.provenFaults())
+                        .putPOJO(
+                                "situations",
+                                totals.coverage() == null
+                                        ? Map.of()
+                                        : totals.coverage().goals().byLabel());
+        if (totals.messages().orNull() != null) {
+            json.putPOJO(CoverageTotals.FIELD, totals.messages());
         }
-        if (count <= FAULTS_SHOWN_MAX) {
-            for (Results.FaultResult fault : begun.stream().limit(count).toList()) {
-                out.println(
-                        TextLines.fit(
-                                String.format(
-                                        Locale.ROOT,
-                                        "    %5.1f s  %s",
-                                        fault.askedMillis() / 1e3,
-                                        fault.action()),
-                                columns()));
-            }
-        }
+        out.println(json);
+        out.flush();
     }
 
     /** Returns the verdict of a search, in one line. */

@@ -10,8 +10,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-import raft.harness.files.ShellWords;
-import raft.harness.report.ShortPath;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.Search;
 import raft.harness.search.SearchOptions;
@@ -24,6 +22,7 @@ import raft.shell.command.ClusterKind;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
 import raft.shell.command.InSession;
+import raft.shell.command.OutputForm;
 import raft.shell.command.SecondsOption;
 import raft.shell.live.Session;
 import raft.shell.subject.ProgramOptions;
@@ -137,6 +136,13 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
             description = "where to save failures (default: histories)")
     @Nullable Path store;
 
+    @Option(
+            names = {"-o", "--output"},
+            defaultValue = "text",
+            paramLabel = "text|json",
+            description = "format of the result (default: text)")
+    OutputForm output = OutputForm.TEXT;
+
     @Mixin SubjectOptions tested = new SubjectOptions();
 
     @Mixin WaiveOption waive = new WaiveOption();
@@ -164,7 +170,7 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
     /** A file for an earlier release may name faults or a plan that only {@code test} has. */
     @Override
     public boolean takes(String option) {
-        return !Set.of("--faults", "--plan").contains(option);
+        return !Set.of("--faults", "--plan", "--output").contains(option);
     }
 
     /** In a project of containers, {@code sim run} still simulates our own node. */
@@ -200,8 +206,11 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
                         ? Stopping.bySignal(command.getErr())
                         : new Stopping(session, () -> status)) {
             SearchResult result;
-            try (var console = new SearchConsole(command, stop::isRequested, true)) {
+            try (var console = new SearchConsole(command, stop::isRequested, output)) {
                 result = Search.run(subject, options, console);
+            }
+            if (isGiven("--print-results")) {
+                result.folder().findings().packRuns();
             }
             return shards.ended(result.folder().path(), conclude(result));
         }
@@ -272,18 +281,24 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
 
     private int merge(Path root, ShardFolders parts) throws IOException {
         SearchResult merged = CampaignFolder.merge(root, parts);
-        SearchReport.printFailures(merged, spec.commandLine().getOut());
+        if (output == OutputForm.TEXT) {
+            merged.folder()
+                    .findings()
+                    .read()
+                    .forEach(finding -> FindingView.print(finding, null, spec.commandLine()));
+        }
         return conclude(merged);
     }
 
-    private int conclude(SearchResult result) {
+    private int conclude(SearchResult result) throws IOException {
         status = result.outcome().exitStatus();
-        Path named = store == null && session != null ? session.store() : store;
-        String why =
-                ShellWords.lab("why")
-                        + (named == null ? "" : " --store " + ShortPath.argument(named));
+        CommandLine command = spec.commandLine();
         boolean hasLimit = count != null || budget > 0 || shards.failFast || !shards.isLocal();
-        SearchReport.printEnd(result, hasLimit, why, spec.commandLine().getOut());
+        SearchReport.printEnd(
+                result, hasLimit, output == OutputForm.TEXT ? command.getOut() : command.getErr());
+        if (output == OutputForm.JSON) {
+            SearchReport.printJson(result, command.getOut(), command.getErr());
+        }
         return status;
     }
 

@@ -13,6 +13,7 @@ import picocli.CommandLine.Spec;
 import raft.harness.course.Course;
 import raft.harness.docker.engine.EngineException;
 import raft.harness.files.FileTools;
+import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Gate;
 import raft.harness.plan.Asked;
 import raft.harness.plan.Scenario;
@@ -21,13 +22,14 @@ import raft.harness.plan.Settings;
 import raft.harness.plan.episodes.OutlinePosition;
 import raft.harness.report.Comparison;
 import raft.harness.report.Results;
-import raft.harness.search.ClusterResults;
+import raft.harness.search.SavedFinding;
 import raft.harness.search.ScenarioFile;
 import raft.harness.search.Search;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.SearchResult;
 import raft.harness.search.SearchTotals;
+import raft.harness.search.Showed;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
@@ -147,6 +149,7 @@ public final class TestCommand
     private @Nullable Session session;
     private String fromFile = "";
 
+    private boolean isReplay;
     private boolean isLastTest;
     private @Nullable SearchTotals searched;
     private List<Gate> searchGates = List.of();
@@ -160,6 +163,11 @@ public final class TestCommand
     @Override
     public void tookOptions(String line) {
         fromFile = line;
+    }
+
+    /** Makes the tests tries of one saved run, so that an inconclusive one does not end them. */
+    public void setReplay() {
+        isReplay = true;
     }
 
     @Override
@@ -191,7 +199,11 @@ public final class TestCommand
     /** Checks the options, and returns what they ask for. */
     TestRequest request() {
         try {
-            Subject subject = subject(tested.choice(programs.maelstrom.arguments));
+            Choice choice = tested.choice(programs.maelstrom.arguments);
+            Path file = programs.replay;
+            boolean simulates = file != null && choice.bug() != null && choice.leavesClusterOpen();
+            Subject subject =
+                    subject(simulates ? choice.withCluster(ClusterKind.SIM.toString()) : choice);
             ProgramTest program =
                     subject instanceof Programs bin ? new ProgramTest(bin, programs) : null;
             List<String> members = members(subject);
@@ -200,11 +212,21 @@ public final class TestCommand
                 asked =
                         program.interpret(
                                 load.looksPrinted(seed) ? asked.inEarlierRelease() : asked);
-                asked = asked.withFinding(program.replayedFinding());
             }
-            TestRequest request = new TestRequest(subject, program, members, asked, null);
-            Scenario replayed = program == null ? null : program.replay();
-            return validate(replayed == null ? request : request.repeating(replayed));
+            if (file == null || (program == null && !subject.isVirtual())) {
+                return validate(new TestRequest(subject, program, members, asked, null, null));
+            }
+            Scenario replayed = ScenarioFile.read(file);
+            Showed showed = ScenarioFile.showed(file);
+            // Our own node would pass, which says nothing about that program.
+            require(
+                    program != null || showed.nodes() == null || showed.nodes().bin() == null,
+                    file + " is the run of a program; name it with --bin");
+            asked = asked.withFinding(showed.finding());
+            return validate(
+                    new TestRequest(subject, program, members, asked, null, file)
+                            .repeating(replayed));
+
         } catch (IllegalArgumentException | IOException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }
@@ -255,7 +277,7 @@ public final class TestCommand
         if (against != null) {
             var _ = Subjects.of(choice.against(against), LabFiles.HERE);
         }
-        String problem = programs.problem(request.program() != null);
+        String problem = programs.problem(request.program() != null, request.subject().isVirtual());
         require(problem.isEmpty(), problem);
         String refusal = request.subject().whyNot(request.asked().workload());
         if (request.program() != null && !refusal.isEmpty()) {
@@ -275,13 +297,15 @@ public final class TestCommand
     }
 
     /** Runs the tests of {@code --test-count}, until one is not valid. */
-    private void runAll(TestRequest given, Stopping stop) throws IOException, InterruptedException {
+    private void runAll(TestRequest request, Stopping stop)
+            throws IOException, InterruptedException {
         long firstSeed =
                 seed == null ? new SplittableRandom().nextLong(1, 1_000_000_000) : seed.number();
-        TestRequest request = search(given, firstSeed, stop::isRequested);
-        if (request == null) {
+        if (searchFinds(request, firstSeed, stop::isRequested)) {
             return;
         }
+        int passCount = 0;
+
         for (int done = 0; done < testCount; done++) {
             if (testCount > 1) {
                 tell((done == 0 ? "" : "\n") + "test " + (done + 1) + " of " + testCount);
@@ -293,7 +317,9 @@ public final class TestCommand
             if (against != null && !stop.isRequested()) {
                 compare(test, results, against, stop);
             }
-            if (status != ExitStatus.VALID) {
+            if (status == ExitStatus.VALID) {
+                passCount++;
+            } else if (!isReplay || status != ExitStatus.UNKNOWN) {
                 return;
             }
             if (stop.isRequested() && !isLastTest) {
@@ -301,18 +327,26 @@ public final class TestCommand
                         "interrupted after " + (done + 1) + " of " + testCount + " tests");
             }
         }
-        if (request.asked().faults().planFile() != null) {
-            printer().printCaveats(List.of(ReplayCaveats.ofPlan(testCount)));
+        boolean mayDiffer =
+                request.asked().faults().planFile() != null
+                        || (isReplay && !request.subject().isVirtual());
+        if (passCount > 0 && mayDiffer) {
+            status = ExitStatus.VALID;
+            printer().printCaveats(List.of(ReplayCaveats.ofPlan(passCount, isReplay)));
         }
     }
 
-    /** Returns the test that follows a search, or null if its finding has been printed instead. */
-    @Nullable TestRequest search(TestRequest request, long firstSeed, BooleanSupplier stopped)
+    /**
+     * Runs the search of {@code --search}. Returns whether it has printed findings, which replace
+     * the test.
+     */
+    private boolean searchFinds(TestRequest request, long firstSeed, BooleanSupplier stopped)
             throws IOException, InterruptedException {
         Duration budget = programs.search;
         if (budget == null) {
-            return request;
+            return false;
         }
+
         Subject subject = request.subject();
 
         subject.prepare(request.members());
@@ -327,67 +361,36 @@ public final class TestCommand
         options.firstSeed = firstSeed;
         options.budget = budget;
         // In a night, a known bug must not hide the next one.
-        options.failsFast = subject.isVirtual() || OutlinePosition.read(root()) == null;
-        options.isSaved = false;
+        options.failsFast = OutlinePosition.read(root()) == null;
+        options.isOfTest = true;
         if (subject.isVirtual()) {
             options.jobs = Runtime.getRuntime().availableProcessors();
             options.shrinking = Duration.ZERO;
         }
         SearchResult result;
-        try (var console =
-                new SearchConsole(
-                        spec.commandLine(),
-                        stopped,
-                        output != OutputForm.JSON && !subject.isVirtual())) {
+        try (var console = new SearchConsole(spec.commandLine(), stopped, output)) {
             result = Search.run(subject, options, console);
         }
         searched = result.totals();
-        ClusterResults clusters = result.clusters();
-        if (clusters == null) {
-            return firstFailed(request, result);
-        }
-        if (clusters.findings().isEmpty()) {
-            printer().tellWrapped(SearchReport.conclusion(result, clusters));
-            searchGates = clusters.verdict().failedGates();
-            if (clusters.sample() != null) {
-                FileTools.deleteTree(clusters.sample().folder());
+        List<SavedFinding> findings =
+                result.folder().findings().read().stream().filter(SavedFinding::hasRun).toList();
+        if (findings.isEmpty()) {
+            printer().tellWrapped(SearchReport.conclusion(result));
+            searchGates = result.failedGates();
+            if (result.clusters() != null && result.clusters().sample() != null) {
+                FileTools.deleteTree(result.clusters().sample().folder());
             }
-            return request;
+            return false;
         }
         status = ExitStatus.VIOLATION;
         if (output == OutputForm.JSON) {
             printer()
                     .printFindings(
-                            options.failsFast
-                                    ? clusters.findings().subList(0, 1)
-                                    : clusters.findings(),
-                            result.totals());
+                            options.failsFast ? findings.subList(0, 1) : findings, result.totals());
         } else {
-            SimOutput.printWrapped(
-                    spec.commandLine().getOut(), SearchReport.conclusion(result, clusters));
+            SimOutput.printWrapped(spec.commandLine().getOut(), SearchReport.conclusion(result));
         }
-        return null;
-    }
-
-    /** A failure in virtual time runs again, to get its report. */
-    private TestRequest firstFailed(TestRequest request, SearchResult result) throws IOException {
-        printer().tellWrapped(SearchReport.coverage(result));
-        String count = "searched " + result.totals().seedCount() + " seeds; ";
-        if (result.failures().isEmpty()) {
-            tell(count + "none failed");
-            return request;
-        }
-        long failed = result.failures().getFirst().seed();
-        tell(count + "seed " + failed + " failed, and runs again");
-        searchGates =
-                List.of(
-                        new Gate(
-                                "search",
-                                false,
-                                "seed "
-                                        + failed
-                                        + " failed in the search, but not in its repetition"));
-        return request.repeating(ScenarioFile.read(result.folder().wholeScenario(failed)));
+        return true;
     }
 
     private Path root() {
@@ -473,7 +476,11 @@ public final class TestCommand
                         : runBesideOthers(test, root, stop);
         // With --chapter, the chapter's check has already failed. This run only shows the failure.
         status = programs.checksChapter() ? ExitStatus.VIOLATION : ExitStatus.of(results.verdict());
-        printer().print(test, results, status, isLastTest, searched);
+        printer().print(test, results, status, isLastTest && !isReplay, searched);
+        FindingSignature saved = test.settings.asked().faults().finding();
+        if (saved != null && !saved.otherFinding(results.signatures()).isEmpty()) {
+            printer().printCaveats(List.of(saved.otherFinding(results.signatures())));
+        }
         if (status == ExitStatus.VALID) {
             printer()
                     .printCaveats(

@@ -9,23 +9,26 @@ import raft.harness.coverage.CoverageSummary;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.GoalCounts;
 import raft.harness.faults.Promise;
+import raft.harness.files.FileFormat;
 import raft.harness.files.ShellWords;
 import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.Settings;
 import raft.harness.report.Comparison;
 import raft.harness.report.Explained;
+import raft.harness.report.RepeatCommand;
 import raft.harness.report.Results;
-import raft.harness.report.ShortPath;
+import raft.harness.report.RunFiles;
 import raft.harness.report.Summary;
 import raft.harness.search.CoverageAdvisor;
-import raft.harness.search.Finding;
+import raft.harness.search.SavedFinding;
 import raft.harness.search.ScenarioFile;
 import raft.harness.search.SearchTotals;
 import raft.harness.subject.Subject;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.OutputForm;
 import raft.shell.live.Session;
+import raft.shell.subject.SavedSubject;
 import raft.shell.view.ExplanationView;
 import raft.shell.view.TextLines;
 
@@ -33,6 +36,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,11 +84,12 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
         PrintWriter out = command.getOut();
         ProgramTest program = test.request.program();
         if (form == OutputForm.JSON) {
-            printJson(
-                    results,
-                    searched,
-                    CoverageTotals.of(results.messages()),
-                    searched == null ? null : Finding.nameOf(results));
+            ObjectNode json = json(results, searched, CoverageTotals.of(results.messages()));
+            if (searched != null && !results.signatures().isEmpty()) {
+                json.put("finding", results.signatures().getFirst().words());
+            }
+            out.println(json);
+
         } else {
             Explained explained = explained(results, command.getErr());
             int width = columns();
@@ -100,10 +105,12 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
                     program == null ? null : new ProgramAdvice(program.tested, test.settings);
             Path run = Path.of(results.run());
             if (status == ExitStatus.VIOLATION) {
-                if (advice != null) {
-                    advice.again(run.resolve(ScenarioFile.NAME)).forEach(out::println);
+                String shrink = advice == null ? "" : advice.shrink(run.resolve(ScenarioFile.NAME));
+                if (!shrink.isEmpty()) {
+                    out.println("Make it smaller: " + shrink);
                 }
-                out.println("To explain: " + ShellWords.lab("why ") + ShortPath.argument(run));
+                out.println("To explain: " + RepeatCommand.explaining(run));
+
                 if (Boolean.TRUE.equals(results.onlyStaleReads())
                         && results.brokenRules().isEmpty()
                         && isOfUser(test.request.subject())) {
@@ -146,12 +153,19 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
         out.flush();
     }
 
-    /** Returns null unless the run has a violation. A bug in the explanation must not hide that. */
-    static @Nullable Explained explained(Results results, PrintWriter err) {
+    private static @Nullable Explained explained(Results results, PrintWriter err) {
+        return results.verdict().equals(Outcome.VIOLATION.label())
+                ? explained(Path.of(results.run()), err)
+                : null;
+    }
+
+    /**
+     * Explains a run with a violation, or returns null. A bug in the explanation must not hide
+     * that.
+     */
+    static @Nullable Explained explained(Path run, PrintWriter err) {
         try {
-            return results.verdict().equals(Outcome.VIOLATION.label())
-                    ? Explained.of(Path.of(results.run()))
-                    : null;
+            return Explained.of(run);
         } catch (RuntimeException e) {
             err.println("raft: the explanation crashed, please report it: " + e);
             return null;
@@ -181,43 +195,65 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
         return !subject.choice().isOwnNode() && subject.choice().system() == null;
     }
 
-    /**
-     * @param ofTest what the messages have shown after the search
-     */
-    private void printJson(
-            Results results,
-            @Nullable SearchTotals searched,
-            CoverageTotals ofTest,
-            @Nullable String finding) {
+    private ObjectNode json(
+            Results results, @Nullable SearchTotals searched, CoverageTotals ofTest) {
         ObjectNode json = JsonMapper.shared().valueToTree(results);
-        if (finding != null) {
-            json.put("finding", finding);
-        }
-        Explained explained = explained(results, command.getErr());
+        addDiagnosis(json, explained(results, command.getErr()));
+        addTotals(json, searched, ofTest);
+        return json;
+    }
+
+    private static void addDiagnosis(ObjectNode json, @Nullable Explained explained) {
         if (explained != null) {
             json.set("diagnosis", JsonMapper.shared().valueToTree(explained.diagnosis()));
         }
+    }
+
+    /**
+     * @param ofTest what the messages have shown after the search
+     */
+    private static void addTotals(
+            ObjectNode json, @Nullable SearchTotals searched, CoverageTotals ofTest) {
         if (searched != null && searched.coverage() != null) {
             json.put("searchedSeeds", searched.seedCount());
             json.putPOJO("searchedSituations", searched.coverage().goals().byLabel());
+            json.putPOJO("searchedFaults", searched.provenFaults());
         }
         CoverageTotals messages = searched == null ? ofTest : searched.messages().plus(ofTest);
         if (messages.orNull() != null) {
             json.set(CoverageTotals.FIELD, JsonMapper.shared().valueToTree(messages));
         }
-        command.getOut().println(json);
-        command.getOut().flush();
+    }
+
+    /** Returns the results of a finding's run, with what its search knows about it. */
+    static ObjectNode json(SavedFinding finding, PrintWriter err) {
+        ObjectNode json =
+                JsonMapper.shared().createObjectNode().put("verdict", Outcome.VIOLATION.label());
+        if (finding.hasRun()) {
+            new RunFiles(finding.evidence()).results().forEachEntry(json::set);
+            json.remove(FileFormat.FIELD);
+            addDiagnosis(json, explained(finding.evidence(), err));
+        }
+        // A merge has moved the run.
+        if (!Files.exists(Path.of(json.path("run").asString("-")))) {
+            json.put("run", finding.hasRun() ? finding.evidence().toString() : "");
+        }
+        return json.put("finding", finding.title())
+                .putPOJO("signature", finding.signature())
+                .putPOJO("preconditions", finding.preconditions())
+                .put("count", finding.count())
+                .put("repeat", finding.repeat())
+                .put("explain", finding.explain());
     }
 
     /** Prints one line of JSON for each finding of a search. The first has the totals. */
-    void printFindings(List<Finding> findings, SearchTotals searched) {
+    void printFindings(List<SavedFinding> findings, SearchTotals searched) {
         for (int i = 0; i < findings.size(); i++) {
-            printJson(
-                    findings.get(i).run().results(),
-                    i == 0 ? searched : null,
-                    CoverageTotals.NONE,
-                    findings.get(i).name());
+            ObjectNode json = json(findings.get(i), command.getErr());
+            addTotals(json, i == 0 ? searched : null, CoverageTotals.NONE);
+            command.getOut().println(json);
         }
+        command.getOut().flush();
     }
 
     /** Prints the results of two systems or images in one table. */
@@ -244,6 +280,10 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
 
     /** Returns the command that searches what a test has tested. */
     private static String searchCommand(Subject subject, Settings settings) {
+        if (SavedSubject.optionsFileOf(subject.choice()) != null
+                && settings.asked().waived().isEmpty()) {
+            return ShellWords.lab("search");
+        }
         List<String> words = new ArrayList<>(subject.arguments());
         int count = settings.members().size();
         ShellWords.add(words, "--nodes", count == 5 || !subject.nodes().isEmpty() ? null : count);

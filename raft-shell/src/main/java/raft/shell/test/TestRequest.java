@@ -18,25 +18,33 @@ import java.util.List;
  *
  * @param program null unless the subject is a program of {@code --bin}
  * @param repeated the run to repeat, or null
+ * @param replayed the file of that run, if the user has named one
  */
 record TestRequest(
         Subject subject,
         @Nullable ProgramTest program,
         List<String> members,
         Asked asked,
-        @Nullable Scenario repeated) {
+        @Nullable Scenario repeated,
+        @Nullable Path replayed) {
 
     TestRequest repeating(Scenario saved) {
         return new TestRequest(
-                subject, program, Scenario.members(saved.options()), asked.repeating(saved), saved);
+                subject,
+                program,
+                Scenario.members(saved.options()),
+                asked.repeating(saved),
+                saved,
+                replayed);
     }
 
     TestRequest with(Subject other) {
-        return new TestRequest(other, program, members, asked, repeated);
+        return new TestRequest(other, program, members, asked, repeated, replayed);
     }
 
     TestRequest withPlanFile(Path file) {
-        return new TestRequest(subject, program, members, asked.withPlan(null, file), repeated);
+        return new TestRequest(
+                subject, program, members, asked.withPlan(null, file), repeated, replayed);
     }
 
     /**

@@ -102,7 +102,7 @@ final class CommandLinesTest {
         CommandLine line = new CommandLine(command).setErr(new PrintWriter(Writer.nullWriter()));
         try {
             line.parseArgs(ShellWords.split(arguments).toArray(String[]::new));
-            OneTest test = command.plan(command.search(command.request(), SEED, () -> false), SEED);
+            OneTest test = command.plan(command.request(), SEED);
             ObjectNode json =
                     JsonMapper.shared()
                             .valueToTree(Parameters.ofTest(test.origin(), test.settings));

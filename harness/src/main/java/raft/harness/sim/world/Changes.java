@@ -31,7 +31,22 @@ final class Changes {
     }
 
     private void add(String topic, String value, String words) {
-        world.changed(new Transition(node, ++number, world.utcMillis(), topic, term, value, words));
+        add(topic, value, words, "");
+    }
+
+    private void add(String topic, String value, String words, String cause) {
+        world.changed(
+                new Transition(
+                        node,
+                        ++number,
+                        world.utcMillis(),
+                        topic,
+                        term,
+                        value,
+                        words,
+                        "",
+                        "",
+                        cause));
     }
 
     /** The node's process has read its disk. */
@@ -76,7 +91,11 @@ final class Changes {
             case Effect.CaptureState capture ->
                     add("snapshot", "", "takes a snapshot at " + capture.index());
             case Effect.Restore restore ->
-                    add("snapshot", "", "installs a snapshot at " + restore.snapshot().index());
+                    add(
+                            "snapshot",
+                            "",
+                            "installs a snapshot at " + restore.snapshot().index(),
+                            Transition.INSTALL);
             default -> {}
         }
     }

@@ -113,7 +113,7 @@ final class Watch {
                     Rules.named(message.substring(0, end)),
                     node.id + " stops: " + message.substring(end + 2));
         } else {
-            broken(Rules.CRASH, node.id + " stops: " + cause);
+            rules.crashed(node.id + " stops: " + cause, cause);
         }
     }
 

@@ -9,6 +9,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
+import raft.harness.program.ProcessGuard;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.ScenarioFile;
 import raft.harness.search.Search;
@@ -168,13 +169,13 @@ final class MistakesBench implements Callable<Integer> {
     private String search(Path file, Path saved) throws IOException, InterruptedException {
         Subject subject = SubjectOptions.subject(new RunOptions().choice(file.toString(), null));
         subject.prepare(List.of("n1", "n2", "n3"));
-        SearchOptions options = new SearchOptions(saved.resolveSibling(""));
+        SearchOptions options = new SearchOptions(ProcessGuard.LAB.temporaryFolder());
         options.firstSeed = firstSeed;
         options.budget = Duration.ofSeconds(seconds);
         options.jobs = 1;
         options.failsFast = true;
         options.shrinking = Duration.ZERO;
-        options.isSaved = false;
+
         SearchResult result = Search.run(subject, options, new SearchListener() {});
         if (result.failures().isEmpty()) {
             return "";

@@ -9,6 +9,7 @@ import raft.harness.faults.FaultPlan;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.SimOptions;
 import raft.harness.plan.SimulatedFaults;
+import raft.harness.program.ProcessGuard;
 import raft.harness.search.Search;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
@@ -16,7 +17,6 @@ import raft.harness.search.SearchTotals;
 import raft.harness.sim.NodeCode;
 import raft.harness.sim.SimRun;
 import raft.harness.subject.Subject;
-import raft.shell.command.Home;
 import raft.shell.subject.RunOptions;
 import raft.shell.subject.SubjectOptions;
 
@@ -92,10 +92,10 @@ public final class SimBench implements Callable<Integer> {
 
     private static SearchTotals search(int jobs, int count)
             throws IOException, InterruptedException {
-        SearchOptions options = new SearchOptions(Home.histories());
+        SearchOptions options = new SearchOptions(ProcessGuard.LAB.temporaryFolder());
         options.jobs = jobs;
         options.count = count;
-        options.isSaved = false;
+
         Subject own =
                 SubjectOptions.subject(new RunOptions().choice(null, null).withCluster("sim"));
         return Search.run(own, options, new SearchListener() {}).totals();

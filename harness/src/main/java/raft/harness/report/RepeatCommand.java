@@ -1,0 +1,43 @@
+package raft.harness.report;
+
+import raft.harness.files.ShellWords;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Builds the commands that repeat and explain a saved run. They name only the run or its file. */
+public final class RepeatCommand {
+    /** The file from which a simulated session can be replayed. */
+    public static final String JOURNEY = "journey.json";
+
+    private RepeatCommand() {}
+
+    /**
+     * @param saved the folder of a run, a plan or a scenario
+     */
+    public static String of(Path saved) {
+        return ShellWords.lab("replay ") + ShortPath.argument(saved);
+    }
+
+    /**
+     * Returns the command for a run of any release. An imported history, a session on real nodes,
+     * and an old run that does not say what it has tested have their own command, or "".
+     */
+    public static String of(RunFiles run) {
+        return canReplay(run)
+                ? of(run.folder())
+                : run.results().path("repeat").asString(run.test().path("repeat").asString(""));
+    }
+
+    public static boolean canReplay(RunFiles run) {
+        Path folder = run.folder();
+        boolean knowsNodes =
+                run.test().has("source") || Files.exists(folder.resolve("scenario.json"));
+        return (knowsNodes && Files.exists(folder.resolve("plan.json")))
+                || Files.exists(folder.resolve(JOURNEY));
+    }
+
+    public static String explaining(Path saved) {
+        return ShellWords.lab("why ") + ShortPath.argument(saved);
+    }
+}

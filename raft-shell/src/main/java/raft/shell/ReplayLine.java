@@ -1,0 +1,231 @@
+package raft.shell;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.judge.FindingSignature;
+import raft.harness.plan.NodeChoice;
+import raft.harness.plan.PlanFile;
+import raft.harness.plan.Scenario;
+import raft.harness.report.RepeatCommand;
+import raft.harness.report.RunFiles;
+import raft.harness.report.ShortPath;
+import raft.harness.search.ScenarioFile;
+import raft.harness.search.Showed;
+import raft.shell.command.Consent;
+import raft.shell.command.Home;
+import raft.shell.live.UsageException;
+import raft.shell.subject.SavedSubject;
+
+import tools.jackson.databind.JsonNode;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * The command line that replays a saved run or file. Each value from a file is joined to its
+ * option, so that it cannot become an option itself.
+ *
+ * @param options all but the words after {@code --}
+ * @param seconds how long one try takes; 0 if it is unknown
+ */
+record ReplayLine(Mode mode, List<String> options, List<String> programArguments, double seconds) {
+    private static final String PLAN = "plan.json";
+
+    enum Mode {
+        /** One run in virtual time, which is saved. */
+        VIRTUAL_TIME("test"),
+        /** One run in virtual time, in memory. */
+        IN_MEMORY("sim", "replay"),
+        /** Several tries, because a run in real time never repeats exactly. */
+        TRUE_SPEED("test"),
+        FAST_CLOCKS("search");
+
+        private final String command;
+
+        Mode(String... command) {
+            this.command = String.join(" ", command);
+        }
+
+        List<String> command() {
+            return List.of(command.split(" "));
+        }
+    }
+
+    /**
+     * @throws UsageException if the run cannot be replayed, or the user does not trust it
+     */
+    static ReplayLine ofRun(Path folder, Consent consent) throws IOException {
+        RunFiles run = new RunFiles(folder);
+        if (!RepeatCommand.canReplay(run)) {
+            String own = RepeatCommand.of(run);
+            throw new UsageException(
+                    ShortPath.of(folder)
+                            + " has no plan to replay; "
+                            + (own.isEmpty()
+                                    ? "'check' judges its history again"
+                                    : "it was made by: " + own));
+        }
+        Path journey = folder.resolve(RepeatCommand.JOURNEY);
+        if (Files.exists(journey)) {
+            return inMemory(journey, List.of(), consent);
+        }
+        SavedSubject subject = SavedSubject.of(run, consent);
+        List<String> options = new ArrayList<>(subject.options());
+        add(
+                options,
+                "--waive",
+                run.texts("waived").isEmpty() ? null : String.join(",", run.texts("waived")));
+        Path scenario = folder.resolve(ScenarioFile.NAME);
+        Mode mode = Mode.TRUE_SPEED;
+        if (run.test().at("/source/fromSearch").asBoolean(false)
+                && repeatsFast(folder.resolve(PLAN))) {
+            mode = Mode.FAST_CLOCKS;
+            String workload = run.test().path("workload").asString("");
+            add(options, "--plan", ShortPath.of(folder.resolve(PLAN)));
+            // A search chooses the keys of its registers itself.
+            add(
+                    options,
+                    "--workload",
+                    workload.replaceFirst(":.*", "").equals(Scenario.REGISTER) ? null : workload);
+        } else if (Files.exists(scenario)) {
+            mode = isOfRealTime(scenario) ? Mode.TRUE_SPEED : Mode.VIRTUAL_TIME;
+            add(options, "--replay", ShortPath.of(scenario));
+            add(options, "--availability", run.test().path("availability").asString(null));
+        } else {
+            addSettings(run, options);
+        }
+        return new ReplayLine(
+                mode,
+                options,
+                subject.programArguments(),
+                run.results().path("seconds").asDouble(0));
+    }
+
+    private static void addSettings(RunFiles run, List<String> options) {
+        JsonNode test = run.test();
+        add(
+                options,
+                "--nodes",
+                options.contains("--compose") ? null : test.path("nodes").asString(null));
+        for (String name : List.of("workload", "rate", "concurrency", "seed")) {
+            add(options, "--" + name, test.path(name).asString(null));
+        }
+        add(options, "--time-limit", millis(test.path("timeMillis")));
+        add(options, "--timeout", millis(test.path("operationTimeoutMillis")));
+        add(options, "--fault-length", millis(test.path("faultIntervalMillis")));
+        // A run whose nodes did not start has drawn no plan.
+        boolean lacksPlan =
+                run.results().path("operations").asLong(-1) == 0
+                        && !test.has("planFile")
+                        && !test.path("faults").isEmpty();
+        if (lacksPlan) {
+            add(
+                    options,
+                    "--faults",
+                    String.join(
+                            ",",
+                            test.path("faults").valueStream().map(JsonNode::asString).toList()));
+        } else {
+            add(options, "--plan", ShortPath.of(run.folder().resolve(PLAN)));
+        }
+    }
+
+    /**
+     * Replays a file outside its run. A scenario names its nodes, and a plan takes those of the
+     * project.
+     *
+     * @param needsResults whether the replay must be a saved run
+     */
+    static ReplayLine ofFile(Path file, boolean needsResults, Consent consent) throws IOException {
+        if (!WhyReplays.isRepeatable(file)) {
+            return ofPlan(file);
+        }
+        if (!ScenarioFile.isOne(file)) {
+            return inMemory(file, List.of(), consent);
+        }
+        NodeChoice nodes =
+                Objects.requireNonNullElse(
+                        ScenarioFile.showed(file).nodes(), new NodeChoice(null, null));
+        if (isOfRealTime(file) && nodes.bin() == null) {
+            throw new UsageException(
+                    file
+                            + " does not say which nodes it ran on; name the run or the plan of its"
+                            + " finding");
+        }
+        consent.require(nodes, file);
+        List<String> options = new ArrayList<>();
+        add(options, "--bin", nodes.bin());
+        add(options, "--bug", nodes.bug());
+        if (!isOfRealTime(file) && !needsResults) {
+            return inMemory(file, options, consent);
+        }
+        add(options, "--cluster", nodes.bin() == null ? "sim" : null);
+        add(options, "--replay", file.toString());
+        return new ReplayLine(
+                isOfRealTime(file) ? Mode.TRUE_SPEED : Mode.VIRTUAL_TIME, options, List.of(), 0);
+    }
+
+    private static ReplayLine ofPlan(Path file) throws IOException {
+        if (!ScenarioFile.hasField(file, "faults")) {
+            throw new UsageException(
+                    file
+                            + " is no plan, scenario or saved session; name one, or the folder of a"
+                            + " run");
+        }
+        if (Home.projectFile() == null) {
+            throw new UsageException(
+                    "a plan does not name its nodes, and there is no "
+                            + Home.PROJECT_FILE
+                            + " here; replay it in your project, or give your options to 'test"
+                            + " --plan'");
+        }
+        List<String> options = new ArrayList<>();
+        add(options, "--plan", file.toString());
+        if (repeatsFast(file)) {
+            return new ReplayLine(Mode.FAST_CLOCKS, options, List.of(), 0);
+        }
+        int nodeCount = PlanFile.nodeCount(file);
+        add(
+                options,
+                "--nodes",
+                nodeCount == 0 || SavedSubject.projectFixesNodes()
+                        ? null
+                        : Integer.toString(nodeCount));
+        return new ReplayLine(Mode.TRUE_SPEED, options, List.of(), 0);
+    }
+
+    private static ReplayLine inMemory(Path file, List<String> nodes, Consent consent) {
+        List<String> options = new ArrayList<>(nodes);
+        if (consent.isGiven()) {
+            options.add(Consent.OPTION);
+        }
+        return new ReplayLine(Mode.IN_MEMORY, options, List.of(file.toString()), 0);
+    }
+
+    private static boolean isOfRealTime(Path scenario) throws IOException {
+        return ScenarioFile.showed(scenario).simulation().equals(Showed.REAL_TIME);
+    }
+
+    private static boolean repeatsFast(Path plan) throws IOException {
+        PlanFile.Content saved = PlanFile.content(plan);
+        FindingSignature finding = saved.finding();
+        return finding != null
+                && finding.kind().countsAtAnySpeed()
+                && saved.plan().isPaced()
+                && !saved.plan().faults().isEmpty();
+    }
+
+    private static @Nullable String millis(JsonNode time) {
+        return time.isNumber() ? time.asLong() + "ms" : null;
+    }
+
+    private static void add(List<String> options, String option, @Nullable String value) {
+        if (value != null) {
+            options.add(option + "=" + value);
+        }
+    }
+}
