@@ -110,6 +110,7 @@ final class NightKilledTest {
         assertThat(before).hasSizeBetween(1, 2);
         Path folder = folder();
         assertThat(Files.readString(folder.resolve("index.html"))).contains("running (takes about");
+        assertThat(folder.resolve("junit.xml")).content().contains("<error type=\"unfinished\"");
 
         Process resumed = night();
         assertThat(resumed.waitFor(PATIENCE_MINUTES, TimeUnit.MINUTES)).isTrue();

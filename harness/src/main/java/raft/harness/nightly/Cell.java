@@ -17,6 +17,14 @@ public record Cell(String workload, String faults, String cluster, int nodes) {
         return workload + ", " + faults + ", " + cluster + ", " + nodes + " nodes";
     }
 
+    boolean isSimulated() {
+        return cluster.equals("sim");
+    }
+
+    boolean isInContainers() {
+        return cluster.equals("docker");
+    }
+
     /**
      * Returns all combinations, ordered so that a nightly run covers many different pairs of values
      * even if it ends early.

@@ -1,67 +1,38 @@
 package raft.harness.nightly;
 
-import org.jspecify.annotations.Nullable;
+import raft.harness.judge.FindingSignature;
 
-import raft.harness.judge.Outcome;
-
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
- * A finding of a search, or else one kind of failure in one {@link Cell} of the matrix.
- *
- * <p>A failure is known if an earlier night has the same one, and new otherwise. Only nights whose
- * folders still exist are compared. An inconclusive test is not a failure.
- *
- * @param combination {@link Cell#id}; "" for a finding of a search, which is the same in every cell
- * @param finding what is wrong, in a few words
+ * The key of a failure, which is equal for the same failure in another test or night. An
+ * inconclusive test is not a failure.
  */
-record Finding(String combination, String finding) {
+sealed interface Finding {
+    /** Returns what is wrong, in a few words. */
+    String title();
+
     /**
-     * Returns the failure that a test has found, or null if it found none.
+     * A violation, which is the same in every {@link Cell}.
      *
-     * @param explanation the checker's explanation of a violation, or null
-     * @param name see {@link NightRun#finding}
+     * @param preconditions the rare circumstances under which a search has found it
      */
-    static @Nullable Finding of(
-            String combination,
-            Outcome outcome,
-            @Nullable String explanation,
-            @Nullable String name) {
-        return switch (outcome) {
-            case VIOLATION ->
-                    name != null
-                            ? new Finding("", name)
-                            : new Finding(
-                                    combination,
-                                    explanation == null ? "broken rule" : "contradicting answers");
-            case ERROR -> new Finding(combination, "test could not run");
-            case VALID, UNKNOWN, INSUFFICIENT_EVIDENCE -> null;
-        };
+    record Violation(FindingSignature signature, List<String> preconditions) implements Finding {
+        @Override
+        public String title() {
+            return signature.words(preconditions);
+        }
     }
 
     /**
-     * Returns the failures of all earlier nights of the same subject.
+     * A test that could not run, or a violation of an older night, which has no signature.
      *
-     * @param night name of this night's folder, which begins with its start time
+     * @param combination {@link Cell#id}; "" for a finding of a search
      */
-    static Set<Finding> before(Path root, String night, NightOptions.Tested subject)
-            throws IOException {
-        Set<Finding> found = new HashSet<>();
-        for (Path earlier : NightFolder.nights(root)) {
-            if (earlier.getFileName().toString().compareTo(night) < 0
-                    && NightFolder.at(earlier).hasSubject(subject)) {
-                found.addAll(byFailure(NightFolder.at(earlier).done()).keySet());
-            }
-        }
-        return found;
-    }
+    record Named(String combination, String title) implements Finding {}
 
     /** Returns each failure with the tests that found it. New failures come first. */
     static Map<Finding, List<NightRun>> byFailure(List<NightRun> runs) {
@@ -70,7 +41,7 @@ record Finding(String combination, String finding) {
             for (NightRun run : runs) {
                 Finding failure = run.failure();
                 if (failure != null && run.known() == known) {
-                    found.computeIfAbsent(failure, f -> new ArrayList<>()).add(run);
+                    found.computeIfAbsent(failure, _ -> new ArrayList<>()).add(run);
                 }
             }
         }

@@ -56,7 +56,7 @@ public final class GitHubActions {
     }
 
     private static String title(List<NightRun> runs) {
-        return (runs.getFirst().known() ? "Known" : "New") + " failure: " + runs.getFirst().cell();
+        return (runs.getFirst().known() ? "Known" : "New") + " failure: " + runs.getFirst().label();
     }
 
     private static void annotate(PrintWriter out, String title, String message) {
@@ -80,7 +80,10 @@ public final class GitHubActions {
                 (_, runs) -> {
                     text.append("\n**").append(plain(title(runs))).append("**\\\n");
                     text.append(plain(runs.getFirst().why())).append("\n\n");
-                    runs.forEach(run -> text.append("    ").append(run.explain()).append('\n'));
+                    runs.stream()
+                            .map(NightRun::explain)
+                            .distinct()
+                            .forEach(command -> text.append("    ").append(command).append('\n'));
                 });
         return text.append('\n').toString();
     }

@@ -1,7 +1,9 @@
 package raft.harness.nightly;
 
+import raft.harness.judge.Outcome;
 import raft.harness.report.Html;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -15,18 +17,24 @@ import java.util.stream.Stream;
  * combination's worst result of the night: a JUnit failure for a violation, or a JUnit error for a
  * harness error. A combination counts as skipped if it was not tested, its verdict is unknown, or
  * it has too little evidence.
+ *
+ * <p>A last test case stands for the whole night. It has an error until the night has ended as
+ * valid or with a violation, so the file is green only if the exit status is 0.
  */
 final class JUnitXml {
+    private static final int RUNS_SHOWN_MAX = 10;
+
     private JUnitXml() {}
 
     static String of(NightSummary summary, NightOptions options, List<NightRun> runs) {
-        List<String> cases =
-                Stream.concat(
-                                runs.stream().filter(NightRun::isCanary).map(NightRun::cell),
-                                options.cells().stream().map(Cell::id))
-                        .distinct()
-                        .map(name -> testCase(name, runs))
-                        .toList();
+        List<String> cases = new ArrayList<>();
+        Stream.concat(
+                        runs.stream().filter(NightRun::isCanary).map(NightRun::cell),
+                        options.cells().stream().map(Cell::id))
+                .distinct()
+                .forEach(name -> cases.add(testCase(name, runs)));
+        cases.add(wholeNight(summary));
+
         return "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"
                 + String.format(
                         Locale.ROOT,
@@ -39,6 +47,20 @@ final class JUnitXml {
                         summary.wallSeconds())
                 + String.join("", cases)
                 + "</testsuite>\n";
+    }
+
+    private static String wholeNight(NightSummary summary) {
+        Outcome verdict = Outcome.of(summary.verdict());
+        boolean isDecided =
+                verdict == Outcome.VIOLATION || (summary.finished() && verdict == Outcome.VALID);
+        String error =
+                "<error type=\"%s\" message=\"%s\"/>"
+                        .formatted(
+                                summary.finished() ? verdict.label() : "unfinished",
+                                Html.text(summary.whyUndecided()));
+        return "  <testcase classname=\"nightly\" name=\"whole night\" time=\"0.000\">"
+                + (isDecided ? "" : error)
+                + "</testcase>\n";
     }
 
     private static String testCase(String name, List<NightRun> all) {
@@ -72,13 +94,20 @@ final class JUnitXml {
                         ? "canary"
                         : failure == null
                                 ? worst.verdict()
-                                : (worst.known() ? "known: " : "new: ") + failure.finding();
+                                : (worst.known() ? "known: " : "new: ") + failure.title();
         String body =
                 runs.stream()
                         .filter(run -> !run.passed())
+                        .limit(RUNS_SHOWN_MAX)
                         .map(
                                 run ->
-                                        String.join("\n", run.reasons())
+                                        run.label()
+                                                + ", seed "
+                                                + run.seed()
+                                                + "\n"
+                                                + (run.reasons().isEmpty()
+                                                        ? run.why()
+                                                        : String.join("\n", run.reasons()))
                                                 + "\nTo repeat: "
                                                 + run.repeat()
                                                 + "\nTo explain: "

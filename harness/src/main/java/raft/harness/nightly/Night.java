@@ -1,8 +1,7 @@
 package raft.harness.nightly;
 
-import org.jspecify.annotations.Nullable;
-
 import raft.harness.files.ShellWords;
+import raft.harness.report.Durations;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -14,7 +13,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -22,13 +20,17 @@ import java.util.stream.Collectors;
  *
  * <p>The canaries (planted bugs that must be found) run first. Then every {@link Cell} (a
  * combination of workload, faults and cluster) runs once per round, with a new seed, until the time
- * budget or the round limit is reached. A test that crashes, hangs or cannot start counts as an
- * error, and the night continues. Every result is saved immediately, so a night that was killed can
- * be resumed. Before each test, the HTML page with the night's results is updated.
+ * budget or the round limit is reached; the {@link TimePlanner} decides how long. A test that
+ * crashes, hangs or cannot start counts as an error, and the night continues. Every result is saved
+ * immediately, so a night that was killed can be resumed. Before each test, the HTML page with the
+ * night's results is updated.
  */
 public final class Night {
     /** Extra time for a test to start and stop the cluster, check the history and save the run. */
     private static final long GRACE_MILLIS = 10 * 60_000;
+
+    /** A test that outlasts the budget by this much is stopped. */
+    private static final long OVERTIME_MILLIS = 15_000;
 
     /** The canaries run with these faults, which cut off the leader. */
     private static final String CANARY_FAULTS = "partition-leader-minority+partition-leader-alone";
@@ -39,7 +41,8 @@ public final class Night {
     @FunctionalInterface
     public interface Launcher {
         /**
-         * Runs the command and waits for it. Kills it if it exceeds the time limit.
+         * Runs the command and waits for it. Stops it if it exceeds the time limit, and returns
+         * what it has printed until its end.
          *
          * @param arguments such as "test", "--seed", "5"
          * @param log receives the command's standard error
@@ -51,7 +54,7 @@ public final class Night {
     }
 
     /**
-     * @param exitStatus -1 if the command was killed
+     * @param exitStatus -1 if the command was stopped
      */
     public record Finished(String output, int exitStatus) {}
 
@@ -85,23 +88,33 @@ public final class Night {
         public String toString() {
             return String.format(
                     "%s left; running (takes about %s): %s",
-                    NightSummary.duration(leftSeconds),
-                    NightSummary.duration(expectedSeconds),
-                    test);
+                    Durations.rounded(leftSeconds), Durations.rounded(expectedSeconds), test);
         }
     }
+
+    /**
+     * How a night begins.
+     *
+     * @param fresh whether to start a new night even if one with the same options was interrupted
+     * @param mayShorten false if the user has named the length of the tests
+     * @param spent the part of the budget that preparations have taken
+     */
+    public record Start(boolean fresh, boolean mayShorten, Duration spent) {}
 
     private final NightOptions options;
     private final NightFolder folder;
     private final Launcher launcher;
     private final Observer observer;
     private final NightResults results;
-    private final Set<Finding> earlier;
+    private final EarlierNights earlier;
+    private final TimePlanner planner;
+    private final long endNanos;
 
     private Night(
             Path root,
             NightOptions options,
             NightFolder folder,
+            Start start,
             Launcher launcher,
             Observer observer)
             throws IOException {
@@ -111,21 +124,26 @@ public final class Night {
         this.observer = observer;
         this.results = new NightResults(root, options, folder);
         this.earlier =
-                Finding.before(root, folder.path().getFileName().toString(), options.subject());
+                new EarlierNights(root, folder.path().getFileName().toString(), options.subject());
+        this.planner = new TimePlanner(options, start.mayShorten);
+
+        this.endNanos =
+                System.nanoTime()
+                        + (options.budgetMillis() - results.spentMillis()) * 1_000_000
+                        - start.spent.toNanos();
     }
 
     /**
      * Starts a night, or resumes one that was interrupted.
      *
      * @param root the folder of all runs
-     * @param fresh whether to start a new night even if one with the same options was interrupted
      * @return the summary; {@link NightSummary#finished} is false if the observer stopped the night
      * @throws IOException if the night's folder cannot be written
      */
     public static NightSummary run(
-            Path root, NightOptions options, boolean fresh, Launcher launcher, Observer observer)
+            Path root, NightOptions options, Start start, Launcher launcher, Observer observer)
             throws IOException, InterruptedException {
-        NightFolder interrupted = fresh ? null : NightFolder.unfinished(root, options);
+        NightFolder interrupted = start.fresh ? null : NightFolder.unfinished(root, options);
         NightFolder folder =
                 interrupted != null
                         ? interrupted
@@ -133,7 +151,7 @@ public final class Night {
         observer.begins(folder.path(), interrupted != null);
         // A night keeps the combinations with which it began.
         NightOptions kept = options.with(folder.options().matrix(), options.source());
-        Night night = new Night(root, kept, folder, launcher, observer);
+        Night night = new Night(root, kept, folder, start, launcher, observer);
         if (options.subject().searches() && interrupted == null) {
             folder.continueOutlines(root, options);
         }
@@ -146,16 +164,66 @@ public final class Night {
     // ---- Tests ----
 
     private void tests() throws IOException, InterruptedException {
-        for (int round = 0; round < options.roundsMax(); round++) {
-            for (Cell cell : options.cells()) {
-                if (observer.stopRequested() || leftSeconds() <= 0) {
-                    return;
-                }
-                if (!results.has(cell.id(), round)) {
-                    test(cell, cell.id(), round, null);
-                }
+        List<Cell> order = order();
+        boolean goesOn = true;
+        for (int round = 0; round < options.roundsMax() && goesOn; round++) {
+            int number = round;
+            List<Cell> waiting =
+                    order.stream().filter(cell -> !results.has(cell.id(), number)).toList();
+            goesOn = waiting.isEmpty();
+            for (int i = 0; i < waiting.size() && !observer.stopRequested(); i++) {
+                goesOn |= testIfItFits(waiting.subList(i, waiting.size()), round);
             }
         }
+    }
+
+    /** A test in containers comes first, so that even a short night has their faults. */
+    private List<Cell> order() {
+        List<Cell> order = earlier.longestWaitingFirst(options.cells());
+        order.stream()
+                .filter(Cell::isInContainers)
+                .findFirst()
+                .ifPresent(
+                        first -> {
+                            order.remove(first);
+                            order.addFirst(first);
+                        });
+        return order;
+    }
+
+    /** Tests the first of the cells that wait. Returns false if there is no time for it. */
+    private boolean testIfItFits(List<Cell> waiting, int round)
+            throws IOException, InterruptedException {
+        long leftMillis = leftMillis();
+        // A night without any test would prove nothing, so the first may exceed the budget.
+        boolean isFirst =
+                results.runs().stream().allMatch(NightRun::isCanary)
+                        && results.spentMillis() < options.budgetMillis();
+        TimePlanner.Lengths lengths = planner.next(waiting, Math.max(0, leftMillis), isFirst);
+        if (lengths == null) {
+            return false;
+        }
+        Cell cell = waiting.getFirst();
+        long begun = System.nanoTime();
+        List<NightRun> runs =
+                test(
+                        new PlannedTest(
+                                cell,
+                                cell.id(),
+                                round,
+                                cell.seed(nightSeed(), round),
+                                null,
+                                lengths),
+                        isFirst && lengths.searchMillis() == 0
+                                ? Long.MAX_VALUE
+                                : Math.max(leftMillis, isFirst ? 2 * lengths.expectedMillis() : 0)
+                                        + OVERTIME_MILLIS);
+        planner.took(
+                cell,
+                lengths,
+                (System.nanoTime() - begun) / 1_000_000,
+                runs.stream().noneMatch(NightRun::isViolation));
+        return true;
     }
 
     /** Returns the seed from the options, or else one derived from the night's start time. */
@@ -163,14 +231,13 @@ public final class Night {
         return options.seed() != 0 ? options.seed() : folder.begin().hashCode();
     }
 
-    private double leftSeconds() {
-        return options.budgetMillis() / 1e3
-                - results.runs().stream().mapToDouble(NightRun::wallSeconds).sum();
+    private long leftMillis() {
+        return (endNanos - System.nanoTime()) / 1_000_000;
     }
 
     /** Tells the user and the night's page what happens next. */
     private void starts(String test, double expectedSeconds) throws IOException {
-        double left = Math.max(0, leftSeconds()) + options.scoreMillis() / 1e3;
+        double left = (Math.max(0, leftMillis()) + options.scoreMillis()) / 1e3;
         Now now = new Now(test, Instant.now(), expectedSeconds, left);
         observer.starts(now, results.save(false, now));
     }
@@ -179,62 +246,69 @@ public final class Night {
         for (NightOptions.Canary canary : options.canaries()) {
             String name = NightResults.name(canary);
             Cell cell = new Cell("register", CANARY_FAULTS, canary.cluster(), 5);
+            var lengths =
+                    new TimePlanner.Lengths(
+                            Math.max(CANARY_MILLIS_MIN, options.timeMillis()),
+                            0,
+                            cell.isSimulated() ? 5_000 : 20_000);
             for (int round = 0;
                     round < NightResults.CANARY_TRIES && !observer.stopRequested();
                     round++) {
                 if (!results.found(canary) && !results.has(name, round)) {
-                    test(cell, name, round, canary.bug());
+                    var _ =
+                            test(
+                                    new PlannedTest(
+                                            cell,
+                                            name,
+                                            round,
+                                            cell.seed(nightSeed(), round),
+                                            canary.bug(),
+                                            lengths),
+                                    Long.MAX_VALUE);
                 }
             }
         }
     }
 
     /**
-     * Runs a test and keeps its result.
+     * Runs a test and keeps its results: one, or one for each finding of its search.
      *
-     * @param name the name of the cell or canary
+     * @param allowedMillis when the budget stops the test
      */
-    private void test(Cell cell, String name, int round, @Nullable String plantedBug)
+    private List<NightRun> test(PlannedTest planned, long allowedMillis)
             throws IOException, InterruptedException {
-        starts(name, results.expectedSeconds(cell.cluster()));
-        long timeMillis =
-                plantedBug == null
-                        ? options.timeMillis()
-                        : Math.max(CANARY_MILLIS_MIN, options.timeMillis());
-        long seed = cell.seed(nightSeed(), round);
-        for (NightRun run :
-                launch(new PlannedTest(cell, name, round, seed, plantedBug, timeMillis, earlier))) {
-            if (observer.stopRequested() && !run.isViolation() && !run.isValid()) {
-                // The stop may have cut this test short. Discard it, so a resumed night repeats it.
-                return;
-            }
-            results.add(run);
-            observer.ends(run);
-            Retention.afterTest(run, results.runs());
+        starts(planned.name(), planned.lengths().expectedMillis() / 1e3);
+        List<NightRun> runs = launch(planned, allowedMillis);
+        for (NightRun run : runs) {
+            NightRun kept =
+                    Retention.afterTest(folder, run.known(earlier.know(run)), results.runs());
+            results.add(kept);
+            observer.ends(kept);
         }
+        return runs;
     }
 
-    /** Returns one result, or one for each finding of its search. */
-    private List<NightRun> launch(PlannedTest planned) throws InterruptedException {
+    private List<NightRun> launch(PlannedTest planned, long allowedMillis)
+            throws InterruptedException {
         List<String> arguments = planned.arguments(options);
         List<String> all = new ArrayList<>(arguments);
         all.addAll(List.of("--store", folder.runs().toString(), "--output", "json"));
         String repeat = ShellWords.lab(ShellWords.line(arguments));
         Path log = folder.log(planned.name(), planned.round());
+        long hangsMillis =
+                3 * (planned.lengths().testMillis() + planned.lengths().searchMillis())
+                        + GRACE_MILLIS;
         long begun = System.nanoTime();
         List<JsonNode> printed = List.of();
+        boolean wasOverBudget = false;
         String problem;
         try {
-            Duration limit =
-                    Duration.ofMillis(
-                            3
-                                            * (planned.timeMillis()
-                                                    + (options.subject().searches()
-                                                            ? options.searchMillis(planned.cell())
-                                                            : 0))
-                                    + GRACE_MILLIS);
-            Finished ended = launcher.launch(all, log, limit);
+            Finished ended =
+                    launcher.launch(
+                            all, log, Duration.ofMillis(Math.min(allowedMillis, hangsMillis)));
             printed = objects(ended.output()).stream().filter(node -> node.has("verdict")).toList();
+            wasOverBudget =
+                    ended.exitStatus() < 0 && allowedMillis < hangsMillis && leftMillis() <= 0;
             problem =
                     ended.exitStatus() < 0
                             ? "the test exceeded its time limit and was killed"
@@ -248,11 +322,17 @@ public final class Night {
         for (JsonNode one : printed) {
             runs.add(planned.judged(one, log, runs.isEmpty() ? wallSeconds : 0, repeat));
         }
-        return runs.isEmpty()
-                ? List.of(
-                        planned.failed(
-                                List.of(problem + ": " + lastLine(log)), log, wallSeconds, repeat))
-                : runs;
+        if (runs.isEmpty()) {
+            runs.add(planned.failed(problem + ": " + lastLine(log), log, wallSeconds, repeat));
+        }
+        if (wasOverBudget || observer.stopRequested()) {
+            // The stop has cut this test short. A resumed night or the next one repeats it.
+            runs.removeIf(run -> !run.isViolation() && !run.isValid());
+        }
+        if (wasOverBudget && runs.isEmpty()) {
+            results.stoppedTest = planned.name();
+        }
+        return runs;
     }
 
     private static List<JsonNode> objects(String output) {

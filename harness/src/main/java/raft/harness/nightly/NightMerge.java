@@ -1,11 +1,11 @@
 package raft.harness.nightly;
 
+import raft.harness.files.FileTools;
 import raft.harness.judge.Outcome;
 import raft.harness.shards.Shard;
 import raft.harness.shards.ShardFolders;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -70,10 +70,10 @@ public final class NightMerge {
             }
         }
         NightFolder night = NightFolder.create(root, whole, first.begin());
-        Set<Finding> earlier = Finding.before(root, first.begin(), whole.subject());
+        var earlier = new EarlierNights(root, first.begin(), whole.subject());
         NightResults results = new NightResults(root, whole, night);
         for (Source source : inOrder(worst.values(), whole)) {
-            NightRun run = copy(source, night, earlier);
+            NightRun run = copy(source, night, earlier, results.runs());
             results.add(run);
             tests.accept(run);
         }
@@ -112,35 +112,33 @@ public final class NightMerge {
         return sorted;
     }
 
-    /** Copies the files of a test, and returns the test with its new paths. */
-    private static NightRun copy(Source source, NightFolder night, Set<Finding> earlier)
+    /**
+     * Copies the files of a test, and returns the test with its new paths.
+     *
+     * @param copied the tests before it
+     */
+    private static NightRun copy(
+            Source source, NightFolder night, EarlierNights earlier, List<NightRun> copied)
             throws IOException {
         NightRun run = source.run();
         Path log = night.log(run.cell(), run.round());
-        copyTree(source.folder().log(run.cell(), run.round()), log);
+        FileTools.copyTree(source.folder().log(run.cell(), run.round()), log);
         // The path may be from another machine. Use only the part from "runs/" on.
         int inside = run.run().lastIndexOf("/runs/") + 1;
-        String folder = "";
+        NightRun moved = run.movedTo("", log);
         if (inside > 0) {
-            Path copied = night.path().resolve(run.run().substring(inside));
-            copyTree(source.folder().path().resolve(run.run().substring(inside)), copied);
-            folder = copied.toString();
+            Path folder = night.path().resolve(run.run().substring(inside));
+            FileTools.copyTree(source.folder().path().resolve(run.run().substring(inside)), folder);
+            moved = run.movedTo(folder.toString(), log);
+        } else if (run.isViolation()) {
+            moved =
+                    copied.stream()
+                            .filter(other -> Objects.equals(other.failure(), run.failure()))
+                            .findFirst()
+                            .map(run::representedBy)
+                            .orElse(moved);
         }
-        Finding failure = run.failure();
-        boolean known = run.known() || (failure != null && earlier.contains(failure));
-        return run.movedTo(folder, NightRun.explain(folder, log), known);
-    }
-
-    private static void copyTree(Path from, Path to) throws IOException {
-        if (!Files.exists(from) || Files.isRegularFile(to)) {
-            return;
-        }
-        Files.createDirectories(to.getParent());
-        try (Stream<Path> all = Files.walk(from)) {
-            for (Path path : all.toList()) {
-                Files.copy(path, to.resolve(from.relativize(path).toString()));
-            }
-        }
+        return moved.known(run.known() || earlier.know(run));
     }
 
     private static NightOptions whole(List<NightFolder> shards) throws IOException {

@@ -11,8 +11,8 @@ import java.util.Objects;
  *
  * @param matrix all combinations of workload, faults, cluster and node count, including those that
  *     other machines test
- * @param budgetMillis time for all tests together; when it is used up, no more combinations start
- * @param timeMillis how long clients send requests in each test
+ * @param budgetMillis time for all tests together; see {@link TimePlanner}
+ * @param timeMillis how long clients send requests in a test that is not shortened
  * @param rate operations started per second
  * @param seed seed of the night; 0 derives one from the start time
  * @param roundsMax maximum number of tests of each combination
@@ -35,17 +35,12 @@ public record NightOptions(
         Shard shard,
         String source,
         Tested subject) {
-    private static final long CONTAINER_SEARCH_MILLIS_MIN = 90_000;
-
-    /** A search takes at most as long as this many tests. */
-    private static final int TESTS_PER_SEARCH = 10;
-
     /**
      * What a night tests.
      *
      * @param arguments the options of {@code test} that name it, and that all its tests share
      * @param identity equal for two nights whose failures can be compared; "" for our own node
-     * @param searches whether each test begins with a search
+     * @param searches whether a test begins with a search, if there is time
      * @param leftOut the options that a test does not get, because it chooses them itself
      * @param unserved the workloads that the night leaves out, because it cannot serve them
      */
@@ -117,26 +112,6 @@ public record NightOptions(
     /** Returns the combinations that this machine tests. */
     List<Cell> cells() {
         return shard.part(matrix);
-    }
-
-    /**
-     * Returns the time for the search before a test. Long searches reach more, but each combination
-     * should get its turn. A simulated test takes almost no time, and containers start slowly.
-     */
-    long searchMillis(Cell cell) {
-        long share = budgetMillis / cells().size();
-        long least =
-                switch (cell.cluster()) {
-                    case "sim" -> 1_000;
-                    case "docker" -> Math.max(CONTAINER_SEARCH_MILLIS_MIN, 2 * timeMillis);
-                    default -> timeMillis;
-                };
-        // A night of a few rounds is meant to end long before its budget.
-        long most =
-                (roundsMax < share / timeMillis / TESTS_PER_SEARCH ? 1 : TESTS_PER_SEARCH)
-                        * timeMillis;
-        return Math.max(
-                least, Math.min(most, cell.cluster().equals("sim") ? share : share - timeMillis));
     }
 
     /** Returns these options with another matrix and source. */

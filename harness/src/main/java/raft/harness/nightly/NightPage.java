@@ -3,6 +3,8 @@ package raft.harness.nightly;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.judge.Outcome;
+import raft.harness.report.Durations;
+import raft.harness.report.FaultsPart;
 import raft.harness.report.Html;
 import raft.harness.report.MessagesPart;
 import raft.harness.report.Page;
@@ -19,14 +21,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 
 /**
  * The HTML page of a night (one nightly run of many tests). The most important parts come first:
- * the result in one line, the failures, and a matrix with the result of each combination of
- * workload, faults and cluster.
+ * the failures, the proven faults, and a matrix with the result of each combination of workload,
+ * faults and cluster.
  */
 public final class NightPage {
     private static final int NIGHTS_COMPARED = 60;
@@ -87,8 +88,15 @@ public final class NightPage {
     }
 
     private String html(NightOptions options, List<NightSummary> nights, Night.@Nullable Now now) {
-        body.append("<div class=\"head\"><div><h1>").append(Html.text(summary.line()));
-        body.append("</h1><ul class=\"facts\"><li>Night <b>").append(Html.text(summary.night()));
+        body.append("<div class=\"head\"><div><h1>").append(heading());
+        body.append("</h1><ul class=\"facts\"><li>Combinations tested <b>")
+                .append(summary.tested())
+                .append(" of ")
+                .append(summary.combinations());
+        if (!summary.source().isEmpty()) {
+            body.append("</b></li><li>Tested <b>").append(Html.text(summary.source()));
+        }
+        body.append("</b></li><li>Night <b>").append(Html.text(summary.night()));
         body.append("</b></li></ul></div><div style=\"flex:0 0 auto\">");
         body.append(Html.verdict(summary.verdict(), false)).append("</div></div>");
         if (now != null) {
@@ -99,16 +107,21 @@ public final class NightPage {
                             now, now.since().toString().substring(11, 16)));
         }
         summary.problems().forEach(this::notice);
-        if (!options.subject().unserved().isEmpty()) {
-            notice(options.subject().unservedWords());
-        }
+        failures();
+        undecided();
         if (!summary.advice().isEmpty() && now == null) {
             notice(summary.advice());
         }
-        failures();
-        body.append(MessagesPart.of(summary.messageLines()));
+        if (summary.provenFaults().values().stream()
+                .anyMatch(faults -> !faults.byFamily().isEmpty())) {
+            body.append(FaultsPart.of(summary.provenFaults()));
+        }
         matrix(options.cells());
-        undecided();
+        if (!options.subject().unserved().isEmpty()) {
+            notice(options.subject().unservedWords());
+        }
+        body.append(MessagesPart.of(summary.messageLines()));
+
         body.append(SituationsPart.of(summary, nights));
         cards();
         if (nights.size() > 1) {
@@ -122,6 +135,15 @@ public final class NightPage {
                         + "<a href=\"#all\">All tests</a>",
                 body.toString(),
                 Map.of("trends", trends(nights)));
+    }
+
+    private String heading() {
+        int count = summary.newFailures();
+        if (count + summary.knownFailures() == 0) {
+            return summary.finished() ? "No failure found" : "No failure found so far";
+        }
+        return "%d new failure%s, %d known"
+                .formatted(count, count == 1 ? "" : "s", summary.knownFailures());
     }
 
     private void notice(String text) {
@@ -161,11 +183,10 @@ public final class NightPage {
     }
 
     private void findings(Map<Finding, List<NightRun>> failures, boolean known) {
-        String title = known ? "Known failure, " : "New failure, ";
         failures.forEach(
                 (failure, same) -> {
                     if (same.getFirst().known() == known) {
-                        finding(title + failure.finding() + ":", same);
+                        finding((known ? "Known: " : "New: ") + failure.title(), same);
                     }
                 });
     }
@@ -184,7 +205,7 @@ public final class NightPage {
         body.append("<section id=\"undecided\"><h2>Undecided</h2><details>");
         body.append("<summary>").append(byCell.size()).append(" of ").append(summary.tested());
         body.append(" tested combinations</summary>");
-        byCell.values().forEach(same -> finding("", same));
+        byCell.values().forEach(same -> finding(same.getFirst().cell(), same));
         body.append("</details></section>");
     }
 
@@ -195,44 +216,48 @@ public final class NightPage {
     private void finding(String title, List<NightRun> same) {
         NightRun first = same.getFirst();
         body.append("<div class=\"finding\"><h3>").append(Html.verdict(first.verdict(), true));
-        body.append(' ')
-                .append(Html.text(Objects.requireNonNullElse(first.finding(), first.cell())))
-                .append("</h3><p>");
-        body.append(title.isEmpty() ? "" : "<b>" + Html.text(title) + "</b> ");
-        body.append(Html.text(first.why())).append("</p>");
-        long all =
-                runs.stream()
-                        .filter(
-                                run ->
-                                        first.finding() == null
-                                                ? run.cell().equals(first.cell())
-                                                : !run.isCanary())
-                        .map(run -> run.cell() + run.round())
-                        .distinct()
-                        .count();
-        if (all > 1) {
-            body.append("<p>In ").append(same.size()).append(" of ").append(all);
-            body.append(
-                    first.finding() == null ? " tests of this combination.</p>" : " tests.</p>");
-        }
-        for (NightRun run : first.finding() == null ? same : List.of(first)) {
+        body.append(' ').append(Html.text(title)).append("</h3><p>");
+        body.append(Html.text(first.why()))
+                .append("</p><p>")
+                .append(frequency(same))
+                .append("</p>");
+        for (NightRun run : same) {
             String href = page(run);
+            String name = Html.text("seed " + run.seed() + ": " + run.label());
             if (!href.isEmpty()) {
-                body.append("<p><a href=\"").append(href).append("\">Report of seed ");
-                body.append(run.seed()).append("</a></p>");
+                body.append("<p><a href=\"")
+                        .append(href)
+                        .append("\">Report of ")
+                        .append(name)
+                        .append("</a></p>");
+            } else if (run.equals(first)) {
+                body.append("<p>The test of ").append(name).append("</p>");
             }
-            if (run.run().isEmpty()) {
-                command(run.repeat());
-            }
-            command(run.explain());
         }
-        body.append("</div>");
+        body.append(Html.command(first.explain()))
+                .append(Html.command(first.repeat()))
+                .append("</div>");
     }
 
-    private void command(String command) {
-        body.append("<div class=\"command\"><pre>").append(Html.text(command));
-        body.append("</pre><button type=\"button\" data-copy=\"").append(Html.text(command));
-        body.append("\">Copy</button></div>");
+    private String frequency(List<NightRun> same) {
+        long count = same.stream().mapToLong(run -> Math.max(1, run.count())).sum();
+        long keptCount = same.stream().filter(run -> !run.run().isEmpty()).count();
+        return String.format(
+                Locale.ROOT,
+                "In %d of %d tests%s.%s",
+                testCount(same),
+                testCount(runs),
+                count > same.size() ? String.format(Locale.ROOT, ", with %,d seeds", count) : "",
+                keptCount > 0 && keptCount < count ? " Runs kept: " + keptCount + "." : "");
+    }
+
+    /** A test has one record for each finding of its search. */
+    private static long testCount(List<NightRun> records) {
+        return records.stream()
+                .filter(run -> !run.isCanary())
+                .map(run -> List.of(run.cell(), run.round()))
+                .distinct()
+                .count();
     }
 
     /**
@@ -312,16 +337,18 @@ public final class NightPage {
     /** Returns the link from the night's page to a test's page, or "" if there is none. */
     private String page(NightRun run) {
         Path folder = Path.of(run.run()).toAbsolutePath().normalize();
-        return folder.startsWith(night) && Files.exists(folder.resolve("report.html"))
+        return !run.run().isEmpty()
+                        && folder.startsWith(night)
+                        && Files.exists(folder.resolve("report.html"))
                 ? Html.text(night.relativize(folder) + "/report.html")
                 : "";
     }
 
     private void cards() {
         body.append("<div class=\"cards\">");
-        card(Integer.toString(summary.runs()), "tests");
+        card(Long.toString(testCount(runs)), "tests");
         card(String.format(Locale.ROOT, "%,d", summary.operations()), "operations");
-        card(NightSummary.duration(summary.wallSeconds()), "spent on tests");
+        card(Durations.rounded(summary.wallSeconds()), "spent on tests");
         if (!summary.canary().equals("none")) {
             card(summary.canary(), "canaries: planted bugs that must be found");
         }
@@ -351,7 +378,7 @@ public final class NightPage {
         for (NightRun run : runs) {
             String href = page(run);
             String name =
-                    Html.text(run.isCanary() ? run.cell() + ", " + run.plantedBug() : run.cell());
+                    Html.text(run.isCanary() ? run.cell() + ", " + run.plantedBug() : run.label());
             body.append("<tr><td>");
             body.append(href.isEmpty() ? name : "<a href=\"" + href + "\">" + name + "</a>");
             body.append("</td><td>").append(verdict(run));

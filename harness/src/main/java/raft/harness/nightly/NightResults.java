@@ -29,6 +29,9 @@ final class NightResults {
     /** If the night was split among machines: the parts with missing or incomplete results. */
     final List<Shard> missing = new ArrayList<>();
 
+    /** The test that had no verdict yet at the end of the budget, or "". */
+    String stoppedTest = "";
+
     /** How many planted bugs the simulation found, and how many there were. */
     int[] score = {0, 0};
 
@@ -45,6 +48,10 @@ final class NightResults {
     /** Returns all finished tests, in the order in which they ended. */
     List<NightRun> runs() {
         return runs;
+    }
+
+    long spentMillis() {
+        return Math.round(1e3 * runs.stream().mapToDouble(NightRun::wallSeconds).sum());
     }
 
     void add(NightRun run) throws IOException {
@@ -90,7 +97,7 @@ final class NightResults {
      * Returns the duration of the last test on this kind of cluster, or else {@link
      * NightOptions#timeMillis}.
      */
-    double expectedSeconds(String cluster) {
+    private double expectedSeconds(String cluster) {
         return runs.reversed().stream()
                 .filter(run -> run.cluster().equals(cluster) && !run.isCanary())
                 .filter(run -> run.wallSeconds() > 0)
@@ -106,9 +113,11 @@ final class NightResults {
      */
     NightSummary save(boolean finished, Night.@Nullable Now now) throws IOException {
         NightSummary summary = summary(finished);
-        folder.write("junit.xml", JUnitXml.of(summary, options, runs));
+
         folder.save("summary.json", FileFormat.NIGHT_SUMMARY, summary);
         NightPage.write(root, folder, options, summary, runs, now);
+        // This comes last, so that it turns green only when nothing can fail any more.
+        folder.write("junit.xml", JUnitXml.of(summary, options, runs));
         return summary;
     }
 
@@ -133,6 +142,15 @@ final class NightResults {
         double secondsForAll =
                 options.cells().stream().mapToDouble(cell -> expectedSeconds(cell.cluster())).sum();
         return NightSummary.of(
-                name, options, finished, secondsForAll, runs, canary(), score, missing, all);
+                name,
+                options,
+                finished,
+                secondsForAll,
+                runs,
+                canary(),
+                score,
+                missing,
+                all,
+                stoppedTest);
     }
 }

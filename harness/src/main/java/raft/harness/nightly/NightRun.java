@@ -4,9 +4,12 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.files.ShellWords;
 import raft.harness.judge.CoverageTotals;
+import raft.harness.judge.FaultTotals;
+import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
+import raft.harness.report.RepeatCommand;
+import raft.harness.report.RunFiles;
 import raft.harness.report.ShortPath;
 
 import java.nio.file.Path;
@@ -23,8 +26,10 @@ import java.util.Objects;
  * @param operations number of operations that clients started
  * @param seconds duration of the test, not counting the cluster's start and the check of the
  *     history
- * @param run the test's folder, or "" if there is none
+ * @param run the test's folder, or "" if there is none or it was not kept
  * @param cell the {@link Cell#id}; for a test with a planted bug, a name such as "canary, docker"
+ * @param workload this and the next three, like the seed, are those of the saved run. A search
+ *     chooses its own
  * @param plantedBug the bug that this test must find, which makes the test a canary; null for a
  *     normal test
  * @param wallSeconds duration of the whole test
@@ -32,7 +37,7 @@ import java.util.Objects;
  * @param longestUnavailableMillis longest time between two successful operations, -1 if unknown
  * @param explanation explanation of a violation, otherwise null
  * @param reasons the reasons for the verdict
- * @param known whether an earlier night had the same failure; see {@link Finding}
+ * @param known whether an earlier night had the same failure; see {@link EarlierNights}
  * @param repeat the exact command that repeats the test
  * @param explain the command that explains the verdict
  * @param searchedSeeds number of short simulated runs that came before the test
@@ -40,6 +45,10 @@ import java.util.Objects;
  *     read none
  * @param finding names the violation of a test with a search. Such a test has one record for each
  * @param situations how often the test and its search reached each hard situation
+ * @param signature null unless the test has a violation, and in older nights
+ * @param preconditions those of a search's finding
+ * @param count how many runs of the test and its search have shown the violation
+ * @param provenFaults those of the test and its search
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record NightRun(
@@ -66,8 +75,15 @@ public record NightRun(
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) long searchedSeeds,
         @Nullable CoverageTotals messageTotals,
         @Nullable String finding,
-        Map<String, Long> situations) {
+        Map<String, Long> situations,
+        @Nullable FindingSignature signature,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> preconditions,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) long count,
+        FaultTotals provenFaults) {
     public NightRun {
+        // Older nights lack these fields.
+        preconditions = Objects.requireNonNullElse(preconditions, List.of());
+        provenFaults = Objects.requireNonNullElse(provenFaults, FaultTotals.NONE);
         situations = Objects.requireNonNullElse(situations, Map.of());
         reasons = List.copyOf(reasons);
     }
@@ -105,11 +121,30 @@ public record NightRun(
     static String explain(String run, Path log) {
         return run.isEmpty()
                 ? "cat " + ShortPath.argument(log)
-                : ShellWords.lab("why ") + ShortPath.argument(Path.of(run));
+                : RepeatCommand.explaining(Path.of(run));
     }
 
-    /** Returns a copy of this record that points to the test's new folder. */
-    NightRun movedTo(String folder, String newExplain, boolean isKnown) {
+    NightRun known(boolean isKnown) {
+        return with(run, repeat, explain, isKnown);
+    }
+
+    /** Returns a copy of this record that points to the test's new folder, or to none. */
+    NightRun movedTo(String folder, Path log) {
+        boolean canReplay =
+                !folder.isEmpty() && RepeatCommand.canReplay(new RunFiles(Path.of(folder)));
+        return with(
+                folder,
+                canReplay ? RepeatCommand.of(Path.of(folder)) : repeat,
+                explain(folder, log),
+                known);
+    }
+
+    /** Returns this record without its folder, and with the commands of a run that failed alike. */
+    NightRun representedBy(NightRun kept) {
+        return with("", kept.repeat, kept.explain, known);
+    }
+
+    private NightRun with(String folder, String newRepeat, String newExplain, boolean isKnown) {
         return new NightRun(
                 verdict,
                 operations,
@@ -129,17 +164,38 @@ public record NightRun(
                 explanation,
                 reasons,
                 isKnown,
-                repeat,
+                newRepeat,
                 newExplain,
                 searchedSeeds,
                 messageTotals,
                 finding,
-                situations);
+                situations,
+                signature,
+                preconditions,
+                count,
+                provenFaults);
+    }
+
+    /** Describes the run that was saved, as {@link Cell#id} describes the one that was planned. */
+    public String label() {
+        return isCanary() ? cell : new Cell(workload, faults, cluster, nodes).id();
     }
 
     /** Returns the failure that this test found, or null. For a canary, it is always null. */
     @Nullable Finding failure() {
-        return isCanary() ? null : Finding.of(cell, Outcome.of(verdict), explanation, finding);
+        if (isCanary() || !(isViolation() || verdict.equals(Outcome.ERROR.label()))) {
+            return null;
+        }
+        if (!isViolation()) {
+            return new Finding.Named(cell, "test could not run");
+        }
+        if (signature != null) {
+            return new Finding.Violation(signature, preconditions);
+        }
+        return finding != null
+                ? new Finding.Named("", finding)
+                : new Finding.Named(
+                        cell, explanation == null ? "broken rule" : "contradicting answers");
     }
 
     /** Returns one sentence that says why the test did not pass. */

@@ -6,7 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.GoalCounts;
 import raft.harness.judge.CoverageTotals;
+import raft.harness.judge.FaultTotals;
 import raft.harness.judge.Outcome;
+import raft.harness.report.Durations;
 import raft.harness.shards.Shard;
 import raft.harness.shards.ShardFolders;
 
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -53,6 +56,8 @@ import java.util.stream.Stream;
  * @param problems what went wrong with the testing itself, for example a missed canary
  * @param messageTotals what the messages between nodes have shown; null if the lab read none
  * @param situations how often each hard situation was reached
+ * @param provenFaults those of all tests and searches, by the kind of cluster
+ * @param stoppedTest the test that had no verdict yet at the end of the budget, or ""
  */
 public record NightSummary(
         String verdict,
@@ -78,11 +83,15 @@ public record NightSummary(
         List<Shard> missing,
         List<String> problems,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CoverageTotals messageTotals,
-        Map<String, Long> situations) {
+        Map<String, Long> situations,
+        Map<String, FaultTotals> provenFaults,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) String stoppedTest) {
     public NightSummary {
         // Summaries of older versions do not have these fields.
         situations = Objects.requireNonNullElse(situations, Map.of());
         missing = Objects.requireNonNullElse(missing, List.of());
+        provenFaults = Objects.requireNonNullElse(provenFaults, Map.of());
+        stoppedTest = Objects.requireNonNullElse(stoppedTest, "");
     }
 
     static NightSummary of(
@@ -94,7 +103,8 @@ public record NightSummary(
             String canary,
             int[] score,
             List<Shard> missing,
-            List<String> problems) {
+            List<String> problems,
+            String stoppedTest) {
         List<NightRun> tests = all.stream().filter(run -> !run.isCanary()).toList();
         var failures = Finding.byFailure(tests).values();
         int known = (int) failures.stream().filter(same -> same.getFirst().known()).count();
@@ -102,6 +112,8 @@ public record NightSummary(
         tests.forEach(run -> counts.merge(run.verdict(), 1, Integer::sum));
         GoalCounts goals = new GoalCounts();
         tests.forEach(run -> goals.addAll(GoalCounts.of(run.situations())));
+        Map<String, FaultTotals> faults = new TreeMap<>();
+        tests.forEach(run -> faults.merge(run.cluster(), run.provenFaults(), FaultTotals::plus));
         int tested = (int) tests.stream().map(NightRun::cell).distinct().count();
         Outcome atLeast =
                 !problems.isEmpty()
@@ -140,7 +152,9 @@ public record NightSummary(
                 List.copyOf(missing),
                 List.copyOf(problems),
                 messageTotals(tests).orNull(),
-                goals.byLabel());
+                goals.byLabel(),
+                faults,
+                stoppedTest);
     }
 
     private static CoverageTotals messageTotals(List<NightRun> tests) {
@@ -185,20 +199,42 @@ public record NightSummary(
         if (!missing.isEmpty()) {
             return ShardFolders.words(missing);
         }
-        if (!isSmallPart(tested, combinations) || tested == 0) {
-            return "";
-        }
-        return "Most combinations are untested. Testing all of them takes about "
-                + duration(secondsForAll)
-                + "; see --budget.";
+        String stopped =
+                stoppedTest.isEmpty()
+                        ? ""
+                        : " The budget ended during the test '"
+                                + stoppedTest
+                                + "', which has no verdict.";
+        return (leftOut() + stopped).strip();
     }
 
-    static String duration(double seconds) {
-        return seconds < 90
-                ? String.format(Locale.ROOT, "%.0f s", seconds)
-                : seconds < 90 * 60
-                        ? String.format(Locale.ROOT, "%.0f min", seconds / 60)
-                        : String.format(Locale.ROOT, "%.1f h", seconds / 3600);
+    private String leftOut() {
+        if (tested == combinations || tested == 0) {
+            return "";
+        }
+        return "%s; the next night begins with them. Testing all of them takes about %s; see --budget."
+                .formatted(
+                        isSmallPart(tested, combinations)
+                                ? "Most combinations are untested"
+                                : "Some combinations were left out",
+                        Durations.rounded(secondsForAll));
+    }
+
+    /** Says why the night is neither valid nor has a violation. */
+    String whyUndecided() {
+        if (!finished) {
+            return "The night has not ended: it is still running, was killed, or could not write"
+                    + " its files.";
+        }
+        List<String> reasons = new ArrayList<>(problems);
+        counts.forEach(
+                (label, count) -> {
+                    if (!label.equals(Outcome.VALID.label())) {
+                        reasons.add(count + " of " + runs + " tests ended as '" + label + "'.");
+                    }
+                });
+        reasons.add(advice());
+        return String.join(" ", reasons).strip();
     }
 
     private static double flakeRate(List<NightRun> tests) {

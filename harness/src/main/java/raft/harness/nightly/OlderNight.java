@@ -1,5 +1,8 @@
 package raft.harness.nightly;
 
+import raft.harness.judge.FindingKind;
+import raft.harness.judge.FindingSignature;
+
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -8,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiFunction;
 
-/** Converts the files of a night of version 0.1.0. */
+/** Converts the files of the nights of earlier releases. */
 final class OlderNight {
     private OlderNight() {}
 
@@ -64,5 +67,28 @@ final class OlderNight {
         return older.cells().size() == now.cells().size()
                 && now.matrix().containsAll(older.cells())
                 && now.with(older.matrix(), older.source()).equals(older);
+    }
+
+    /**
+     * Returns the key that a failure had before it got a signature. A crash had none that tells it
+     * from other crashes.
+     */
+    static Finding named(Finding failure) {
+        if (!(failure
+                        instanceof
+                        Finding.Violation(FindingSignature signature, List<String> preconditions))
+                || signature.kind() == FindingKind.CRASH) {
+            return failure;
+        }
+        String name =
+                signature.kind() == FindingKind.BROKEN_RULE
+                        ? signature.rule()
+                        : signature.kind().words();
+        return new Finding.Named(
+                "",
+                name
+                        + (preconditions.isEmpty()
+                                ? ""
+                                : " [" + String.join(", ", preconditions) + "]"));
     }
 }

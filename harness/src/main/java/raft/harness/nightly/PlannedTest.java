@@ -4,18 +4,21 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.files.ShellWords;
 import raft.harness.judge.CoverageTotals;
+import raft.harness.judge.FaultTotals;
+import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.report.RunFiles;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A nightly test that is about to run. This record builds the test's command line, and turns the
@@ -23,8 +26,6 @@ import java.util.Set;
  *
  * @param name {@link Cell#id}, or the name of a canary: a test that must find a planted bug
  * @param plantedBug the canary's bug, or null if the test is not a canary
- * @param timeMillis how long clients send requests
- * @param earlier the failures of earlier nights
  */
 record PlannedTest(
         Cell cell,
@@ -32,8 +33,7 @@ record PlannedTest(
         int round,
         long seed,
         @Nullable String plantedBug,
-        long timeMillis,
-        Set<Finding> earlier) {
+        TimePlanner.Lengths lengths) {
 
     /**
      * Returns the arguments for {@code ./raft}, except for the folder in which the run is saved.
@@ -46,22 +46,23 @@ record PlannedTest(
         ShellWords.add(
                 arguments,
                 "--cluster",
-                cell.cluster().equals("docker") || cell.cluster().equals("sim")
-                        ? cell.cluster()
-                        : null);
+                cell.isInContainers() || cell.isSimulated() ? cell.cluster() : null);
         ShellWords.add(arguments, "--nodes", cell.nodes());
         ShellWords.add(arguments, "--workload", cell.workload());
         ShellWords.add(arguments, "--faults", cell.faults().replace('+', ','));
-        ShellWords.add(arguments, "--time-limit", timeMillis + "ms");
+        ShellWords.add(arguments, "--time-limit", lengths.testMillis() + "ms");
         ShellWords.add(arguments, "--rate", night.rate());
         ShellWords.add(arguments, "--seed", seed);
         ShellWords.add(
                 arguments,
                 "--search",
-                plantedBug == null && night.subject().searches()
-                        ? night.searchMillis(cell) + "ms"
-                        : null);
-        for (String option : plantedBug == null ? night.subject().leftOut() : List.<String>of()) {
+                lengths.searchMillis() > 0 ? lengths.searchMillis() + "ms" : null);
+        List<String> leftOut =
+                new ArrayList<>(plantedBug == null ? night.subject().leftOut() : List.of());
+        if (lengths.testMillis() < night.timeMillis()) {
+            leftOut.remove("--time-limit");
+        }
+        for (String option : leftOut) {
             arguments.subList(arguments.indexOf(option), arguments.indexOf(option) + 2).clear();
         }
         arguments.addAll(subject);
@@ -73,20 +74,11 @@ record PlannedTest(
      *
      * @param log the test's standard error
      */
-    NightRun failed(List<String> reasons, Path log, double wallSeconds, String repeat) {
-        return ended(
-                Outcome.ERROR.label(),
-                0,
-                0,
-                "",
-                wallSeconds,
-                0,
-                -1,
-                null,
-                reasons,
-                repeat,
-                NightRun.explain("", log),
-                MissingNode.getInstance());
+    NightRun failed(String reason, Path log, double wallSeconds, String repeat) {
+        ObjectNode results =
+                NightFolder.JSON.createObjectNode().put("verdict", Outcome.ERROR.label());
+        results.putArray("reasons").add(reason);
+        return judged(results, log, wallSeconds, repeat);
     }
 
     /**
@@ -101,74 +93,67 @@ record PlannedTest(
             succeeded += byOutcome.path("ok").asLong(0);
         }
         double seconds = results.path("seconds").asDouble(0);
-        JsonNode explanation = results.path("explanation");
-
+        String verdict = results.path("verdict").asString("");
         String run = results.path("run").asString("");
-        return ended(
-                results.path("verdict").asString(""),
+        // The run of a finding is a part of its search, which has chosen its settings.
+        boolean isOfSearch = results.has("signature");
+        JsonNode saved =
+                run.isEmpty() ? MissingNode.getInstance() : new RunFiles(Path.of(run)).test();
+        JsonNode messages = results.path(CoverageTotals.FIELD);
+        FaultTotals searchedFaults = FaultTotals.read(results.path("searchedFaults"));
+        return new NightRun(
+                verdict,
                 results.path("operations").asLong(0),
                 seconds,
                 run,
+                name,
+                saved.path("workload").asString(cell.workload()),
+                isOfSearch ? faults(saved) : cell.faults(),
+                cell.cluster(),
+                saved.path("nodes").asInt(cell.nodes()),
+                round,
+                saved.path("seed").asLong(seed),
+                plantedBug,
                 wallSeconds,
                 seconds > 0 ? succeeded / seconds : 0,
                 results.path("availability").path("longestUnavailableMillis").asLong(-1),
-                explanation.isString() ? explanation.asString() : null,
+                results.path("explanation").stringValue(null),
                 RunFiles.objections(results),
+                false,
                 results.path("repeat").asString(repeat),
                 NightRun.explain(run, log),
-                results);
-    }
-
-    private NightRun ended(
-            String verdict,
-            long operations,
-            double seconds,
-            String run,
-            double wallSeconds,
-            double throughput,
-            long longestUnavailableMillis,
-            @Nullable String explanation,
-            List<String> reasons,
-            String repeat,
-            String explain,
-            JsonNode results) {
-        JsonNode messages = results.path(CoverageTotals.FIELD);
-        String finding = results.path("finding").stringValue(null);
-        Finding failure = Finding.of(name, Outcome.of(verdict), explanation, finding);
-        return new NightRun(
-                verdict,
-                operations,
-                seconds,
-                run,
-                name,
-                cell.workload(),
-                cell.faults(),
-                cell.cluster(),
-                cell.nodes(),
-                round,
-                seed,
-                plantedBug,
-                wallSeconds,
-                throughput,
-                longestUnavailableMillis,
-                explanation,
-                reasons,
-                failure != null && earlier.contains(failure),
-                repeat,
-                explain,
                 results.path("searchedSeeds").asLong(0),
                 messages.isObject()
                         ? NightFolder.JSON.treeToValue(messages, CoverageTotals.class)
                         : null,
-                finding,
-                situations(results));
+                results.path("finding").stringValue(null),
+                situations(results, isOfSearch && !cell.isSimulated()),
+                FindingSignature.read(
+                        isOfSearch ? results.path("signature") : results.at("/signatures/0")),
+                results.path("preconditions").valueStream().map(one -> one.asString("")).toList(),
+                results.path("count").asLong(verdict.equals(Outcome.VIOLATION.label()) ? 1 : 0),
+                isOfSearch
+                        ? searchedFaults
+                        : searchedFaults.plus(FaultTotals.read(results.path("provenFaults"))));
     }
 
-    /** The run of a finding is a part of its search, and must not count twice. */
-    private static Map<String, Long> situations(JsonNode results) {
+    private static String faults(JsonNode saved) {
+        String families =
+                saved.path("faults")
+                        .valueStream()
+                        .map(one -> one.asString(""))
+                        .collect(Collectors.joining("+"));
+        return families.isEmpty() ? "none" : families;
+    }
+
+    /**
+     * @param isCounted whether the search has counted the run. The simulation records a finding in
+     *     a further run
+     */
+    private static Map<String, Long> situations(JsonNode results, boolean isCounted) {
         Map<String, Long> counts = new LinkedHashMap<>();
         for (String field :
-                results.has("finding")
+                isCounted
                         ? List.of("searchedSituations")
                         : List.of("searchedSituations", "situations")) {
             results.path(field)

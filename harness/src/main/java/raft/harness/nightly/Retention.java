@@ -14,9 +14,10 @@ import java.util.List;
  * <p>A canary is a test with a planted bug, which the lab must find. A cell is one combination of
  * workload, faults, kind of cluster and number of nodes.
  *
- * <p>All canaries, and all tests that were not valid, are always kept completely. Any other test
- * loses its history, node logs and report when it ends, unless it is the first valid test of its
- * cell. {@link #thinOldNights} deletes the valid tests of old nights, except canaries.
+ * <p>Canaries are always kept completely, and so are the first few tests of a night that fail
+ * alike. A valid test loses its history, node logs and report when it ends, unless it is the first
+ * valid test of its cell. {@link #thinOldNights} deletes the valid tests of old nights, except
+ * canaries.
  */
 public final class Retention {
     private static final List<String> THIN =
@@ -27,22 +28,50 @@ public final class Retention {
                     "raft.jsonl",
                     "report.html");
 
+    private static final int RUNS_PER_FAILURE = 3;
+
     private Retention() {}
 
     /**
-     * Removes the history and logs of a test that has just ended, if it is valid and not the first
-     * valid one of its cell. Canaries stay complete.
+     * Removes what is not needed of a test that has just ended. It touches no other test.
+     *
+     * @param before the earlier tests of this night
+     * @return the record to keep
      */
-    static void afterTest(NightRun run, List<NightRun> all) throws IOException {
-        boolean first =
-                all.stream()
-                        .filter(other -> other.cell().equals(run.cell()) && other.isValid())
-                        .findFirst()
-                        .filter(other -> other.equals(run))
-                        .isPresent();
-        if (isExpendable(run) && !first && !run.run().isEmpty()) {
-            thin(Path.of(run.run()));
+    static NightRun afterTest(NightFolder night, NightRun run, List<NightRun> before)
+            throws IOException {
+        if (run.isCanary() || !isInside(run, night.path())) {
+            return run;
         }
+        List<NightRun> alike =
+                before.stream()
+                        .filter(other -> !other.run().isEmpty() && endedAlike(run, other))
+                        .toList();
+        if (run.isValid() && !alike.isEmpty()) {
+            thin(Path.of(run.run()));
+        } else if (!run.isValid() && alike.size() >= RUNS_PER_FAILURE) {
+            FileTools.deleteTree(Path.of(run.run()));
+            return run.representedBy(alike.getFirst());
+        }
+        return run;
+    }
+
+    private static boolean endedAlike(NightRun run, NightRun other) {
+        Finding failure = run.failure();
+        return failure != null
+                ? failure.equals(other.failure())
+                : run.cell().equals(other.cell()) && run.verdict().equals(other.verdict());
+    }
+
+    /**
+     * Nothing outside the night's folder may be deleted, even if a run's recorded path points
+     * there.
+     */
+    private static boolean isInside(NightRun run, Path night) {
+        Path folder = Path.of(run.run()).toAbsolutePath().normalize();
+        return !run.run().isEmpty()
+                && folder.startsWith(night.toAbsolutePath().normalize())
+                && Files.isDirectory(folder);
     }
 
     /** A valid canary is kept: the lab missed its planted bug, and only the history shows why. */
@@ -73,16 +102,8 @@ public final class Retention {
         int removed = 0;
         for (Path night : nights.subList(0, Math.max(0, nights.size() - nightsKept))) {
             for (NightRun run : NightFolder.at(night).done()) {
-                Path folder = run.run().isEmpty() ? null : Path.of(run.run());
-                // Never delete anything outside this night's folder, even if a run's recorded path
-                // points there.
-                if (isExpendable(run)
-                        && folder != null
-                        && folder.toAbsolutePath()
-                                .normalize()
-                                .startsWith(night.toAbsolutePath().normalize())
-                        && Files.isDirectory(folder)) {
-                    FileTools.deleteTree(folder);
+                if (isExpendable(run) && isInside(run, night)) {
+                    FileTools.deleteTree(Path.of(run.run()));
                     removed++;
                 }
             }

@@ -13,6 +13,7 @@ import raft.harness.shards.ShardFolders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -72,7 +73,7 @@ final class NightMergeTest {
         return Night.run(
                 folder.resolve(root),
                 options,
-                true,
+                new Night.Start(true, true, Duration.ZERO),
                 (arguments, log, limit) -> launch(arguments),
                 new Night.Observer() {
                     @Override

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.w3c.dom.Element;
 
 import raft.harness.judge.CoverageTotals;
+import raft.harness.judge.FaultTotals;
 import raft.harness.judge.Overheard;
 import raft.harness.judge.Readings;
 import raft.harness.plan.episodes.OutlinePosition;
@@ -19,9 +20,9 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -83,7 +84,7 @@ final class NightTest {
         return Night.run(
                 root,
                 options,
-                false,
+                new Night.Start(false, true, Duration.ZERO),
                 launcher,
                 new Night.Observer() {
                     @Override
@@ -143,13 +144,11 @@ final class NightTest {
         assertThat(summary.exitStatus()).isEqualTo(255);
         Path night = root.resolve("nightly").resolve(summary.night());
         assertThat(Files.readString(night.resolve("index.html")))
-                .contains(
-                        "<h1>4 of 4 combinations tested; 2 new failures, 0 known;"
-                                + " commit 1a2b3c4</h1>")
+                .contains("<h1>2 new failures, 0 known</h1>", "<b>4 of 4</b>", "commit 1a2b3c4")
                 .contains("--faults kill")
                 .doesNotContain("running (takes about");
         assertThat(running.getFirst())
-                .isEqualTo("60 min left; running (takes about 1 s): canary, sim");
+                .isEqualTo("60 min left; running (takes about 5 s): canary, sim");
         assertThat(root.resolve("nightly/index.html")).exists();
         assertThat(NightPage.summaries(root)).containsExactly(summary);
     }
@@ -191,7 +190,7 @@ final class NightTest {
                     IntStream.range(0, cases.getLength())
                             .mapToObj(i -> ((Element) cases.item(i)).getAttribute("name"))
                             .toList());
-            assertThat(xml.getElementsByTagName("error").getLength()).isEqualTo(2);
+            assertThat(xml.getElementsByTagName("error").getLength()).isEqualTo(3);
             assertThat(xml.getElementsByTagName("failure").getLength()).isZero();
             assertThat(
                             ((Element) xml.getElementsByTagName("property").item(1))
@@ -199,8 +198,8 @@ final class NightTest {
                     .isEqualTo("seed");
         }
         assertThat(names.getFirst())
-                .hasSize(5)
-                .contains("canary, sim", "register, kill, sim, 5 nodes")
+                .hasSize(6)
+                .contains("whole night", "canary, sim", "register, kill, sim, 5 nodes")
                 .isEqualTo(names.getLast());
     }
 
@@ -416,9 +415,8 @@ final class NightTest {
             Files.writeString(folder.resolve("history.jsonl"), "x");
             Files.writeString(folder.resolve("results.json"), "x");
             NightRun run = test(verdict, folder, runs.size());
-            runs.add(run);
+            runs.add(Retention.afterTest(NightFolder.at(root), run, runs));
             folders.add(folder);
-            Retention.afterTest(run, runs);
         }
         assertThat(folders.stream().map(f -> Files.exists(f.resolve("history.jsonl"))))
                 .containsExactly(true, false, true, false);
@@ -431,8 +429,9 @@ final class NightTest {
         for (int round = 0; round < NightResults.CANARY_TRIES; round++) {
             Path folder = Files.createDirectories(root.resolve("run" + round));
             Path history = Files.writeString(folder.resolve("history.jsonl"), "x");
-            runs.add(test("valid", folder, round, "C6"));
-            Retention.afterTest(runs.getLast(), runs);
+            runs.add(
+                    Retention.afterTest(
+                            NightFolder.at(root), test("valid", folder, round, "C6"), runs));
             assertThat(history).exists();
         }
     }
@@ -498,7 +497,11 @@ final class NightTest {
                 0,
                 null,
                 null,
-                Map.of());
+                Map.of(),
+                null,
+                List.of(),
+                0,
+                FaultTotals.NONE);
     }
 
     @Test
@@ -550,29 +553,9 @@ final class NightTest {
         assertThat(second.situations()).containsEntry("snapshot", 12L);
         assertThat(root.resolve("nightly").resolve(second.night()).resolve("index.html"))
                 .content()
-                .containsOnlyOnce("New failure, a crash")
+                .containsOnlyOnce("New: a crash")
                 .contains(
                         "In 4 of 4 tests",
                         "This night reached 1 of 26. With the earlier nights, 2");
-    }
-
-    @Test
-    void searchesGetMostOfANight() {
-        Cell cell = new Cell("register", "all", "docker", 5);
-        for (long minutes : List.of(20L, 480L)) {
-            var night =
-                    new NightOptions(
-                            Collections.nCopies(9, cell),
-                            minutes * 60_000,
-                            60_000,
-                            10,
-                            1,
-                            1_000,
-                            List.of(),
-                            0,
-                            Shard.ALL,
-                            "");
-            assertThat(night.searchMillis(cell)).isEqualTo(minutes == 20 ? 120_000 : 600_000);
-        }
     }
 }

@@ -91,7 +91,9 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
             defaultValue = "60s",
             paramLabel = "DURATION",
             converter = DurationOption.class,
-            description = "how long clients send requests in each test (default: 60s)")
+            description =
+                    "how long clients send requests in each test (default: 60s; less in a short"
+                            + " night)")
     private Duration time = Duration.ofSeconds(60);
 
     @Option(
@@ -139,7 +141,8 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
             paramLabel = "N",
             description =
                     "delete valid runs after N nights (default: 30); only the first valid run of"
-                            + " each combination keeps its history; other runs are always kept")
+                        + " each combination keeps its history; three runs of each failure stay for"
+                        + " ever")
     private int keepNights;
 
     @Mixin private MatrixOptions combinations = new MatrixOptions();
@@ -164,6 +167,7 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        long begunNanos = System.nanoTime();
         if (!fromFile.isEmpty()) {
             tell(fromFile);
         }
@@ -182,18 +186,18 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
         Thread hook = new Thread(this::stopAndWait, "stop");
         Runtime.getRuntime().addShutdownHook(hook);
         try (ProgressLine line = ProgressLine.onStandardError(histories.err(), "")) {
-            NightSummary summary =
-                    Night.run(
-                            histories.root(),
-                            options,
+            var start =
+                    new Night.Start(
                             fresh,
-                            (arguments, log, limit) -> launch(subject, arguments, log, limit),
-                            new Screen(line));
+                            !combinations.isGiven("--time-limit"),
+                            Duration.ofNanos(System.nanoTime() - begunNanos));
+            NightSummary summary = run(subject, options, start, new Screen(line));
             line.clear();
             status = summary.exitStatus();
             if (summary.finished()) {
-                Retention.thinOldNights(histories.root(), keepNights);
+                thinOldNights();
             }
+
             print(summary);
             if (options.shard().equals(Shard.ALL)) {
                 report(summary);
@@ -204,6 +208,36 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
             histories.err().flush();
             ended.countDown();
             ShutdownHook.remove(hook);
+        }
+    }
+
+    private NightSummary run(
+            Subject subject, NightOptions options, Night.Start start, Screen screen)
+            throws IOException, InterruptedException {
+        try {
+            return Night.run(
+                    histories.root(),
+                    options,
+                    start,
+                    (arguments, log, limit) -> launch(subject, arguments, log, limit),
+                    screen);
+        } catch (IOException e) {
+            status = Outcome.ERROR.exitStatus();
+            throw new IOException(
+                    "the night cannot be saved in %s: %s; free some space or allow writing there, or choose another folder with --store"
+                            .formatted(histories.root().resolve("nightly"), e.getMessage()),
+                    e);
+        }
+    }
+
+    /** The night has its verdict, which a problem with older nights must not change. */
+    private void thinOldNights() {
+        try {
+            Retention.thinOldNights(histories.root(), keepNights);
+        } catch (IOException e) {
+            tell(
+                    "raft: warning: the valid runs of old nights cannot be deleted: "
+                            + e.getMessage());
         }
     }
 
@@ -363,7 +397,7 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
         running = process;
         if (stop.get()) {
             // If Ctrl-C came before `running` was set, the shutdown hook has not ended the test.
-            process.destroy();
+            process.toHandle().destroy();
         }
         try (var out = process.inputReader(StandardCharsets.UTF_8)) {
             // Read in another thread, so that a hanging test cannot block the night.
@@ -381,7 +415,9 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
                                         }
                                     });
             if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-                process.destroy();
+                // Process.destroy would close the pipe, in which the test still reports its
+                // findings.
+                process.toHandle().destroy();
                 if (!process.waitFor(60, TimeUnit.SECONDS)) {
                     process.destroyForcibly().waitFor();
                 }
@@ -399,7 +435,7 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
         stop.set(true);
         Process process = running;
         if (process != null) {
-            process.destroy();
+            process.toHandle().destroy();
         }
         try {
             boolean saved = ended.await(45, TimeUnit.SECONDS);
@@ -423,7 +459,7 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
                             ? run.passed() ? "found" : "missed"
                             : ListCommand.shortVerdict(run.verdict());
             String test =
-                    run.cell()
+                    run.label()
                             + (run.isCanary()
                                     ? ": planted bug " + run.plantedBug()
                                     : run.searchedSeeds() > 0
@@ -454,7 +490,7 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
         out.println(summary.line());
         summary.problems().forEach(out::println);
         if (!summary.advice().isEmpty()) {
-            out.println(summary.advice());
+            SimOutput.printWrapped(out, List.of(summary.advice()));
         }
         out.println(folder(summary).resolve("index.html"));
     }
