@@ -30,7 +30,7 @@ public final class Night {
     private static final long GRACE_MILLIS = 10 * 60_000;
 
     /** A test that outlasts the budget by this much is stopped. */
-    private static final long OVERTIME_MILLIS = 15_000;
+    private static final long OVERTIME_MILLIS = 10_000;
 
     /** The canaries run with these faults, which cut off the leader. */
     private static final String CANARY_FAULTS = "partition-leader-minority+partition-leader-alone";
@@ -289,7 +289,7 @@ public final class Night {
     }
 
     private List<NightRun> launch(PlannedTest planned, long allowedMillis)
-            throws InterruptedException {
+            throws IOException, InterruptedException {
         List<String> arguments = planned.arguments(options);
         List<String> all = new ArrayList<>(arguments);
         all.addAll(List.of("--store", folder.runs().toString(), "--output", "json"));
@@ -325,13 +325,20 @@ public final class Night {
         if (runs.isEmpty()) {
             runs.add(planned.failed(problem + ": " + lastLine(log), log, wallSeconds, repeat));
         }
-        if (wasOverBudget || observer.stopRequested()) {
-            // The stop has cut this test short. A resumed night or the next one repeats it.
-            runs.removeIf(run -> !run.isViolation() && !run.isValid());
-        }
+        // A resumed night or the next one repeats a test that was cut short.
+        boolean wasCut = wasOverBudget || observer.stopRequested();
+        List<NightRun> undecided =
+                runs.stream()
+                        .filter(run -> wasCut && !run.isViolation() && !run.isValid())
+                        .toList();
+        runs.removeAll(undecided);
         if (wasOverBudget && runs.isEmpty()) {
             results.stoppedTest = planned.name();
+            for (NightRun run : undecided) {
+                Retention.discard(folder, run);
+            }
         }
+
         return runs;
     }
 

@@ -80,6 +80,8 @@ public record NightRun(
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> preconditions,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) long count,
         FaultTotals provenFaults) {
+    private static final int FAMILIES_NAMED_MAX = 3;
+
     public NightRun {
         // Older nights lack these fields.
         preconditions = Objects.requireNonNullElse(preconditions, List.of());
@@ -178,7 +180,12 @@ public record NightRun(
 
     /** Describes the run that was saved, as {@link Cell#id} describes the one that was planned. */
     public String label() {
-        return isCanary() ? cell : new Cell(workload, faults, cluster, nodes).id();
+        int familyCount = faults.split("\\+", -1).length;
+        String shown =
+                signature != null && familyCount > FAMILIES_NAMED_MAX
+                        ? familyCount + " families of faults"
+                        : faults;
+        return isCanary() ? cell : new Cell(workload, shown, cluster, nodes).id();
     }
 
     /** Returns the failure that this test found, or null. For a canary, it is always null. */

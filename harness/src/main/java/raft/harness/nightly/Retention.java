@@ -28,6 +28,10 @@ public final class Retention {
                     "raft.jsonl",
                     "report.html");
 
+    /** These are most of a simulated run, and its replay writes them again. */
+    private static final List<String> TRACES =
+            List.of("messages.jsonl", "raft.jsonl", "history.jsonl.index");
+
     private static final int RUNS_PER_FAILURE = 3;
 
     private Retention() {}
@@ -50,10 +54,21 @@ public final class Retention {
         if (run.isValid() && !alike.isEmpty()) {
             thin(Path.of(run.run()));
         } else if (!run.isValid() && alike.size() >= RUNS_PER_FAILURE) {
-            FileTools.deleteTree(Path.of(run.run()));
+            discard(night, run);
             return run.representedBy(alike.getFirst());
+        } else if (run.isValid() && run.cluster().equals("sim")) {
+            for (String name : TRACES) {
+                Files.deleteIfExists(Path.of(run.run(), name));
+            }
         }
         return run;
+    }
+
+    /** Deletes the folder of a test that has just ended. */
+    static void discard(NightFolder night, NightRun run) throws IOException {
+        if (isInside(run, night.path())) {
+            FileTools.deleteTree(Path.of(run.run()));
+        }
     }
 
     private static boolean endedAlike(NightRun run, NightRun other) {

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -40,7 +41,12 @@ final class VirtualFindings {
 
     /** The seed that stands for a group. */
     private record Example(
-            long seed, Scenario scenario, Showed showed, String words, double seconds) {
+            long seed,
+            Scenario scenario,
+            Showed showed,
+            String words,
+            long eventCount,
+            double seconds) {
         FindingSignature signature() {
             return Objects.requireNonNull(showed.signature());
         }
@@ -77,10 +83,14 @@ final class VirtualFindings {
                         scenario,
                         Showed.of(failure, nodes).by(code.program()),
                         failure.judgment().words(),
+                        failure.eventCount(),
                         seconds);
         FindingSignature signature = example.signature();
-        // The choice must not depend on which thread ends first.
-        examples.merge(signature, example, (old, now) -> old.seed <= now.seed ? old : now);
+        // Nothing shrinks the finding of a test, so it takes the shortest run.
+        Comparator<Example> bySize =
+                Comparator.comparingLong(one -> options.isOfTest ? one.eventCount : 0);
+        examples.merge(
+                signature, example, BinaryOperator.minBy(bySize.thenComparingLong(Example::seed)));
         return counts.merge(signature, 1L, Long::sum);
     }
 

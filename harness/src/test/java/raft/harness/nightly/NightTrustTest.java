@@ -33,11 +33,17 @@ final class NightTrustTest {
 
     private NightSummary night(long budgetMillis, int rounds, Night.Launcher launcher)
             throws Exception {
+        return night(
+                new NightOptions(
+                        CELLS, budgetMillis, 1_000, 10, 42, rounds, List.of(), 0, Shard.ALL, ""),
+                launcher);
+    }
+
+    private NightSummary night(NightOptions options, Night.Launcher launcher) throws Exception {
         ended.clear();
         return Night.run(
                 root,
-                new NightOptions(
-                        CELLS, budgetMillis, 1_000, 10, 42, rounds, List.of(), 0, Shard.ALL, ""),
+                options,
                 new Night.Start(true, true, Duration.ZERO),
                 launcher,
                 new Night.Observer() {
@@ -163,7 +169,40 @@ final class NightTrustTest {
                     return new Night.Finished(VALID, 0);
                 });
 
-        assertThat(limits.subList(1, 4)).allMatch(limit -> limit.toSeconds() <= 75);
+        assertThat(limits.subList(1, 4)).allMatch(limit -> limit.toSeconds() <= 70);
+    }
+
+    @Test
+    void aTestThatTheBudgetStopsIsNoFailureAndLeavesNoRun() throws Exception {
+        var searches = new NightOptions.Tested(List.of(), "", true, List.of(), List.of());
+        var options =
+                new NightOptions(
+                        CELLS.subList(0, 1),
+                        1,
+                        1_000,
+                        10,
+                        42,
+                        1,
+                        List.of(),
+                        0,
+                        Shard.ALL,
+                        "",
+                        searches);
+
+        NightSummary summary =
+                night(
+                        options,
+                        (_, _, _) -> {
+                            Thread.sleep(2);
+                            Path run = Files.createDirectories(folder.resolve("runs/register/cut"));
+                            return new Night.Finished(
+                                    "{\"verdict\":\"error\",\"run\":\"" + run + "\"}", -1);
+                        });
+
+        assertThat(summary.newFailures()).isZero();
+        assertThat(summary.exitStatus()).isNotZero();
+        assertThat(summary.advice()).contains("The budget ended during the test");
+        assertThat(folder.resolve("runs/register/cut")).doesNotExist();
     }
 
     @Test
