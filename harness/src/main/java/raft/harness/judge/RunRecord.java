@@ -297,6 +297,11 @@ public final class RunRecord {
         outages.forEach(outage -> outage.healed(nanos));
     }
 
+    /** Records a time in which no client waited for an answer. That time is no outage. */
+    public void idle(long fromNanos, long toNanos) {
+        openOutages().forEach(one -> one.forEach(outage -> outage.excuse(fromNanos, toNanos)));
+    }
+
     /** Returns when all faults were gone; -1 if the run ended earlier. */
     long healedNanos() {
         return healedNanos;

@@ -560,7 +560,8 @@ public final class ReportPage {
             out.append("</td><td data-l=\"active\">");
             proof(out, fault.isProven(), fault.status(), fault.evidence());
             out.append("</td><td data-l=\"healed\">");
-            proof(out, fault.healed(), "not proven", fault.healEvidence());
+            String doubt = fault.healAskedNanos() < 0 ? "not healed" : "not proven";
+            proof(out, fault.healed(), doubt, fault.healEvidence());
             out.append("</td></tr>");
         }
         out.append("</tbody></table></div>");

@@ -224,8 +224,8 @@ final class RunResults {
     private Results.FaultResult faultResult(RunRecord.FaultRecord fault) {
         FaultOutcome injected = fault.reported();
         return new Results.FaultResult(
-                fault.planned.id(),
-                fault.planned.kind().label(),
+                fault.resolved.id(),
+                fault.resolved.kind(),
                 fault.resolved.action().toString(),
                 fault.leaderBefore,
                 millis(fault.askedNanos),
