@@ -2,6 +2,7 @@ package raft.shell;
 
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.Value;
+import raft.harness.faults.Promise;
 import raft.harness.report.RunList;
 import raft.harness.run.PlantedBug;
 import raft.harness.sim.travel.Travel;
@@ -42,6 +43,7 @@ public final class Names {
         names.put("FAULT", () -> faults(session));
         names.put("KIND", FaultCommands::kinds);
         names.put("DISK-FAULT", () -> NodeFaultCommands.Disk.KINDS);
+        names.put("PROMISES", () -> Stream.of(Promise.values()).map(Promise::label).toList());
         names.put("TOUR", TourCommand::names);
         names.put("WORKLOAD", WorkloadCommand::names);
         names.put("VERB", () -> List.copyOf(Verbs.commandLine(session).getSubcommands().keySet()));

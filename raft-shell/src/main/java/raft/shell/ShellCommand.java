@@ -15,7 +15,6 @@ import raft.harness.os.UserHome;
 import raft.shell.command.OutputForm;
 import raft.shell.command.Verb;
 import raft.shell.drive.ClusterCommand;
-import raft.shell.live.LiveCluster;
 import raft.shell.live.Session;
 import raft.shell.live.UsageException;
 import raft.shell.repl.Engine;
@@ -78,7 +77,7 @@ final class ShellCommand extends Verb {
         }
         session.setAnnounce(
                 news -> {
-                    if (news.isProblem()) {
+                    if (news.isImportant()) {
                         err().println(news.words());
                         err().flush();
                     }
@@ -160,16 +159,9 @@ final class ShellCommand extends Verb {
         return given != null ? Path.of(given) : UserHome.folder().resolve(".raft_history");
     }
 
-    /** Stops the cluster. In an interactive session, also says where its run is saved. */
+    /** Stops the cluster. Its verdict does not change the exit status. */
     private int leave(int status) {
-        Session session = session();
-        LiveCluster up = session.clusterOrNull();
-        if (up != null) {
-            session.close();
-            if (session.isInteractive()) {
-                say(up.closedWords());
-            }
-        }
+        session().close();
         return status;
     }
 }

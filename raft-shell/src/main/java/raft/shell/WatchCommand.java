@@ -109,7 +109,7 @@ final class WatchCommand implements Callable<Integer>, InSession {
         // Use a temporary session, so that 'attach' and 'load' do not replace the shell's cluster
         // or change which run 'latest' means.
         Path folder = Files.createTempDirectory("raft-watch");
-        try (Session own = new Session(folder, line -> {})) {
+        try (Session own = Session.temporary(folder)) {
             own.setColour(session.isColour());
             own.setColumns(session.columns());
             CommandLine verbs = Verbs.commandLine(own);

@@ -129,7 +129,7 @@ final class ShellContainersTest {
                 .contains("operations");
         assertHangingNodesAreNamedAndTheOthersAnswer(person);
         Path record = person.cluster().folder();
-        assertThat(typed(person, "down")).contains("the cluster is down");
+        assertThat(typed(person, "down")).contains("the cluster is down: VALID");
         assertThat(Files.readString(record.resolve("session.raft"))).contains("partition leader");
     }
 
@@ -177,9 +177,11 @@ final class ShellContainersTest {
                 .as(answer.toString())
                 .isNotZero();
         assertThat(typed(second, "output n1 --count 1000")).contains("n1");
-        assertThat(typed(second, "down")).contains("you left the cluster");
+        assertThat(typed(second, "down")).contains("you left the cluster: NOT ENOUGH EVIDENCE");
         first.type("get x --timeout 1m\nexit");
         assertThat(first.awaitEnd()).as(first.err()).isZero();
+        // The first shell has read a value that its own history cannot explain.
+        assertThat(first.err()).contains("the cluster is down: NOT ENOUGH EVIDENCE");
     }
 
     /**

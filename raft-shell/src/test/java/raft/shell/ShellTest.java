@@ -215,7 +215,7 @@ final class ShellTest {
                 session.cluster().folder().resolve(Session.JOURNEY).resolve("in-the-way"));
         assertThat(script("down")).isZero();
         assertThat(told)
-                .filteredOn(News::isProblem)
+                .filteredOn(News::isImportant)
                 .extracting(News::words)
                 .singleElement()
                 .asString()

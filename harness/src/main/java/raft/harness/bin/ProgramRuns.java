@@ -66,6 +66,10 @@ public final class ProgramRuns {
         this.pool = new ProcessPool(program, abilities.disk());
     }
 
+    public Abilities abilities() {
+        return abilities;
+    }
+
     /** Wraps the program so that the simulator can run it as the cluster's nodes. */
     public NodeCode code() {
         return code(this::steps);

@@ -81,6 +81,11 @@ public final class Outcomes {
 
     private Outcomes() {}
 
+    /** Returns whether an operation changes nothing. */
+    public static boolean isRead(String f) {
+        return READS.contains(f);
+    }
+
     /** Returns whether an operation with this error ran into the client's timeout. */
     public static boolean isTimeout(@Nullable String error) {
         return Ending.TIMED_OUT.isIn(error) || Ending.TIMED_OUT_UNSENT.isIn(error);
@@ -103,7 +108,7 @@ public final class Outcomes {
             case HAPPENED -> HistoryEvent.Type.OK;
             case DID_NOT_HAPPEN -> HistoryEvent.Type.FAIL;
             // A read changes nothing, so without an answer it can be FAIL, even if it was executed.
-            case UNCERTAIN -> READS.contains(f) ? HistoryEvent.Type.FAIL : HistoryEvent.Type.INFO;
+            case UNCERTAIN -> isRead(f) ? HistoryEvent.Type.FAIL : HistoryEvent.Type.INFO;
         };
     }
 }

@@ -558,6 +558,14 @@ public enum FaultKind {
         return example() instanceof FaultAction.LostWrites;
     }
 
+    /** Returns the first kind that resolves to an action of this type. */
+    public static FaultKind firstWith(FaultAction action) {
+        return Stream.of(values())
+                .filter(kind -> kind.example().getClass() == action.getClass())
+                .findFirst()
+                .orElseThrow();
+    }
+
     /** Returns all kinds that select the leader first. */
     public static Set<FaultKind> forLeader() {
         return Stream.of(values())

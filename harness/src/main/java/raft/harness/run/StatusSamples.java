@@ -39,7 +39,7 @@ public final class StatusSamples {
     /**
      * @param utcMillis the wall clock that the nodes' logs use
      */
-    StatusSamples(Path runFolder, LongSupplier utcMillis) {
+    public StatusSamples(Path runFolder, LongSupplier utcMillis) {
         this.utcMillis = utcMillis;
         this.nodes = runFolder.resolve("nodes");
     }
@@ -53,7 +53,7 @@ public final class StatusSamples {
     /**
      * @param timeNanos since the workload began
      */
-    void observed(long timeNanos, List<NodeStatus> statuses) throws IOException {
+    public void observed(long timeNanos, List<NodeStatus> statuses) throws IOException {
         for (NodeStatus status : statuses) {
             if (status.clock() != null) {
                 append(

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -21,7 +22,7 @@ import java.util.function.LongSupplier;
  * TransitionFile}, and checks Raft's rules on them. Nodes that report nothing are not checked.
  */
 final class TransitionWatch implements AutoCloseable {
-    private static final long TIMEOUT_MILLIS = 2_000;
+    static final long TIMEOUT_MILLIS = 2_000;
 
     /** When the nodes' logs are compared, only this many recent entries are used. */
     private static final int LOG_ENTRIES_MAX = 10_000;
@@ -65,12 +66,17 @@ final class TransitionWatch implements AutoCloseable {
         }
     }
 
-    /** Fetches the remaining changes and the nodes' logs, and returns the broken rules. */
-    List<Judgment> finish(RunRecord record) throws IOException {
-        take(asked.join(), record, record.totalNanos());
-        take(nodes.transitions(last, TIMEOUT_MILLIS).join(), record, record.totalNanos());
+    /**
+     * Fetches the remaining changes and the nodes' logs, and returns the broken rules.
+     *
+     * @param timeoutMillis for each question to the nodes
+     */
+    List<Judgment> finish(RunRecord record, long timeoutMillis) throws IOException {
+        var pending = asked.completeOnTimeout(List.of(), timeoutMillis, TimeUnit.MILLISECONDS);
+        take(pending.join(), record, record.totalNanos());
+        take(nodes.transitions(last, timeoutMillis).join(), record, record.totalNanos());
         long from = Math.max(1, newestCommitIndex - LOG_ENTRIES_MAX + 1);
-        for (LogWindow log : nodes.logs(from, LOG_ENTRIES_MAX, TIMEOUT_MILLIS).join()) {
+        for (LogWindow log : nodes.logs(from, LOG_ENTRIES_MAX, timeoutMillis).join()) {
             rules.see(log);
         }
         return rules.broken();

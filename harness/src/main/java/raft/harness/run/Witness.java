@@ -69,10 +69,17 @@ public final class Witness implements AutoCloseable {
 
     /** Returns the broken rules and the crashes. Call it once, at the end of the run. */
     List<Judgment> findings(RunRecord record) {
+        return findings(record, TransitionWatch.TIMEOUT_MILLIS);
+    }
+
+    /**
+     * @param timeoutMillis for each of the last questions to the nodes
+     */
+    List<Judgment> findings(RunRecord record, long timeoutMillis) {
         List<Judgment> found = new ArrayList<>();
         List<Judgment> reported = List.of();
         try {
-            reported = transitions == null ? List.of() : transitions.finish(record);
+            reported = transitions == null ? List.of() : transitions.finish(record, timeoutMillis);
         } catch (IOException e) {
             found.add(
                     Judgment.error(

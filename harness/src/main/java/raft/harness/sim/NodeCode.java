@@ -117,7 +117,7 @@ public final class NodeCode {
     }
 
     /** Returns a copy whose cluster records what its nodes do. */
-    NodeCode recordingIn(Path folder) {
+    public NodeCode recordingIn(Path folder) {
         return new NodeCode(options -> record(options, folder), recorder, plant, program);
     }
 

@@ -66,17 +66,17 @@ public final class ClusterCommand {
 
     @Command(
             name = "down",
-            description = "Stop the cluster, or leave it if you attached to it. Its run is kept.",
+            description = "Stop and judge the cluster, or leave it if you attached to it.",
             footer = {"", "Example:  down"})
     public static final class Down extends Verb {
         @Override
         public Integer call() {
             LiveCluster up = cluster();
-            session().down();
+            List<String> verdict = session().down();
             if (isJson()) {
                 json(Map.of("run", up.folder().toString()));
             } else {
-                say(up.closedWords());
+                say(verdict);
             }
             return 0;
         }

@@ -11,10 +11,13 @@ import raft.harness.cluster.Cluster;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.ScaledClock;
 import raft.harness.docker.engine.EngineException;
+import raft.harness.faults.FaultKind;
 import raft.harness.faults.Needs;
+import raft.harness.faults.Promise;
 import raft.harness.files.Secrets;
 import raft.harness.files.ShellWords;
 import raft.harness.plan.SimOptions;
+import raft.harness.run.SessionWaivers;
 import raft.harness.sim.NodeCode;
 import raft.harness.sim.travel.Travel;
 import raft.harness.subject.Choice;
@@ -37,11 +40,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** {@code up}: starts the cluster of the shell. */
@@ -133,6 +139,14 @@ public final class UpCommand extends Verb implements ProjectFile.User {
                             + " and disks need")
     boolean plain;
 
+    @Option(
+            names = "--waive",
+            split = ",",
+            paramLabel = "PROMISES",
+            description =
+                    "what the verdict must not demand: fresh-reads, durability or wrong-clocks")
+    List<String> waivedLabels = List.of();
+
     @Mixin SubjectOptions.All tested = new SubjectOptions.All();
 
     private String fromFile = "";
@@ -161,7 +175,8 @@ public final class UpCommand extends Verb implements ProjectFile.User {
                         command(subject, chosen),
                         subject.choice().bug(),
                         subject.choice().bin(),
-                        subject);
+                        subject,
+                        waivers(subject));
         LiveCluster up =
                 session()
                         .take(
@@ -243,6 +258,27 @@ public final class UpCommand extends Verb implements ProjectFile.User {
         }
     }
 
+    private Set<Promise> waivedByUser() {
+        try {
+            return waivedLabels.stream()
+                    .map(label -> Promise.ofLabel(label.strip()))
+                    .collect(Collectors.toSet());
+        } catch (IllegalArgumentException e) {
+            throw new UsageException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private SessionWaivers waivers(Subject subject) {
+        Set<Promise> waived = new HashSet<>(subject.policy().waived(waivedByUser()));
+        if (subject.lacks().contains(FaultKind.Family.KILL)) {
+            waived.add(Promise.DURABILITY);
+        }
+        if (leasePercent != null) {
+            waived.add(Promise.WRONG_CLOCKS);
+        }
+        return new SessionWaivers(waived, subject.choice().isOwnNode());
+    }
+
     private static void require(boolean holds, String words) {
         if (!holds) {
             throw new UsageException(words);
@@ -268,6 +304,8 @@ public final class UpCommand extends Verb implements ProjectFile.User {
                 words,
                 "--election-timeout",
                 electionTimeout == null ? null : electionTimeout.toMillis() + "ms");
+        ShellWords.add(
+                words, "--waive", waivedLabels.isEmpty() ? null : Promise.labels(waivedByUser()));
         words.addAll(subject.choice().nodes().words());
         words.addAll(subject.choice().variantWords());
         return ShellWords.line(words);

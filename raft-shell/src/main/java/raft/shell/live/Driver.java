@@ -9,6 +9,8 @@ import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.faults.ActiveFault;
+import raft.harness.faults.FaultOutcome;
+import raft.harness.faults.Findings;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.SelfChecking;
 import raft.harness.sim.travel.Decision;
@@ -26,6 +28,9 @@ import java.util.function.Consumer;
 final class Driver implements OwnerThread.Job {
     private static final long SLICE_NANOS = 5_000_000;
     private static final long VIRTUAL_SLICE_NANOS = 1_000_000;
+    private static final String LOST_CONTROL = "the shell can no longer control the cluster: ";
+    private static final FaultOutcome HALTED =
+            Findings.of(FaultOutcome.Status.INSTALLED, "the node halted after a failed fsync");
 
     final OwnerThread owner = new OwnerThread(this);
     final LiveFaults faults = new LiveFaults();
@@ -40,6 +45,9 @@ final class Driver implements OwnerThread.Job {
     private final Consumer<News> announce;
     private final Observer observer = new Observer();
     private final StateFiles states;
+    private final Path folder;
+    private final @Nullable SimulationEnd simulationEnd;
+    private @Nullable RuntimeException failure;
     private boolean brokenAnnounced;
 
     /**
@@ -53,6 +61,7 @@ final class Driver implements OwnerThread.Job {
             double speed,
             long firstProcess) {
         this.announce = announce;
+        this.folder = folder;
         this.clients = new TypedClients(firstProcess);
         this.workloads = new WorkloadRunner(firstProcess);
         this.recorder =
@@ -63,6 +72,7 @@ final class Driver implements OwnerThread.Job {
         // A simulated cluster calls its listener while it starts, which needs the fields above.
         this.cluster = maker.make(new Ear());
         this.travel = cluster instanceof Travel traveller ? traveller : null;
+        this.simulationEnd = travel == null ? null : new SimulationEnd(travel);
         this.states = new StateFiles(cluster, folder, announce);
         this.pacer = new Pacer(speed, cluster.nowNanos());
         this.lookout = new Lookout(cluster, this::sampled);
@@ -82,7 +92,7 @@ final class Driver implements OwnerThread.Job {
 
     void inject(String command, ActiveFault fault) {
         if (travel == null) {
-            recorder.faultAsked(fault, true, cluster.nowNanos());
+            recorder.injectionAsked(fault, true, cluster.nowNanos());
             cluster.inject(fault);
         } else {
             boolean begun = travel.decide(command, new Decision.Act.Inject(fault));
@@ -92,7 +102,7 @@ final class Driver implements OwnerThread.Job {
 
     void heal(ActiveFault fault) {
         if (travel == null) {
-            recorder.faultAsked(fault, false, cluster.nowNanos());
+            recorder.healAsked(fault, cluster.nowNanos());
             cluster.heal(fault);
         } else {
             boolean begun = travel.decide("heal " + fault.id(), new Decision.Act.Heal(fault));
@@ -106,6 +116,23 @@ final class Driver implements OwnerThread.Job {
         // Do not announce a broken rule: the calling command reports it.
         brokenAnnounced = !traveller.brokenRules().isEmpty();
         lookout.read(traveller);
+        noteBrokenRules();
+    }
+
+    void warn(String problem) {
+        announce.accept(News.warning(problem));
+    }
+
+    private void noteBrokenRules() {
+        if (simulationEnd != null) {
+            simulationEnd.look();
+        }
+    }
+
+    void sawViolation() {
+        if (simulationEnd != null) {
+            simulationEnd.sawViolation();
+        }
     }
 
     // ---- Time ----
@@ -119,6 +146,7 @@ final class Driver implements OwnerThread.Job {
                 goesOn ? workloads.startDue(now, cluster, due -> invoke("", due)) : Long.MAX_VALUE;
         if (travel != null) {
             virtualTurn(now, wakeNanos);
+            noteBrokenRules();
             announceBroken(travel.brokenRules());
         } else {
             Completion completion = cluster.poll(Math.min(now + SLICE_NANOS, wakeNanos));
@@ -176,13 +204,13 @@ final class Driver implements OwnerThread.Job {
     private void faultChanged(Completion.FaultChange change, long nanos) {
         ActiveFault fault = faults.withId(change.faultId());
         if (fault != null) {
-            recorder.faultChanged(fault, change.injected(), change.outcome(), nanos);
+            recorder.faultChanged(fault, change, nanos);
             faults.changed(fault, change, nanos);
         }
     }
 
     private void sampled(List<NodeStatus> seen) {
-        states.save(seen);
+        states.save(seen, recorder.record().run());
         observer.news(seen).forEach(announce);
     }
 
@@ -209,14 +237,41 @@ final class Driver implements OwnerThread.Job {
 
     @Override
     public void failed(RuntimeException problem) {
-        announce.accept(News.warning("the shell can no longer control the cluster: " + problem));
+        failure = problem;
+        warn(LOST_CONTROL + problem);
     }
 
     @Override
     public void end(RuntimeException answer) {
+        failAwaited(answer);
+    }
+
+    // ---- After the owner thread has ended, while the cluster still runs ----
+
+    /** Completes the record with what the cluster knows. */
+    void conclude() {
+        try {
+            if (simulationEnd != null) {
+                simulationEnd.returnToViolation();
+            } else if (states.witness() == null) {
+                // The session was shorter than the first request for the nodes' status.
+                states.save(List.of(), recorder.record().run());
+            }
+            recorder.record().end(cluster, states.witness());
+        } catch (RuntimeException e) {
+            failure = e;
+        }
+        if (simulationEnd != null) {
+            simulationEnd.conclude(recorder.record(), folder);
+        }
+        if (failure != null) {
+            recorder.record().add(Judgment.error(LOST_CONTROL + failure));
+        }
+    }
+
+    void closeFiles() {
         recorder.close();
         states.close();
-        failAwaited(answer);
     }
 
     /** Records the events of a simulated cluster, also while it replays its past. */
@@ -224,6 +279,9 @@ final class Driver implements OwnerThread.Job {
         @Override
         public void restarted() {
             recorder.restart();
+            if (simulationEnd != null) {
+                simulationEnd.wentBack();
+            }
             brokenAnnounced = false;
             faults.clearActive();
             clients.freeAll();
@@ -243,11 +301,14 @@ final class Driver implements OwnerThread.Job {
                 }
                 case Decision.Act.Inject(ActiveFault fault) -> {
                     faults.learn(fault);
-                    recorder.faultAsked(fault, true, now);
+                    recorder.injectionAsked(fault, decision.byHand(), now);
                 }
-                case Decision.Act.Heal(ActiveFault fault) -> recorder.faultAsked(fault, false, now);
-                case Decision.Act.FailSync(long _, ActiveFault fault) ->
-                        faults.halted(decision.words(), fault, now);
+                case Decision.Act.Heal(ActiveFault fault) -> recorder.healAsked(fault, now);
+                case Decision.Act.FailSync(long _, ActiveFault fault) -> {
+                    faults.learn(fault, decision.words());
+                    recorder.injectionAsked(fault, true, now);
+                    faultChanged(new Completion.FaultChange(fault.id(), true, HALTED), now);
+                }
                 case Decision.Act.HealAll() -> faults.clearActive();
                 case Decision.Act.Observe(),
                         Decision.Act.Hasten(_),
@@ -264,6 +325,7 @@ final class Driver implements OwnerThread.Job {
 
         @Override
         public void changed(Moment moment) {
+            recorder.changed(moment);
             if (travel != null && !travel.isRepeating()) {
                 observer.news(moment, travel).forEach(announce);
             }

@@ -12,15 +12,23 @@ import raft.harness.cluster.Inspection;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.LogWindow;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.cluster.Outcomes;
 import raft.harness.cluster.Transition;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.follow.FollowedCluster;
+import raft.harness.judge.Gate;
+import raft.harness.report.Results;
+import raft.harness.run.SessionRecord;
+import raft.harness.run.SessionResults;
 import raft.harness.sim.travel.Decision;
 import raft.harness.sim.travel.Travel;
 import raft.harness.workload.Workload;
 
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -233,6 +241,9 @@ public final class LiveCluster implements AutoCloseable {
             Value value,
             Duration timeout)
             throws InterruptedException {
+        if (!Outcomes.isRead(f)) {
+            tellHostOfWrites();
+        }
         return owner.await(
                 answer -> {
                     Long process = driver.clients.reserve(client, answer);
@@ -242,6 +253,22 @@ public final class LiveCluster implements AutoCloseable {
                                 new Invocation(process, node, f, key, value, timeout.toNanos()));
                     }
                 });
+    }
+
+    /** Keeps the owner of the cluster from blaming its nodes for a value that a guest wrote. */
+    private void tellHostOfWrites() {
+        Guest.Host host = host();
+        if (host == null || host.pid() == 0 || host.record().isEmpty()) {
+            return;
+        }
+        Path mark = Path.of(host.record(), SessionResults.OTHER_WRITERS);
+        try {
+            Files.createFile(mark);
+        } catch (FileAlreadyExistsException e) {
+            // The owner knows already.
+        } catch (IOException e) {
+            driver.warn("process " + host.pid() + " may report your writes as a violation");
+        }
     }
 
     /** Injects a fault and waits until its effect is proven, or the proof fails. */
@@ -321,6 +348,7 @@ public final class LiveCluster implements AutoCloseable {
     /** Starts a workload in the background. It replaces the running one. */
     public void startWorkload(Workload workload, int concurrency, Duration timeout)
             throws InterruptedException {
+        tellHostOfWrites();
         ask(
                 owned -> {
                     driver.workloads.start(workload, concurrency, timeout, owned.nowNanos());
@@ -343,20 +371,51 @@ public final class LiveCluster implements AutoCloseable {
 
     /** Returns the history recorded so far. */
     public History history() throws InterruptedException {
-        return ask(ignored -> new History(driver.recorder.header(), driver.recorder.events()));
+        return ask(ignored -> driver.recorder.history());
     }
 
+    /** Tells a simulated cluster that its history is wrong. Going back does not undo that. */
+    public void sawViolation() throws InterruptedException {
+        ask(
+                ignored -> {
+                    driver.sawViolation();
+                    return true;
+                });
+    }
+
+    /** Stops the cluster without a verdict. */
     @Override
     public void close() {
-        owner.stop();
-        cluster.close();
+        close(() -> {});
     }
 
-    /** Returns what to tell the user after the shell has closed this cluster. */
-    public String closedWords() {
-        return host() == null
-                ? "the cluster is down; its run is saved in " + folder()
-                : "you left the cluster; your run is saved in " + folder();
+    /** Stops the cluster, and saves its verdict and its report. */
+    Results closeAndJudge(SessionFolder files) {
+        if (!close(driver::conclude)) {
+            return files.saveFailure("the cluster did not stop in time, so it was not judged");
+        }
+        SessionRecord record = driver.recorder.record();
+        if (host() == null) {
+            return files.saveResults(record, driver.recorder.history());
+        }
+        // A read may show the write of another client, which the checker would call impossible.
+        String words = "an attached shell sees only its own operations, so they were not checked";
+        record.add(new Gate("whole-history", false, words));
+        return files.saveResults(record, null);
+    }
+
+    /** Returns false if the owner thread hangs, so that {@code lastLook} could not run. */
+    private boolean close(Runnable lastLook) {
+        try {
+            if (!owner.stop()) {
+                return false;
+            }
+            lastLook.run();
+            driver.closeFiles();
+            return true;
+        } finally {
+            cluster.close();
+        }
     }
 
     /** Throws a usage error if a simulation cannot run at this speed. */

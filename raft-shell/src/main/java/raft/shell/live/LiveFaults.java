@@ -32,9 +32,14 @@ final class LiveFaults {
     /** Gives a fault that the user typed its number. */
     ActiveFault create(String command, String kind, FaultAction action) {
         ActiveFault fault = new ActiveFault(nextId, kind, action);
+        learn(fault, command);
+        return fault;
+    }
+
+    /** Remembers a fault with the command that injected it. */
+    void learn(ActiveFault fault, String command) {
         learn(fault);
         commands.put(fault.id(), command);
-        return fault;
     }
 
     /** Remembers a fault, which may come from the past of a simulated run. */
@@ -71,21 +76,13 @@ final class LiveFaults {
     }
 
     private static boolean lasts(ActiveFault fault) {
-        return !(fault.action() instanceof FaultAction.RaftCommand
-                || fault.isPermanent()
-                || fault.action() instanceof FaultAction.ClockReset);
+        return !isInstant(fault) && !fault.isPermanent();
     }
 
-    /** Adds the fault that keeps a node down after the user let its fsync fail. */
-    void halted(String command, ActiveFault fault, long nanos) {
-        learn(fault);
-        List<String> evidence = List.of("the node halted after a failed fsync");
-        add(
-                new FaultInForce(
-                        command,
-                        fault,
-                        new FaultOutcome(FaultOutcome.Status.INSTALLED, evidence),
-                        nanos));
+    /** Returns whether a fault leaves nothing to heal. */
+    static boolean isInstant(ActiveFault fault) {
+        return fault.action() instanceof FaultAction.RaftCommand
+                || fault.action() instanceof FaultAction.ClockReset;
     }
 
     private void add(FaultInForce fault) {

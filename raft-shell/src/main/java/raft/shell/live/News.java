@@ -15,6 +15,8 @@ public record News(Topic topic, String words) {
         BROKEN_RULE,
         /** A problem in the lab itself. */
         WARNING,
+        /** A cluster has ended. */
+        VERDICT,
         OTHER
     }
 
@@ -30,8 +32,8 @@ public record News(Topic topic, String words) {
         return new News(Topic.BROKEN_RULE, "INVARIANT BROKEN: " + rule.words());
     }
 
-    /** Returns whether this line reports a problem. A script prints only such lines. */
-    public boolean isProblem() {
-        return topic == Topic.WARNING || topic == Topic.BROKEN_RULE;
+    /** Returns whether a script prints this line. */
+    public boolean isImportant() {
+        return topic == Topic.WARNING || topic == Topic.BROKEN_RULE || topic == Topic.VERDICT;
     }
 }

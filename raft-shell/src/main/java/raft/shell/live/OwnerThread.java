@@ -1,5 +1,8 @@
 package raft.shell.live;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -106,12 +109,10 @@ final class OwnerThread {
         return new UsageException("the cluster is down");
     }
 
-    void stop() {
+    /** Returns whether the thread has ended, so that the caller may use the cluster. */
+    boolean stop() {
         ended = true;
-        try {
-            thread.join(TimeUnit.SECONDS.toMillis(5));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Uninterruptibles.joinUninterruptibly(thread, Duration.ofSeconds(5));
+        return !thread.isAlive();
     }
 }

@@ -2,6 +2,7 @@ package raft.shell.live;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryWriter;
@@ -10,13 +11,16 @@ import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultOutcome;
+import raft.harness.faults.Findings;
+import raft.harness.run.SessionRecord;
+import raft.harness.sim.travel.Moment;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -27,11 +31,15 @@ import java.util.function.Consumer;
  * continues. Only the cluster's owner thread may use a recorder.
  */
 final class Recorder {
+    private static final FaultOutcome NOTHING_LEFT =
+            Findings.of(FaultOutcome.Status.INSTALLED, "nothing is left to heal");
+
     private final Path file;
     private final HistoryHeader header;
     private final Consumer<String> complain;
     private final List<HistoryEvent> events = new ArrayList<>();
-    private final Set<Long> open = new TreeSet<>();
+    private final Map<String, Long> simulatedTerms = new HashMap<>();
+    private SessionRecord record;
     private Chronicle chronicle = new Chronicle();
     private @Nullable HistoryWriter writer;
 
@@ -39,6 +47,7 @@ final class Recorder {
         this.file = file;
         this.header = header;
         this.complain = complain;
+        this.record = new SessionRecord(header.nodes());
         restart();
     }
 
@@ -46,7 +55,8 @@ final class Recorder {
     void restart() {
         close();
         events.clear();
-        open.clear();
+        simulatedTerms.clear();
+        record = new SessionRecord(header.nodes());
         chronicle = new Chronicle();
         try {
             writer = new HistoryWriter(file, header);
@@ -57,23 +67,56 @@ final class Recorder {
     }
 
     void invoked(Invocation asked, long nowNanos) {
-        open.add(asked.process());
-        write(chronicle.invoked(asked, nowNanos));
+        record.invoked(asked, write(chronicle.invoked(asked, nowNanos)));
     }
 
     /** Records a completion. Returns null if the operation did not start in this history. */
     @Nullable HistoryEvent completed(Completion.Operation ended, long nowNanos) {
-        return open.remove(ended.invocation().process())
-                ? write(chronicle.ended(ended, nowNanos))
-                : null;
+        if (!record.isOpen(ended.invocation().process())) {
+            return null;
+        }
+        HistoryEvent event = write(chronicle.ended(ended, nowNanos));
+        record.completed(ended.invocation(), event);
+        return event;
     }
 
-    void faultAsked(ActiveFault fault, boolean inject, long nowNanos) {
-        write(chronicle.faultAsked(fault, inject, nowNanos));
+    /**
+     * @param isTyped false for a fault from the plan of a loaded run
+     */
+    void injectionAsked(ActiveFault fault, boolean isTyped, long nowNanos) {
+        write(chronicle.faultAsked(fault, true, nowNanos));
+        record.injectionAsked(fault, isTyped, nowNanos);
     }
 
-    void faultChanged(ActiveFault fault, boolean inject, FaultOutcome outcome, long nowNanos) {
-        write(chronicle.faultChanged(fault, inject, outcome, nowNanos));
+    void healAsked(ActiveFault fault, long nowNanos) {
+        write(chronicle.faultAsked(fault, false, nowNanos));
+        record.healAsked(fault, nowNanos);
+    }
+
+    void faultChanged(ActiveFault fault, Completion.FaultChange change, long nowNanos) {
+        write(chronicle.faultChanged(fault, change.injected(), change.outcome(), nowNanos));
+        record.faultChanged(change, nowNanos);
+        // The user cannot heal such a fault, so a report would show it as active until the end.
+        if (change.injected() && record.isTyped(fault) && LiveFaults.isInstant(fault)) {
+            healAsked(fault, nowNanos);
+            faultChanged(
+                    fault, new Completion.FaultChange(fault.id(), false, NOTHING_LEFT), nowNanos);
+        }
+    }
+
+    /** Notes the elections of a simulated cluster. */
+    void changed(Moment moment) {
+        for (Moment.Change change : moment.changes()) {
+            if (change.field().equals("term")) {
+                simulatedTerms.put(change.node(), Long.parseLong(change.after()));
+            }
+        }
+        for (Moment.Change change : moment.changes()) {
+            if (change.field().equals("role") && change.after().equals("leader")) {
+                long term = simulatedTerms.getOrDefault(change.node(), 0L);
+                record.run().elected(moment.occurrence().timeNanos(), change.node(), term);
+            }
+        }
     }
 
     private HistoryEvent write(HistoryEvent event) {
@@ -98,8 +141,13 @@ final class Recorder {
         return header;
     }
 
-    List<HistoryEvent> events() {
-        return List.copyOf(events);
+    History history() {
+        return new History(header, List.copyOf(events));
+    }
+
+    /** Returns the record of the present history. A {@link #restart} replaces it. */
+    SessionRecord record() {
+        return record;
     }
 
     void close() {

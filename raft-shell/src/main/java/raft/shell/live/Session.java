@@ -5,24 +5,16 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryHeader;
 import raft.harness.cluster.Cluster;
-import raft.harness.files.FileFormat;
-import raft.harness.files.Scrubber;
 import raft.harness.files.Secrets;
 import raft.harness.files.ShellWords;
-import raft.harness.run.Parameters;
-import raft.harness.run.RunFolder;
+import raft.harness.run.SessionWaivers;
 import raft.harness.sim.travel.Decision;
-import raft.harness.sim.travel.Journey;
-import raft.harness.sim.travel.JourneyFile;
 import raft.harness.subject.Subject;
 import raft.harness.workload.Workload;
 import raft.harness.workload.Workloads;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -45,16 +37,14 @@ public final class Session implements AutoCloseable {
      * @param bug id of the planted bug that its nodes have
      * @param program the value of {@code --bin}; null for our own node
      * @param subject what runs in the cluster, if this shell has started it with 'up'
+     * @param waivers what its nodes do not promise
      */
     public record Origin(
             String command,
             @Nullable String bug,
             @Nullable String program,
-            @Nullable Subject subject) {
-        public Origin(String command, @Nullable String bug, @Nullable String program) {
-            this(command, bug, program, null);
-        }
-    }
+            @Nullable Subject subject,
+            SessionWaivers waivers) {}
 
     /**
      * A moment of a simulated run, saved by the command 'branch': the run's {@link Decision}s, and
@@ -78,9 +68,8 @@ public final class Session implements AutoCloseable {
     private volatile boolean hasKeyboard;
     private @Nullable Origin origin;
 
-    /** The folder of a run that other processes can follow. */
-    private @Nullable RunFolder followable;
-
+    private volatile @Nullable SessionFolder folder;
+    private boolean judges = true;
     private volatile Secrets secrets = new Secrets();
 
     private final AtomicReference<@Nullable Runnable> onInterrupt = new AtomicReference<>();
@@ -96,6 +85,13 @@ public final class Session implements AutoCloseable {
     public Session(Path histories, Consumer<News> announce) {
         this.usualStore = histories;
         this.announce = announce;
+    }
+
+    /** Returns a session whose folder will be deleted, so that its clusters need no verdict. */
+    public static Session temporary(Path folder) {
+        Session session = new Session(folder, _ -> {});
+        session.judges = false;
+        return session;
     }
 
     public Path histories() {
@@ -211,7 +207,7 @@ public final class Session implements AutoCloseable {
     }
 
     /**
-     * Starts a cluster and its recording. Calls {@link #down} first.
+     * Starts a cluster and its recording. It replaces the current cluster, and says so.
      *
      * @param version the version of the lab, for test.json
      * @param kind "docker", "sim" or "bin"
@@ -225,64 +221,39 @@ public final class Session implements AutoCloseable {
             Origin began,
             FolderMaker maker)
             throws IOException {
-        down();
-        RunFolder folder = RunFolder.create(histories(), "shell", seed, Instant.now());
-        String run = "s" + Long.toString(System.currentTimeMillis(), 36);
-        Subject subject = began.subject();
-        folder.save(
-                "test.json",
-                FileFormat.TEST,
-                Parameters.ofSession(
-                        new Parameters.Origin(
-                                run,
-                                kind,
-                                subject != null
-                                        ? subject.system()
-                                        : began.program() == null ? "raft" : "bin",
-                                subject == null ? null : subject.choice().image(),
-                                began.program(),
-                                began.bug(),
-                                List.of(),
-                                true,
-                                new Parameters.Command(
-                                        List.of(
-                                                ShellWords.LAB,
-                                                "shell",
-                                                "-f",
-                                                folder.path().resolve("session.raft").toString()),
-                                        null,
-                                        List.of()),
-                                List.of(version, "java " + Runtime.version()),
-                                subject == null
-                                        ? null
-                                        : Parameters.Source.here(subject.arguments())),
+        announceEnd(end(true));
+        SessionFolder files =
+                new SessionFolder(
+                        histories(),
+                        version,
+                        kind,
                         nodes.size(),
-                        seed));
-        secrets = subject == null ? new Secrets() : subject.choice().nodes().newSecrets();
-        LiveCluster taken =
-                make(
-                        maker,
-                        folder.path(),
-                        new HistoryHeader(
-                                HistoryHeader.SCHEMA, run, "shell", "store", nodes, seed));
-        origin = began;
-        cluster = taken;
-        if (subject != null && !subject.isVirtual()) {
-            folder.setRunning(true);
-            followable = folder;
+                        seed,
+                        began,
+                        problem -> announce(News.warning(problem)));
+        secrets = files.secrets();
+        var header =
+                new HistoryHeader(
+                        HistoryHeader.SCHEMA, files.runId(), "shell", "store", nodes, seed);
+        LiveCluster taken = make(maker, files, header);
+        files.setRunning(true);
+        files.note(began.command());
+        synchronized (this) {
+            origin = began;
+            folder = files;
+            cluster = taken;
         }
-        note(began.command());
         return taken;
     }
 
-    private LiveCluster make(FolderMaker maker, Path folder, HistoryHeader header)
+    private LiveCluster make(FolderMaker maker, SessionFolder files, HistoryHeader header)
             throws IOException {
         try {
-            return maker.make(folder, header);
+            return maker.make(files.path(), header);
         } catch (IOException | RuntimeException e) {
-            scrub(folder);
             // The error may quote a node's last words.
             String words = String.valueOf(e.getMessage());
+            var _ = files.saveFailure("the cluster did not start: " + words);
             if (!secrets.mask(words).equals(words)) {
                 throw new IOException(secrets.mask(words), e);
             }
@@ -293,10 +264,6 @@ public final class Session implements AutoCloseable {
     /** Returns the secrets of the latest cluster. */
     public Secrets secrets() {
         return secrets;
-    }
-
-    private void scrub(Path folder) {
-        Scrubber.scrub(folder, secrets, line -> announce(News.warning(line)));
     }
 
     /**
@@ -316,15 +283,11 @@ public final class Session implements AutoCloseable {
                 kind,
                 nodes,
                 0,
-                new Origin("attach " + ShellWords.quoted(name), null, null),
-                (folder, header) ->
+                new Origin(
+                        "attach " + ShellWords.quoted(name), null, null, null, SessionWaivers.NONE),
+                (path, header) ->
                         new LiveCluster(
-                                _ -> guest.apply(folder),
-                                folder,
-                                header,
-                                this::announce,
-                                0,
-                                false));
+                                _ -> guest.apply(path), path, header, this::announce, 0, false));
     }
 
     /**
@@ -342,58 +305,51 @@ public final class Session implements AutoCloseable {
 
     /** Appends a command line to session.raft in the run's folder. */
     public void note(String line) {
-        LiveCluster up = cluster;
-        if (up == null) {
-            return;
-        }
-        try {
-            Path script = up.folder().resolve("session.raft");
-            Files.writeString(
-                    script,
-                    (Files.exists(script) ? "" : FileFormat.SCRIPT.comment() + "\n") + line + "\n",
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.APPEND);
-        } catch (IOException e) {
-            announce(News.warning("your commands cannot be recorded: " + e.getMessage()));
+        SessionFolder files = folder;
+        if (files != null) {
+            files.note(line);
         }
     }
 
-    /** Stops the current cluster, if any. A cluster opened with 'attach' keeps running. */
-    public void down() {
+    /**
+     * Stops and judges the current cluster, if any. A cluster opened with 'attach' keeps running.
+     *
+     * @return the lines that tell the user its verdict
+     */
+    public List<String> down() {
+        return end(false);
+    }
+
+    /** Synchronized, so that the hook for SIGTERM waits until another thread has saved the run. */
+    private synchronized List<String> end(boolean isReplaced) {
         LiveCluster up = cluster;
-        String bug = origin == null ? null : origin.bug();
+        SessionFolder files = folder;
         cluster = null;
+        folder = null;
         origin = null;
         branches.clear();
-        if (up != null) {
-            keep(up, bug);
-            up.close();
-            scrub(up.folder());
+        if (up == null || files == null) {
+            return List.of();
         }
-        RunFolder folder = followable;
-        followable = null;
+        // An interrupted thread cannot write files.
+        boolean wasInterrupted = Thread.interrupted();
         try {
-            if (folder != null) {
-                folder.setRunning(false);
+            if (!judges) {
+                up.close();
+                return List.of();
             }
-        } catch (IOException e) {
-            announce(News.warning("the run's folder cannot be written: " + e.getMessage()));
+            files.saveJourney(up);
+            return SessionEnd.lines(up, isReplaced, up.closeAndJudge(files));
+        } finally {
+            files.setRunning(false);
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 
-    /** Saves how to repeat a simulated session, for {@code load} and {@code sim replay}. */
-    private void keep(LiveCluster up, @Nullable String bug) {
-        if (!up.isSimulated()) {
-            return;
-        }
-        try {
-            Journey journey = up.travel(travel -> Journey.of(bug, travel));
-            JourneyFile.write(up.folder().resolve(JOURNEY), journey);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (IOException | UsageException e) {
-            announce(News.warning("this session cannot be saved for replay: " + e.getMessage()));
-        }
+    private void announceEnd(List<String> lines) {
+        lines.forEach(line -> announce(new News(News.Topic.VERDICT, line)));
     }
 
     // ---- Interrupts ----
@@ -432,8 +388,9 @@ public final class Session implements AutoCloseable {
         showAtOnce.run();
     }
 
+    /** Like {@link #down}, but announces the verdict. */
     @Override
-    public void close() {
-        down();
+    public synchronized void close() {
+        announceEnd(down());
     }
 }

@@ -21,7 +21,6 @@ final class StateFiles {
     private final Cluster cluster;
     private final Path folder;
     private final Consumer<News> announce;
-    private final RunRecord record = new RunRecord();
     private @Nullable Witness witness;
     private boolean ended;
 
@@ -32,7 +31,10 @@ final class StateFiles {
         this.ended = cluster instanceof Guest;
     }
 
-    void save(List<NodeStatus> statuses) {
+    /**
+     * @param record has the faults, because a node with a damaged disk may forget its vote
+     */
+    void save(List<NodeStatus> statuses, RunRecord record) {
         if (ended) {
             return;
         }
@@ -40,10 +42,16 @@ final class StateFiles {
             if (witness == null) {
                 witness = new Witness(cluster, folder);
             }
+            record.observed(cluster.nowNanos(), statuses);
             witness.observed(record, cluster.nowNanos(), statuses);
         } catch (IOException e) {
             failed(e);
         }
+    }
+
+    /** Returns null if nothing was saved. */
+    @Nullable Witness witness() {
+        return witness;
     }
 
     void close() {

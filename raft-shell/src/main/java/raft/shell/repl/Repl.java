@@ -333,6 +333,7 @@ public final class Repl {
                     case ELECTION -> paint.role("candidate", line.words());
                     case RIVALS -> paint.unsure(line.words());
                     case OUTAGE, BROKEN_RULE -> paint.bad(line.words());
+                    case VERDICT -> line.words();
                     case WARNING, OTHER -> paint.dim(line.words());
                 };
         if (ended) {

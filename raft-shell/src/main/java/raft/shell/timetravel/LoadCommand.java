@@ -10,6 +10,7 @@ import picocli.CommandLine.Parameters;
 import raft.checker.history.HistoryHeader;
 import raft.checker.model.Isolation;
 import raft.harness.bin.ProgramRuns;
+import raft.harness.faults.Promise;
 import raft.harness.files.ShellWords;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Outcome;
@@ -19,6 +20,7 @@ import raft.harness.plan.Seed;
 import raft.harness.plan.SimOptions;
 import raft.harness.report.RunList;
 import raft.harness.run.PlantedBug;
+import raft.harness.run.SessionWaivers;
 import raft.harness.search.Divergence;
 import raft.harness.search.Original;
 import raft.harness.search.Reproduction;
@@ -49,9 +51,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -273,7 +277,9 @@ public final class LoadCommand extends Verb {
                                         + time.toMillis()
                                         + "ms",
                                 bug,
-                                programs.given()));
+                                programs.given(),
+                                null,
+                                waivers(run.options())));
         Judgment judgment = run.result().judgment();
         String note =
                 Stream.of(
@@ -390,7 +396,11 @@ public final class LoadCommand extends Verb {
                         journey.options(),
                         null,
                         new Session.Origin(
-                                "load " + file + programs.words(), bugId, programs.given()));
+                                "load " + file + programs.words(),
+                                bugId,
+                                programs.given(),
+                                null,
+                                waivers(journey.options())));
         boolean same =
                 up.travel(
                         travel ->
@@ -408,6 +418,17 @@ public final class LoadCommand extends Verb {
                                         : ", but the events differ from the saved run. "
                                                 + Divergence.ofSession(programs.isGiven())));
         return same && repeated.lost().isEmpty() ? 0 : 2;
+    }
+
+    private SessionWaivers waivers(SimOptions options) {
+        Set<Promise> waived = EnumSet.noneOf(Promise.class);
+        if (options.upkeep().leaseDriftPercent() >= 0) {
+            waived.add(Promise.WRONG_CLOCKS);
+        }
+        if (runs != null && !runs.abilities().disk()) {
+            waived.add(Promise.DURABILITY);
+        }
+        return new SessionWaivers(waived, runs == null);
     }
 
     private void sayOrTell(String key, String words) {

@@ -94,8 +94,12 @@ public abstract class TravelCommand extends Verb {
         Judge judge =
                 Judges.ofHistory(
                         HistoryCheck.model(history), new Budget(CHECK_TIMEOUT, CHECK_BYTES));
-        return Judges.decide(List.of(judge), new Evidence(history, new RunRecord(), List.of()))
-                .checked();
+        Evidence evidence = new Evidence(history, new RunRecord(), List.of());
+        Verdict verdict = Judges.decide(List.of(judge), evidence).checked();
+        if (verdict instanceof Verdict.Violation) {
+            cluster().sawViolation();
+        }
+        return verdict;
     }
 
     protected final void tellImpossible(Verdict.Violation violation) {

@@ -15,6 +15,7 @@ import raft.harness.faults.FaultAction;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.SelfChecking;
 import raft.harness.plan.SimOptions;
+import raft.harness.run.StatusSamples;
 import raft.harness.sim.NodeCode;
 import raft.harness.sim.Steppable;
 import raft.harness.sim.Steppable.NodeView;
@@ -22,12 +23,16 @@ import raft.harness.sim.Steppable.Occurrence;
 import raft.harness.sim.travel.Decision.Act;
 import raft.harness.sim.travel.Moment.Change;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
@@ -214,7 +219,11 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     }
 
     private Steppable start() {
-        if (code.start(options) instanceof Steppable steppable) {
+        return start(code);
+    }
+
+    private Steppable start(NodeCode nodes) {
+        if (nodes.start(options) instanceof Steppable steppable) {
             return steppable;
         }
         throw new IllegalStateException("this cluster cannot be run step by step");
@@ -235,6 +244,11 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     @Override
     public long nowNanos() {
         return world.nowNanos();
+    }
+
+    @Override
+    public long utcMillis() {
+        return world.utcMillis();
     }
 
     @Override
@@ -279,6 +293,11 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     @Override
     public List<Judgment> brokenRules() {
         return world.brokenRules();
+    }
+
+    @Override
+    public void conclude() {
+        world.conclude();
     }
 
     @Override
@@ -840,6 +859,44 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
         return low;
     }
 
+    /**
+     * Saves the nodes' states, output and messages up to the current event, as a test does. The
+     * past can change until now, so a replay writes these files.
+     */
+    public void saveNodes(Path runFolder) throws IOException {
+        List<Told.Decided> taken = decided(told);
+        try (Steppable replay = start(code.recordingIn(runFolder))) {
+            StatusSamples samples = new StatusSamples(runFolder, replay::utcMillis);
+            long from = -1;
+            for (long number : eventsToSample()) {
+                goOn(replay, from, number, taken);
+                from = number;
+                samples.observed(replay.nowNanos(), statuses(replay));
+            }
+        }
+    }
+
+    /** Returns the start, the events after which a node may be up or down, and the last event. */
+    private SortedSet<Long> eventsToSample() {
+        SortedSet<Long> numbers = new TreeSet<>(List.of(0L, eventCount()));
+        for (Moment moment : moments) {
+            if (moment.changes().stream().anyMatch(change -> change.field().equals("state"))) {
+                numbers.add(moment.number());
+            }
+        }
+        for (Decision decision : past) {
+            if (!(decision.act() instanceof Act.Invoke)) {
+                numbers.add(Math.min(decision.afterEvent() + 1, eventCount()));
+            }
+        }
+        return numbers;
+    }
+
+    /** Returns whether this is a loaded run that failed, and the user has changed nothing. */
+    public boolean repeatsFailedRun() {
+        return original != null && original.result().failed() && byHand().isEmpty();
+    }
+
     /** Returns the user's decisions, including those that are in the future after going back. */
     public List<Decision> byHand() {
         return decisions().stream().filter(Decision::byHand).toList();
@@ -907,8 +964,11 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
 
     @Override
     public CompletableFuture<List<NodeStatus>> statuses(long timeoutMillis) {
-        return CompletableFuture.completedFuture(
-                world.everyNode().stream().map(node -> status(world.view(node))).toList());
+        return CompletableFuture.completedFuture(statuses(world));
+    }
+
+    private static List<NodeStatus> statuses(Steppable world) {
+        return world.everyNode().stream().map(node -> status(world.view(node))).toList();
     }
 
     @Override

@@ -1,0 +1,139 @@
+package raft.harness.run;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.checker.history.History;
+import raft.harness.files.FileFormat;
+import raft.harness.files.Scrubber;
+import raft.harness.files.Secrets;
+import raft.harness.judge.Evidence;
+import raft.harness.judge.Judges;
+import raft.harness.judge.Judgment;
+import raft.harness.judge.NodeLogs;
+import raft.harness.plan.Policy;
+import raft.harness.plan.Policy.Trait;
+import raft.harness.report.ReportPage;
+import raft.harness.report.Results;
+
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Judges a session of the shell after its cluster was closed, and completes its folder. */
+public final class SessionResults {
+    /** An empty file. An attached shell puts it into the folder of a cluster before it writes. */
+    public static final String OTHER_WRITERS = "guest-wrote";
+
+    private final RunFolder folder;
+    private final Parameters parameters;
+    private final Secrets secrets;
+    private final Consumer<String> warnings;
+
+    /**
+     * @param warnings gets a sentence for each file that cannot be written
+     */
+    public SessionResults(
+            RunFolder folder, Parameters parameters, Secrets secrets, Consumer<String> warnings) {
+        this.folder = folder;
+        this.parameters = parameters;
+        this.secrets = secrets;
+        this.warnings = warnings;
+    }
+
+    /**
+     * Writes results.json and the report, and adds the faults to test.json.
+     *
+     * @param history null if the history cannot be checked
+     * @param policy null if the nodes' output is not judged
+     */
+    public Results save(
+            SessionRecord session,
+            @Nullable History history,
+            @Nullable Policy policy,
+            SessionWaivers waivers) {
+        // A mask could hide a crash, so the output is read first.
+        NodeLogs logs = policy == null ? null : nodeLogs(session, policy);
+        Scrubber.scrub(folder.path(), secrets, warnings);
+
+        long startNanos = System.nanoTime();
+        var evidence =
+                new Evidence(history, session.run(), session.findings, logs, session.startMillis);
+        var judges =
+                new SessionJudges(policy == null ? List.of() : policy.judges(), session, history);
+        boolean hadOtherWriters = Files.exists(folder.path().resolve(OTHER_WRITERS));
+        Judges.Decision decision =
+                judges.decide(evidence, waivers.excuses(session, hadOtherWriters));
+        double checkSeconds = (System.nanoTime() - startNanos) / 1e9;
+
+        Results results =
+                new RunResults(evidence, decision, secrets)
+                        .results(
+                                new RunResults.Facts(
+                                        folder.path(),
+                                        tested(session),
+                                        parameters.repeat(),
+                                        history == null ? "" : history.header().model(),
+                                        List.of(),
+                                        judges.gates(),
+                                        List.of(),
+                                        session.warnings,
+                                        List.of(),
+                                        session.messages,
+                                        List.of(),
+                                        null,
+                                        Map.of(),
+                                        -1,
+                                        checkSeconds));
+        write(session, results);
+        return results;
+    }
+
+    private @Nullable NodeLogs nodeLogs(SessionRecord session, Policy policy) {
+        try {
+            new DeliveryWatch(folder.path(), policy.has(Trait.REPORTS_DELIVERIES))
+                    .look()
+                    .forEach(session::add);
+            return NodeLogs.read(
+                    folder.path(),
+                    parameters.logFailures(),
+                    session.exits,
+                    policy.has(Trait.NEEDS_ALL_THREADS));
+        } catch (IOException | UncheckedIOException e) {
+            session.add(Judgment.error("the nodes' logs could not be read: " + e.getMessage()));
+            return null;
+        }
+    }
+
+    private @Nullable String tested(SessionRecord session) {
+        return session.version.isEmpty()
+                ? parameters.image()
+                : parameters.system() + " " + session.version;
+    }
+
+    private void write(SessionRecord session, Results results) {
+        ObjectNode test = FileFormat.TEST.stamped(parameters);
+        if (results.overlappedShare() > 0) {
+            // The clients came and went, so the report must find their number itself.
+            test.put("concurrency", 0);
+        }
+        ArrayNode kinds = test.putArray("faults");
+        session.run().faults().stream()
+                .filter(fault -> !fault.wasSkipped())
+                .map(fault -> fault.resolved.kind())
+                .distinct()
+                .forEach(kinds::add);
+        try {
+            folder.save("test.json", FileFormat.TEST, test);
+            folder.save("results.json", FileFormat.RESULTS, results);
+            ReportPage.write(folder.path());
+        } catch (IOException | RuntimeException e) {
+            warnings.accept("the results of this session cannot be saved: " + e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package raft.shell.live;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.judge.Gate;
+import raft.harness.judge.Judgment;
+import raft.harness.run.SessionRecord;
+import raft.harness.sim.travel.Travel;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * Ends a simulated cluster in a state that can be judged.
+ *
+ * <p>Going back in time deletes a part of the history. If that part had a violation, the nodes are
+ * still wrong. So the cluster returns to the violation before it is judged, and the report can
+ * explain it. Only the owner of the cluster may use this class.
+ */
+final class SimulationEnd {
+    /** The report needs a replay. Without a violation, that may take about a second. */
+    private static final long REPLAYED_EVENTS_MAX = 100_000;
+
+    private final Travel travel;
+    private Session.@Nullable Kept violation;
+    private List<Judgment> broken = List.of();
+    private boolean isUndone;
+    private boolean hasReturned;
+
+    SimulationEnd(Travel travel) {
+        this.travel = travel;
+    }
+
+    /** Remembers the present moment, because a rule is broken or the history is wrong. */
+    void sawViolation() {
+        violation = new Session.Kept(travel.decisions(), travel.eventCount());
+        broken = List.copyOf(travel.brokenRules());
+        isUndone = false;
+    }
+
+    /** Remembers the present moment if a rule has just broken. */
+    void look() {
+        if (!travel.brokenRules().isEmpty() && (broken.isEmpty() || isUndone)) {
+            sawViolation();
+        }
+    }
+
+    void wentBack() {
+        isUndone = true;
+    }
+
+    /** Returns to the last violation if the user has left it. That rewrites the history. */
+    void returnToViolation() {
+        if (violation != null && isUndone) {
+            hasReturned = true;
+            travel.restore(violation.decisions());
+            var _ = travel.goTo(violation.event());
+        }
+    }
+
+    /** Adds what the simulation knows to the record, and saves what its nodes did. */
+    void conclude(SessionRecord record, Path folder) {
+        travel.conclude();
+        (travel.brokenRules().isEmpty() ? broken : travel.brokenRules()).forEach(record::add);
+        if (hasReturned) {
+            record.warn(
+                    "you went back in time after the violation; these results show the run that"
+                            + " led to it, and "
+                            + Session.JOURNEY
+                            + " has the run as you left it");
+        }
+        if (violation == null && travel.repeatsFailedRun()) {
+            String words = "the loaded run fails, but this session did not come to that failure";
+            record.add(new Gate("failure-reached", false, words));
+        }
+        saveNodes(record, folder);
+    }
+
+    private void saveNodes(SessionRecord record, Path folder) {
+        String missing = "the report lacks the nodes' states and messages: ";
+        if (violation == null && travel.eventCount() > REPLAYED_EVENTS_MAX) {
+            record.warn(missing + "the session was too long to replay at its end");
+            return;
+        }
+        try {
+            travel.saveNodes(folder);
+        } catch (IOException | RuntimeException e) {
+            record.warn(missing + e.getMessage());
+        }
+    }
+}
