@@ -170,6 +170,15 @@ final class SessionVerdictTest {
     }
 
     @Test
+    void theCommandToRepeatHasTheWholeLineThatStartedTheCluster() {
+        RunFiles run = after("up sim --seed 7; put x 'a b'; kill n1");
+
+        Path script = run.folder().resolve("session.raft");
+        assertThat(run.results().path("repeat").asString()).endsWith("shell -f " + script);
+        assertThat(script).content().endsWith("--seed 7\nput x 'a b'\nkill n1\n");
+    }
+
+    @Test
     void downKeepsItsExitStatusAndItsJson() {
         assertThat(type("up sim --seed 7 --output json; down --output json")).isZero();
 

@@ -1,5 +1,7 @@
 package raft.shell.repl;
 
+import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine;
 
 import raft.harness.files.SecretVariables;
@@ -51,11 +53,14 @@ public final class Engine {
         return line(line, false);
     }
 
-    private static String withoutSecrets(String line, List<List<String>> commands) {
-        List<List<String>> shown = commands.stream().map(SecretVariables::withoutValues).toList();
-        return shown.equals(commands)
-                ? line
-                : String.join("; ", shown.stream().map(ShellWords::line).toList());
+    /**
+     * Returns a command for the session's script, without the values of secrets.
+     *
+     * @param typed the user's own spelling, or null if the line has other commands too
+     */
+    private static String noted(List<String> words, @Nullable String typed) {
+        List<String> shown = SecretVariables.withoutValues(words);
+        return typed != null && shown.equals(words) ? typed : ShellWords.line(shown);
     }
 
     private int line(String line, boolean keepGoing) {
@@ -67,11 +72,10 @@ public final class Engine {
             err.flush();
             return ExitStatus.USAGE;
         }
-        if (!commands.isEmpty()) {
-            session.note(withoutSecrets(line.strip(), commands));
-        }
         int worst = 0;
         for (List<String> words : commands) {
+            // Each command is noted by itself, because an earlier one may have started the cluster.
+            session.note(noted(words, commands.size() == 1 ? line.strip() : null));
             worst = ExitStatus.worse(worst, command(words));
             if (leaving || (worst != 0 && !keepGoing)) {
                 break;
