@@ -137,7 +137,7 @@ final class ShellContainersTest {
         typed(person, "pause n4; pause n5");
         JsonNode seen = object(person, "status");
         assertThat(rows(seen)).hasSize(5);
-        String table = "(?s)n1 +(leader|follower|(pre-)?candidate).*n4 +no answer.*n5 +no answer";
+        String table = "(?s)n1 +(leader|follower|(pre-)?candidate).*n4 +paused.*n5 +paused";
         await(person, "status", Pattern.compile(table).asPredicate());
         // Three of five nodes are a majority.
         awaitAnswer(person, "put x 2", "x = 2");

@@ -50,7 +50,8 @@ public final class LookCommands {
             description = "Show one row per node: role, term, vote, leader, log, commit, …",
             footer = {
                 "",
-                "A node that hangs shows as 'no answer'.",
+                "A node that does not answer shows as killed, stopped, paused or 'no power' if a"
+                        + " fault of this shell explains that, and otherwise as 'no answer'.",
                 "",
                 "Examples:",
                 "  status",
@@ -63,7 +64,7 @@ public final class LookCommands {
             if (isJson()) {
                 json(StatusView.objects(nodes));
             } else {
-                say(StatusView.lines(nodes, width(), paint()));
+                say(StatusView.lines(nodes, cluster().faultActions(), width(), paint()));
             }
             return 0;
         }

@@ -135,7 +135,7 @@ public final class OperatorCommands {
                 if (isJson()) {
                     json(ConfigView.objects(nodes));
                 } else {
-                    say(ConfigView.lines(nodes, width(), paint()));
+                    say(ConfigView.lines(nodes, cluster().faultActions(), width(), paint()));
                 }
                 return 0;
             }

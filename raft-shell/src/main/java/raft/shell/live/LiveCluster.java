@@ -122,6 +122,11 @@ public final class LiveCluster implements AutoCloseable {
         return driver.faults.inForce();
     }
 
+    /** Returns what the active faults do. */
+    public List<FaultAction> faultActions() {
+        return faults().stream().map(active -> active.fault().action()).toList();
+    }
+
     /** Returns the results of the newest workload, or null if none has run. */
     public @Nullable Tally tally() {
         return driver.workloads.tally();

@@ -1,6 +1,7 @@
 package raft.shell.view;
 
 import raft.harness.cluster.NodeStatus;
+import raft.harness.faults.FaultAction;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -20,7 +21,8 @@ public final class ConfigView {
 
     private ConfigView() {}
 
-    public static List<String> lines(List<NodeStatus> nodes, int width, Paint paint) {
+    public static List<String> lines(
+            List<NodeStatus> nodes, List<FaultAction> faults, int width, Paint paint) {
         Table table =
                 new Table()
                         .column("node", false, 100)
@@ -33,7 +35,8 @@ public final class ConfigView {
             JsonNode configuration = configuration(node);
             table.cell(node.node(), text -> paint.role(node.role(), text));
             if (configuration.isMissingNode()) {
-                table.cell(node.reachable() ? "unknown" : "no answer", paint::dim);
+                String why = node.reachable() ? "unknown" : StatusView.silence(node.node(), faults);
+                table.cell(why, paint::dim);
                 table.cell("-", paint::dim).cell("-", paint::dim).cell("-", paint::dim);
                 continue;
             }

@@ -1,14 +1,15 @@
 package raft.shell.view;
 
-import org.jspecify.annotations.Nullable;
-
 import raft.harness.cluster.NodeStatus;
+import raft.harness.faults.FaultAction;
+import raft.harness.faults.FaultEffect;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -20,12 +21,26 @@ public final class StatusView {
     /** Smaller clock offsets are shown as "ok", because asking a node for its time is not exact. */
     private static final long CLOCK_MILLIS = 100;
 
+    /** The importance of a column that shows a fault. Only node, role and term have more. */
+    private static final int SHOWS_FAULT = 95;
+
     private static final String CUT = "no ";
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
     private StatusView() {}
 
-    public static List<String> lines(List<NodeStatus> nodes, int width, Paint paint) {
+    /**
+     * @param faults the active faults; a column that shows one is among the last to be left out
+     */
+    public static List<String> lines(
+            List<NodeStatus> nodes, List<FaultAction> faults, int width, Paint paint) {
+        boolean hasDiskFault = faults.stream().anyMatch(FaultAction.Disk.class::isInstance);
+        boolean hasWrongClock =
+                faults.stream().anyMatch(FaultAction.Clock.class::isInstance)
+                        || nodes.stream().anyMatch(StatusView::isOff);
+        boolean hasLinkFault =
+                faults.stream().anyMatch(fault -> !FaultEffect.of(fault).links().isEmpty())
+                        || nodes.stream().anyMatch(StatusView::isCut);
         Table table =
                 new Table()
                         .column("node", false, 100)
@@ -36,15 +51,12 @@ public final class StatusView {
                         .column("log", true, 80)
                         .column("commit", true, 85)
                         .column("applied", true, 50)
-                        .column("disk", true, 40)
-                        .column("clock", true, 10)
-                        .column(
-                                "links",
-                                false,
-                                nodes.stream().anyMatch(StatusView::isCut) ? 95 : 30);
+                        .detail("disk", true, hasDiskFault ? SHOWS_FAULT : 40)
+                        .detail("clock", true, hasWrongClock ? SHOWS_FAULT : 10)
+                        .detail("links", false, hasLinkFault ? SHOWS_FAULT : 30);
         for (NodeStatus node : nodes) {
             JsonNode json = parse(node.json());
-            String role = node.reachable() ? node.role() : "no answer";
+            String role = node.reachable() ? node.role() : silence(node.node(), faults);
             table.cell(node.node(), text -> paint.role(node.role(), text));
             table.cell(role, text -> paint.role(node.role(), text));
             if (!node.reachable()) {
@@ -64,8 +76,8 @@ public final class StatusView {
                             ? Long.toString(node.appliedIndex())
                             : "-");
             table.cell(word(json, "durableIndex"));
-            table.cell(
-                    clock(node.clock()), text -> text.contains("ok") ? text : paint.unsure(text));
+            String clock = clock(node, faults);
+            table.cell(clock, text -> clock.equals("ok") ? text : paint.unsure(text));
             table.cell(links(json));
         }
         List<String> lines = new ArrayList<>(table.lines(width, paint));
@@ -78,6 +90,25 @@ public final class StatusView {
             }
         }
         return lines;
+    }
+
+    /** Returns the fault that keeps a node from answering, or "no answer". */
+    static String silence(String node, List<FaultAction> faults) {
+        List<FaultEffect> effects =
+                faults.stream()
+                        .map(FaultEffect::of)
+                        .filter(effect -> effect.nodes().contains(node))
+                        .toList();
+        if (effects.stream().anyMatch(effect -> effect.sort() == FaultEffect.Sort.POWER_LOSS)) {
+            return "no power";
+        }
+        // A paused node can be killed too, and is then no longer paused.
+        return effects.stream()
+                .sorted(Comparator.comparing(effect -> effect.sort() == FaultEffect.Sort.PAUSE))
+                .map(effect -> effect.holds(node))
+                .filter(state -> !state.isEmpty())
+                .findFirst()
+                .orElse("no answer");
     }
 
     /** Returns why a node cannot lead or accept writes, and what it waits for. */
@@ -161,13 +192,39 @@ public final class StatusView {
         return value.isMissingNode() || value.isNull() ? "-" : value.asString();
     }
 
-    private static String clock(NodeStatus.@Nullable Clock clock) {
-        if (clock == null) {
-            return "-";
+    private static boolean isOff(NodeStatus node) {
+        return node.clock() != null && Math.abs(node.clock().offsetMillis()) >= CLOCK_MILLIS;
+    }
+
+    /** Shows the offset that the node reports. Faults add what that offset does not show. */
+    private static String clock(NodeStatus node, List<FaultAction> faults) {
+        long jumpedMillis = 0;
+        List<String> parts = new ArrayList<>();
+        for (FaultAction fault : faults) {
+            if (fault instanceof FaultAction.Clock clock && clock.nodes().contains(node.node())) {
+                switch (clock) {
+                    case FaultAction.ClockJump jump -> jumpedMillis += jump.offsetMillis();
+                    case FaultAction.ClockDrift drift ->
+                            parts.add("×" + drift.ratePercent() / 100.0);
+                    case FaultAction.ClockStrobe _ -> parts.add("jumps");
+                    case FaultAction.ClockReset _ -> {}
+                }
+            }
         }
-        long millis = clock.offsetMillis();
+        NodeStatus.Clock reported = node.clock();
+        long millis = reported != null && isOff(node) ? reported.offsetMillis() : jumpedMillis;
+        if (millis != 0) {
+            parts.addFirst(offset(millis));
+        }
+        if (parts.isEmpty()) {
+            return reported == null ? "-" : "ok";
+        }
+        return String.join(" ", parts);
+    }
+
+    private static String offset(long millis) {
         return Math.abs(millis) < CLOCK_MILLIS
-                ? "ok"
+                ? String.format(Locale.ROOT, "%+d ms", millis)
                 : String.format(Locale.ROOT, "%+.1f s", millis / 1e3);
     }
 

@@ -10,15 +10,12 @@ import java.util.stream.Collectors;
  * left out, and a last line names them.
  */
 public final class Table {
-    private record Column(String title, boolean right, int worth) {}
+    private record Column(String title, boolean right, int worth, boolean isDetail) {}
 
     /**
      * @param paint colours the padded text
      */
     private record Cell(String text, UnaryOperator<String> paint) {}
-
-    /** Columns below this importance are left out if all their cells are "-". */
-    private static final int HIDDEN_IF_EMPTY = 50;
 
     private final List<Column> columns = new ArrayList<>();
     private final List<List<Cell>> rows = new ArrayList<>();
@@ -28,7 +25,13 @@ public final class Table {
      * @param worth importance; the least important columns are left out first
      */
     public Table column(String title, boolean right, int worth) {
-        columns.add(new Column(title, right, worth));
+        columns.add(new Column(title, right, worth, false));
+        return this;
+    }
+
+    /** Like {@link #column}, but the column is left out if all its cells are "-". */
+    public Table detail(String title, boolean right, int worth) {
+        columns.add(new Column(title, right, worth, true));
         return this;
     }
 
@@ -51,7 +54,7 @@ public final class Table {
         for (int i = 0; i < columns.size(); i++) {
             shown.add(i);
         }
-        shown.removeIf(i -> columns.get(i).worth < HIDDEN_IF_EMPTY && isEmpty(i));
+        shown.removeIf(i -> columns.get(i).isDetail && isEmpty(i));
         List<String> left = new ArrayList<>();
         while (shown.size() > 1 && width(shown) > width) {
             int least = shown.getFirst();

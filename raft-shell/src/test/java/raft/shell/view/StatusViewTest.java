@@ -6,8 +6,11 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import raft.harness.cluster.NodeStatus;
+import raft.harness.faults.FaultAction;
+import raft.harness.faults.Link;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The lines below the table of 'status', and its columns on a narrow terminal. */
 final class StatusViewTest {
@@ -18,7 +21,7 @@ final class StatusViewTest {
     private static String said(NodeStatus... nodes) {
         return String.join(
                 " ",
-                StatusView.lines(List.of(nodes), 120, Paint.of(false)).stream()
+                StatusView.lines(List.of(nodes), List.of(), 120, Paint.of(false)).stream()
                         .skip(1L + nodes.length)
                         .toList());
     }
@@ -117,8 +120,40 @@ final class StatusViewTest {
         NodeStatus cut =
                 new NodeStatus(
                         "n1", true, "pre-candidate", 1234, null, 123456, 123456, 123456, json);
-        assertThat(StatusView.lines(List.of(cut), 60, Paint.of(false)))
+        assertThat(StatusView.lines(List.of(cut), List.of(), 60, Paint.of(false)))
                 .anyMatch(line -> line.endsWith("no n2"));
+    }
+
+    @Test
+    void aColumnThatShowsAnActiveFaultIsNotLeftOut() {
+        String json = "{\"votedFor\":\"n1\",\"durableIndex\":77,\"peers\":[{\"id\":\"n2\"}]}";
+        NodeStatus node = new NodeStatus("n1", true, "follower", 2, "n2", 1, 1, 1, json);
+        List<FaultAction> faults =
+                List.of(
+                        new FaultAction.ClockJump(List.of("n1"), 5_000),
+                        new FaultAction.ClockDrift(List.of("n1"), 150),
+                        new FaultAction.SlowDisk(List.of("n1"), 100),
+                        new FaultAction.PacketLoss(List.of(new Link("n1", "n2")), 10));
+
+        List<String> lines = StatusView.lines(List.of(node), faults, 50, Paint.of(false));
+
+        assertThat(lines.get(0)).containsSubsequence("disk", "clock", "links");
+        assertThat(lines.get(1)).containsSubsequence("77", "+5.0 s ×1.5", "all");
+    }
+
+    @Test
+    void aSilentNodeShowsTheFaultThatExplainsIt() {
+        List<NodeStatus> nodes =
+                Stream.of("n1", "n2", "n3", "n4", "n5").map(NodeStatus::unreachable).toList();
+        List<FaultAction> faults =
+                List.of(
+                        new FaultAction.Pause(List.of("n1", "n3")),
+                        new FaultAction.Kill(List.of("n1")),
+                        new FaultAction.Stop(List.of("n2")),
+                        new FaultAction.LostWrites(List.of("n4"), 0));
+
+        assertThat(String.join("\n", StatusView.lines(nodes, faults, 80, Paint.of(false))))
+                .containsSubsequence("killed", "stopped", "paused", "no power", "no answer");
     }
 
     @Test
@@ -137,7 +172,8 @@ final class StatusViewTest {
                         7,
                         "{\"commitIndex\":7,\"appliedIndex\":null,\"lastIndex\":null}");
 
-        List<String> lines = StatusView.lines(List.of(bare, commits), 120, Paint.of(false));
+        List<String> lines =
+                StatusView.lines(List.of(bare, commits), List.of(), 120, Paint.of(false));
 
         assertThat(lines.get(1).replace("n1", "")).doesNotContainPattern("[0-9]");
         assertThat(lines.get(2)).containsOnlyOnce("7");
