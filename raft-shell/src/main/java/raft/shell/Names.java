@@ -64,7 +64,7 @@ public final class Names {
         List<String> names = new ArrayList<>();
         if (up != null) {
             names.addAll(up.nodes());
-            names.add("leader");
+            names.addAll(List.of("leader", "follower"));
         }
         return names;
     }

@@ -25,8 +25,8 @@ import java.util.Map;
         description = "Take a guided tour, or list all tours.",
         footer = {
             "",
-            "A tour replaces the current cluster with a simulated one. You can keep using that"
-                    + " cluster after the tour.",
+            "A tour stops and judges the current cluster, and starts a simulated one. You can keep"
+                    + " using that cluster after the tour.",
             "",
             "Examples:",
             "  tour",

@@ -2,6 +2,8 @@ package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Splitter;
+
 import org.jline.terminal.Terminal;
 import org.jline.terminal.impl.ExternalTerminal;
 import org.junit.jupiter.api.AfterEach;
@@ -9,6 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import raft.harness.cluster.NodeStatus;
@@ -106,6 +109,33 @@ final class ShellTest {
         // A request to a named node does not wait for a leader.
         assertThat(script("kill leader", "put x 2 --node n1")).isNotZero();
         assertThat(out.toString()).contains("failed  it certainly did not happen");
+    }
+
+    /** With this seed, n4 is the leader. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "kill n1 n2 | kill [n1]; kill [n2]",
+                "stop n1, n2; start n2 n1 | ''",
+                "kill follower; pause follower | kill [n1]; pause [n2]",
+                "kill follower n1 | kill [n2]; kill [n1]",
+                "disk followers full | disk full on [n1, n2, n3, n5]",
+                "clock n1 n2 5s | wall clock wrong by 5000 ms on [n1, n2]",
+                "disk n1 n2 slow 0.2s | every sync 200 ms slower on [n1, n2]",
+                "kill n1 n2 n3; heal 1 n3 | kill [n2]",
+                "pause all; heal all | ''",
+            })
+    void nodesAndAmountsCanBeWrittenAsUsersExpect(String line, String active) {
+        assertThat(script("up sim --seed 7", line)).as("%s", out).isZero();
+        assertThat(session.cluster().faultActions().stream().map(Object::toString))
+                .containsExactlyElementsOf(Splitter.on("; ").omitEmptyStrings().split(active));
+    }
+
+    @Test
+    void aWordFromOtherToolsLeadsToOurVerb() {
+        assertThat(script("skew n2 5s")).isEqualTo(254);
+        assertThat(out.toString()).contains("Did you mean clock?");
     }
 
     @Test

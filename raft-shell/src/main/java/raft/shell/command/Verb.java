@@ -29,6 +29,12 @@ import java.util.concurrent.Callable;
  */
 @Command(mixinStandardHelpOptions = true, sortOptions = false)
 public abstract class Verb implements Callable<Integer>, InSession {
+    /** The words that can stand for nodes. */
+    public static final List<String> ROLES = List.of("leader", "follower", "followers", "all");
+
+    /** The help of a parameter that {@link #nodes(List)} reads. */
+    protected static final String NODES = "nodes, or leader, follower, followers or all";
+
     private static final Duration LEADER_WAIT = Duration.ofSeconds(5);
 
     @Option(
@@ -114,21 +120,67 @@ public abstract class Verb implements Callable<Integer>, InSession {
         }
     }
 
-    /** Reads "n1,n2" or "leader". Each node must exist and may occur only once. */
+    /** Like {@link #nodes(List)}, for one word. */
     protected final List<String> nodes(String words) throws InterruptedException {
-        return nodes(List.of(words.split(",", -1)));
+        return nodes(List.of(words));
     }
 
-    protected final List<String> nodes(List<String> words) throws InterruptedException {
+    /**
+     * Reads names of nodes and {@link #ROLES}, separated by commas or spaces. Each node must exist
+     * and may occur only once.
+     */
+    protected final List<String> nodes(List<String> arguments) throws InterruptedException {
+        List<String> words = List.of(String.join(" ", arguments).split(" *, *| +", -1));
         List<String> named = new ArrayList<>();
         for (String word : words) {
-            String node = word.equals("leader") ? leader() : session().node(word);
-            if (named.contains(node)) {
-                throw new UsageException("you named " + node + " twice");
+            for (String node : meant(word, words, named)) {
+                if (named.contains(node)) {
+                    throw new UsageException("you named " + node + " twice");
+                }
+                named.add(node);
             }
-            named.add(node);
         }
         return named;
+    }
+
+    /** Returns whether {@link #nodes(List)} knows the first name in this word. */
+    protected final boolean beginsWithNode(String word) {
+        String first = word.split(",", -1)[0];
+        return ROLES.contains(first) || cluster().nodes().contains(first);
+    }
+
+    private List<String> meant(String word, List<String> words, List<String> taken)
+            throws InterruptedException {
+        if (word.equals("leader")) {
+            return List.of(leader());
+        }
+        if (!ROLES.contains(word) || cluster().nodes().contains(word)) {
+            return List.of(session().node(word));
+        }
+        if (word.equals("all")) {
+            return cluster().nodes();
+        }
+        List<String> free = new ArrayList<>(followers());
+        free.removeAll(words);
+        free.removeAll(taken);
+        if (free.isEmpty()) {
+            throw new UsageException("no further follower answers; 'status' shows the nodes");
+        }
+        return word.equals("follower") ? List.of(free.getFirst()) : free;
+    }
+
+    /** Returns the nodes that answer and are neither leader nor candidate. */
+    private List<String> followers() throws InterruptedException {
+        if (!cluster().whyNoLeader().isEmpty() && cluster().leader() == null) {
+            throw new UsageException(
+                    "the roles are unknown, so name a node; " + cluster().whyNoLeader());
+        }
+        // The last known status may be older than the user's last fault.
+        return cluster().statuses().stream()
+                .filter(node -> node.reachable() && !node.isLeader())
+                .filter(node -> !node.role().endsWith("candidate"))
+                .map(NodeStatus::node)
+                .toList();
     }
 
     protected final String node(String word) throws InterruptedException {

@@ -67,6 +67,12 @@ public abstract class FaultCommand extends Verb {
         return status;
     }
 
+    /** Returns the first word, and the next ones that name nodes. The last word never does. */
+    protected final List<String> leadingNodes(String first, List<String> rest) {
+        Stream<String> more = rest.stream().limit(rest.size() - 1L).takeWhile(this::beginsWithNode);
+        return Stream.concat(Stream.of(first), more).toList();
+    }
+
     /** Returns the active faults of a node's process or disk that match {@code sort}. */
     protected final List<FaultInForce> active(String node, Predicate<FaultAction> sort) {
         return cluster().faults().stream()

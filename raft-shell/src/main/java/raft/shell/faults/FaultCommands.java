@@ -1,5 +1,7 @@
 package raft.shell.faults;
 
+import com.google.common.base.Splitter;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -63,18 +65,21 @@ public final class FaultCommands {
             })
     public static class Heal extends FaultCommand {
         @Parameters(
-                index = "0",
-                arity = "0..1",
+                arity = "0..*",
                 paramLabel = "FAULT",
-                description = "a fault's number, a node, or a kind or family of faults")
-        String which = "";
+                description = "numbers of faults, nodes, or kinds or families of faults")
+        List<String> words = List.of();
 
         @Override
         public Integer call() throws InterruptedException {
-            List<FaultInForce> faults = matching(cluster().faults(), which);
-            if (faults.isEmpty() && !which.isEmpty()) {
-                throw new UsageException(none(which) + "; 'faults' lists the active ones");
+            List<String> which = selectors(words);
+            for (String one : which) {
+                if (matching(cluster().faults(), List.of(one)).isEmpty()) {
+                    throw new UsageException(
+                            none(List.of(one)) + "; 'faults' lists the active ones");
+                }
             }
+            List<FaultInForce> faults = matching(cluster().faults(), which);
             if (faults.isEmpty() && !isJson()) {
                 say(none(which));
             }
@@ -88,14 +93,14 @@ public final class FaultCommands {
             footer = {"", "Examples:", "  faults", "  faults 3         all evidence for fault 3"})
     public static final class Faults extends FaultCommand {
         @Parameters(
-                index = "0",
-                arity = "0..1",
+                arity = "0..*",
                 paramLabel = "FAULT",
-                description = "a fault's number, a node, or a kind or family of faults")
-        String which = "";
+                description = "numbers of faults, nodes, or kinds or families of faults")
+        List<String> words = List.of();
 
         @Override
         public Integer call() {
+            List<String> which = selectors(words);
             List<FaultInForce> faults = matching(cluster().faults(), which);
             if (isJson()) {
                 json(faults.stream().map(FaultCommand::object).toList());
@@ -123,26 +128,40 @@ public final class FaultCommands {
         }
     }
 
-    private static String none(String which) {
-        return which.isEmpty() ? "no active faults" : "no active fault matches '" + which + "'";
+    /** Splits words at commas. Returns no word if the user means all faults. */
+    private static List<String> selectors(List<String> words) {
+        List<String> split =
+                Splitter.on(',').omitEmptyStrings().splitToList(String.join(",", words));
+        return split.equals(List.of("all")) ? List.of() : split;
+    }
+
+    private static String none(List<String> which) {
+        return which.isEmpty()
+                ? "no active faults"
+                : "no active fault matches '" + String.join(" ", which) + "'";
     }
 
     /**
-     * @param which a fault's number, a node, a kind or a family; "" matches all
+     * @param which numbers of faults, nodes, kinds or families; without any, all faults match
      */
-    private static List<FaultInForce> matching(List<FaultInForce> faults, String which) {
-        Pattern word = Pattern.compile("\\b" + Pattern.quote(which) + "\\b");
+    private static List<FaultInForce> matching(List<FaultInForce> faults, List<String> which) {
         return faults.stream()
                 .filter(
                         fault ->
-                                which.matches("[0-9]+")
-                                        ? which.equals(Long.toString(fault.fault().id()))
-                                        : fault.fault().kind().startsWith(which)
-                                                || isOfFamily(fault, which)
-                                                || word.matcher(fault.words()).find()
-                                                || word.matcher(fault.fault().action().toString())
-                                                        .find())
+                                which.isEmpty()
+                                        || which.stream().anyMatch(one -> matches(fault, one)))
                 .toList();
+    }
+
+    private static boolean matches(FaultInForce fault, String which) {
+        if (which.matches("[0-9]+")) {
+            return which.equals(Long.toString(fault.fault().id()));
+        }
+        Pattern word = Pattern.compile("\\b" + Pattern.quote(which) + "\\b");
+        return fault.fault().kind().startsWith(which)
+                || isOfFamily(fault, which)
+                || word.matcher(fault.words()).find()
+                || word.matcher(fault.fault().action().toString()).find();
     }
 
     private static boolean isOfFamily(FaultInForce fault, String family) {

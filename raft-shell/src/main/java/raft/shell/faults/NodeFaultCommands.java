@@ -1,5 +1,7 @@
 package raft.shell.faults;
 
+import com.google.common.primitives.Ints;
+
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
@@ -12,6 +14,7 @@ import raft.shell.live.UsageException;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Verbs that break single nodes: their processes, clocks and disks. */
 public final class NodeFaultCommands {
@@ -19,11 +22,8 @@ public final class NodeFaultCommands {
 
     /** Injects a separate fault into each named node, so that each node can be healed alone. */
     abstract static class OnEach extends FaultCommand {
-        @Parameters(
-                index = "0",
-                paramLabel = "NODE",
-                description = "comma-separated nodes, or 'leader'")
-        String nodes = "";
+        @Parameters(arity = "1..*", paramLabel = "NODE", description = NODES)
+        List<String> nodes = List.of();
 
         abstract FaultAction action(List<String> node);
 
@@ -41,7 +41,14 @@ public final class NodeFaultCommands {
     @Command(
             name = "kill",
             description = "Kill nodes with SIGKILL. Their data is kept.",
-            footer = {"", "Examples:", "  kill n3", "  kill leader", "  kill n1,n2"})
+            footer = {
+                "",
+                "Examples:",
+                "  kill n3",
+                "  kill leader",
+                "  kill follower",
+                "  kill n1 n2"
+            })
     public static final class Kill extends OnEach {
         @Override
         FaultAction action(List<String> node) {
@@ -83,23 +90,20 @@ public final class NodeFaultCommands {
                 "  start all"
             })
     public static class Start extends FaultCommand {
-        @Parameters(
-                index = "0",
-                paramLabel = "NODE|all",
-                description = "comma-separated nodes, or 'all'")
-        String nodes = "";
+        @Parameters(arity = "1..*", paramLabel = "NODE|all", description = "nodes, or 'all'")
+        List<String> nodes = List.of();
 
         @Override
         public Integer call() throws InterruptedException {
-            boolean all = nodes.equals("all");
+            boolean all = nodes.equals(List.of("all"));
             List<FaultInForce> faults = new ArrayList<>();
-            for (String node : all ? cluster().nodes() : nodes(nodes)) {
+            for (String node : nodes(nodes)) {
                 List<FaultInForce> ofNode = active(node, this::undoes);
                 if (ofNode.isEmpty() && !all) {
                     throw new UsageException(
                             "you did not kill, stop or pause "
                                     + node
-                                    + "; 'status' shows whether it is running");
+                                    + "; 'status' shows which nodes are down");
                 }
                 ofNode.stream().filter(fault -> !faults.contains(fault)).forEach(faults::add);
             }
@@ -132,45 +136,43 @@ public final class NodeFaultCommands {
                 "  clock n2 reset"
             })
     public static final class Clock extends FaultCommand {
-        @Parameters(
-                index = "0",
-                paramLabel = "NODE",
-                description = "comma-separated nodes, or 'leader'")
+        @Parameters(index = "0", paramLabel = "NODE", description = NODES)
         String word = "";
 
         @Parameters(
                 index = "1..*",
                 arity = "1..*",
                 paramLabel = "OFFSET|RATE|reset",
-                description = "an offset (+5s), a rate ('rate 0.5' to 'rate 2'), or 'reset'")
-        List<String> how = List.of();
+                description = "an offset (5s, -200ms), a rate ('rate 0.5' to 'rate 2'), or 'reset'")
+        List<String> rest = List.of();
 
         @Override
         public Integer call() throws InterruptedException {
-            List<String> affected = nodes(word);
+            List<String> named = leadingNodes(word, rest);
+            List<String> affected = nodes(named);
+            List<String> how = rest.subList(named.size() - 1, rest.size());
+            String typed = "clock " + String.join(" ", named) + " ";
             String words = String.join(" ", how);
             if (words.equals("reset")) {
                 return reset(affected);
             }
-            boolean jumps = how.getFirst().matches("[+-].+");
-            List<String> rest = jumps ? how.subList(1, how.size()) : how;
-            boolean drifts = rest.size() == 2 && rest.getFirst().equals("rate");
-            if (!(drifts || (jumps && rest.isEmpty()))) {
+            boolean jumps = how.getFirst().matches("[+-].+|[0-9].*");
+            List<String> rate = jumps ? how.subList(1, how.size()) : how;
+            boolean drifts = rate.size() == 2 && rate.getFirst().equals("rate");
+            if (!(drifts || (jumps && rate.isEmpty()))) {
                 throw new UsageException(
                         "invalid clock change '"
                                 + words
                                 + "'; try '+5s', 'rate 1.5', '+5s rate 1.5' or 'reset'");
             }
-            int percent = drifts ? percent(rest.get(1)) : 100;
-            long millis =
-                    jumps
-                            ? new DurationOption().convert(how.getFirst().substring(1)).toMillis()
-                            : 0;
+            int percent = drifts ? percent(rate.get(1)) : 100;
+            String unsigned = how.getFirst().replaceFirst("^[+-]", "");
+            long millis = jumps ? new DurationOption().convert(unsigned).toMillis() : 0;
             int status = 0;
             if (drifts) {
                 status =
                         inject(
-                                "clock " + word + " rate " + rest.get(1),
+                                typed + "rate " + rate.get(1),
                                 "clock-drift",
                                 new FaultAction.ClockDrift(affected, percent));
             }
@@ -178,7 +180,7 @@ public final class NodeFaultCommands {
                 long offset = how.getFirst().startsWith("-") ? -millis : millis;
                 int jumped =
                         inject(
-                                "clock " + word + " " + how.getFirst(),
+                                typed + how.getFirst(),
                                 "clock-jump",
                                 new FaultAction.ClockJump(affected, offset));
                 status = Math.max(status, jumped);
@@ -255,28 +257,28 @@ public final class NodeFaultCommands {
                         "file-cut",
                         "file-old");
 
-        @Parameters(
-                index = "0",
-                paramLabel = "NODE",
-                description = "comma-separated nodes, or 'leader'")
+        @Parameters(index = "0", paramLabel = "NODE", description = NODES)
         String word = "";
 
         @Parameters(
                 index = "1",
                 paramLabel = "DISK-FAULT",
                 description = "a fault from the list below")
-        String how = "";
+        String second = "";
 
         @Parameters(
-                index = "2",
-                arity = "0..1",
+                index = "2..*",
                 paramLabel = "NUMBER",
                 description = "milliseconds for 'slow', bytes for 'log-end'")
-        @Nullable Integer number;
+        List<String> more = List.of();
 
         @Override
         public Integer call() throws InterruptedException {
-            List<String> affected = nodes(word);
+            List<String> rest = Stream.concat(Stream.of(second), more.stream()).toList();
+            List<String> named = leadingNodes(word, rest);
+            List<String> affected = nodes(named);
+            String how = rest.get(named.size() - 1);
+            Integer number = number(how, rest.subList(named.size(), rest.size()));
             FaultAction action =
                     switch (how) {
                         case "full" -> new FaultAction.FullDisk(affected);
@@ -299,8 +301,23 @@ public final class NodeFaultCommands {
                                                 + how
                                                 + "'; 'help disk' lists all of them");
                     };
-            String typed = "disk " + word + " " + how + (number == null ? "" : " " + number);
-            return inject(typed, "disk-" + how, action);
+            String typed = "disk " + String.join(" ", named) + " " + how;
+            return inject(number == null ? typed : typed + " " + number, "disk-" + how, action);
+        }
+
+        private static @Nullable Integer number(String how, List<String> words) {
+            String text = String.join(" ", words);
+            if (text.isEmpty()) {
+                return null;
+            }
+            Integer number = Ints.tryParse(text);
+            if (number == null && how.equals("slow")) {
+                return Ints.saturatedCast(new DurationOption().convert(text).toMillis());
+            }
+            if (number == null) {
+                throw new UsageException("'" + text + "' is not a number; see 'help disk'");
+            }
+            return number;
         }
     }
 }

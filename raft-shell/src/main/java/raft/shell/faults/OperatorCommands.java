@@ -73,16 +73,14 @@ public final class OperatorCommands {
             description = "Make nodes take a snapshot now and compact their logs.",
             footer = {"", "Examples:", "  snapshot n2", "  snapshot n1,n2,n3"})
     public static final class Snapshot extends Request {
-        @Parameters(
-                index = "0",
-                paramLabel = "NODE",
-                description = "comma-separated nodes, or 'leader'")
-        String word = "";
+        @Parameters(arity = "1..*", paramLabel = "NODE", description = NODES)
+        List<String> words = List.of();
 
         @Override
         public Integer call() throws InterruptedException {
-            List<String> nodes = nodes(word);
-            return ask("snapshot " + word, "raft-snapshot", new FaultAction.TakeSnapshot(nodes));
+            List<String> nodes = nodes(words);
+            String typed = "snapshot " + String.join(" ", words);
+            return ask(typed, "raft-snapshot", new FaultAction.TakeSnapshot(nodes));
         }
     }
 
