@@ -149,7 +149,7 @@ final class EventLoop {
     }
 
     private String progressLine() {
-        List<String> kinds = faults.inForce().map(fault -> fault.kind().label()).toList();
+        List<String> kinds = faults.unhealed().map(fault -> fault.kind().label()).toList();
         String leader =
                 run.state.leader() != null
                         ? "  "

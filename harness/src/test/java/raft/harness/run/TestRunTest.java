@@ -231,6 +231,28 @@ final class TestRunTest {
     }
 
     @Test
+    void progressNamesAFaultWhileItIsInjectedAndWhileItIsHealed() throws Exception {
+        cluster.injectNanos = 6_000_000_000L;
+        cluster.healNanos = 4_000_000_000L;
+        var rolling = new PlannedFault(1, FaultKind.RESTART_ROLLING, 2_000, 3_000, NODES);
+        List<String> lines = new ArrayList<>();
+
+        Runs.run(
+                parameters(20),
+                new FaultPlan(List.of(rolling)),
+                root,
+                (_, _) -> cluster,
+                Budget.DEFAULT,
+                lines::add,
+                () -> false);
+
+        assertThat(lines)
+                .filteredOn(line -> line.endsWith("restart-rolling"))
+                .extracting(line -> line.substring(0, 5))
+                .containsExactly("  5 s", " 10 s");
+    }
+
+    @Test
     void faultWaitsForAKilledNodeThatTakesLongToReturn() throws Exception {
         cluster.healNanos = 15_000_000_000L;
         FaultPlan plan =
