@@ -100,6 +100,23 @@ final class ReportInBrowserTest {
     }
 
     @Test
+    void aLongLogEntryPushesNoNodeOutOfTheTable(@TempDir Path root) throws IOException {
+        String script =
+                "up sim --nodes 3 --seed 7; put x " + "v".repeat(3_000) + "; wait 1s; get x";
+        assertThat(new Commands(root).run("shell", "-c", script).status()).isZero();
+        browser.open(new RunList(root).find("latest").resolve("report.html").toUri().toString());
+        browser.find("#moment").sendKeys(Keys.END);
+        browser.until("document.getElementById('replay-body').textContent.includes('vvv')");
+
+        for (int width : new int[] {1280, 390}) {
+            browser.size(width, 900);
+            String first = "document.querySelector('#replay-head th + th').getBoundingClientRect()";
+            assertThat(browser.number(first + ".right")).as("at %d", width).isLessThan(width);
+        }
+        assertThat(browser.complaints()).isEmpty();
+    }
+
+    @Test
     void beforeTheFirstTermNoTermIsShown() {
         assertThat(writtenUntil(3_000_000)).containsPattern("\\bT1@").doesNotContain("T0@");
         // Nodes are asked for their status once a second. So at 0.5 s, the report still shows the

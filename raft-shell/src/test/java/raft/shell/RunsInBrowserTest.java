@@ -122,6 +122,16 @@ final class RunsInBrowserTest {
     }
 
     @Test
+    void theReasonOfAVerdictHasRoomAtEveryWidth() {
+        for (int width : new int[] {1280, 900, 390}) {
+            browser.size(width, 900);
+            String box = "document.querySelector('#list .reason').getBoundingClientRect()";
+            assertThat(browser.number(box + ".width")).as("at %d", width).isGreaterThan(220);
+            assertThat(browser.number(box + ".right")).as("at %d", width).isLessThan(width);
+        }
+    }
+
+    @Test
     void listAndMatrixLinkToRunsAndRunsLinkBack() {
         browser.find("#list tbody a").click();
         browser.until("document.documentElement.dataset.ready === 'true' && window.raft");

@@ -24,14 +24,14 @@
       let found = D.runs.filter((r, i) => (!verdict || r.verdict === verdict) && words.every(w => text[i].includes(w)));
       if (sort) { const value = new Map(D.runs.map((r, i) => [r, BY[sort](r, i)])); found = found.sort((a, b) => { const x = value.get(a), y = value.get(b); return (x < y ? -1 : x > y ? 1 : 0) * (down ? -1 : 1); }); }
       body.replaceChildren(...found.slice(0, limit).map(r => el("tr", {},
-        el("td", {}, el("a", { href: "/" + r.name.split("/").map(encodeURIComponent).join("/") + "/" }, r.name), el("br"), el("span", { class: "small muted", style: "white-space:nowrap" }, r.started + " UTC, seed " + r.seed)),
+        el("td", {}, el("a", { href: "/" + r.name.split("/").map(encodeURIComponent).join("/") + "/" }, r.name), el("br"), el("span", { class: "small muted" }, r.started + " UTC, seed " + r.seed)),
         el("td", {}, el("span", { class: "verdict s " + r.verdict }, word(r.verdict))),
         el("td", { "data-l": "cluster" }, r.cluster === "docker" ? "containers" : r.cluster || "–"),
         el("td", { class: "num", "data-l": "nodes" }, r.nodes || "–"),
         el("td", { "data-l": "faults" }, (r.faults.join(", ") || "none") + (r.plantedBug ? ", planted " + r.plantedBug : "")),
         el("td", { class: "num", "data-l": "operations" }, r.operations < 0 ? "–" : r.operations.toLocaleString("en")),
         el("td", { class: "num", "data-l": "longest outage" }, r.longestUnavailableMillis < 0 ? "–" : (r.longestUnavailableMillis / 1000).toFixed(1) + " s"),
-        el("td", { class: "small muted", style: "max-width:34ch;overflow-wrap:anywhere" }, r.why.length > 150 ? r.why.slice(0, 150) + "…" : r.why))));
+        el("td", { class: "small muted reason" }, r.why.length > 150 ? r.why.slice(0, 150) + "…" : r.why))));
       if (!found.length) body.append(el("tr", {}, el("td", { colspan: 8, class: "muted" }, "No run matches.")));
       $("shown").textContent = found.length === D.runs.length ? "" : found.length + " of " + D.runs.length;
       $("more").hidden = found.length <= limit; $("more").textContent = "Show more (" + (found.length - limit) + ")";

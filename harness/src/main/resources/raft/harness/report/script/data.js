@@ -113,10 +113,15 @@ const clock = us => {
 const at = us => (us / 1e6).toFixed(3) + " s";
 // These operations are labelled with their result, all others with their arguments.
 const brings = name => /^(read|get|acquire|dequeue|poll|pop|txn)$/.test(name);
-const words = (name, k, ok, v) =>
-  name +
-  (k === null ? "" : " " + show(k)) +
-  (brings(name) ? (ok ? " → " + show(v) : v === null ? "" : " " + show(v)) : v === null ? "" : " " + show(v));
+// Keys, values and log entries can have any length. The end stays, because a list grows there.
+const TEXT_MAX = 200;
+const shorten = (text, max = TEXT_MAX) =>
+  text.length > max ? text.slice(0, max * 0.75) + "…" + text.slice(-max / 4) : text;
+function words(name, k, ok, v) {
+  const subject = name + (k === null ? "" : " " + shorten(show(k), TEXT_MAX / 4));
+  if (brings(name) && ok) return subject + " → " + shorten(show(v));
+  return v === null ? subject : subject + " " + shorten(show(v));
+}
 const title = i => words(f(i), key(i), outcome[i] === 1, O.v[i]);
 const short = i => {
   const r = brings(f(i));

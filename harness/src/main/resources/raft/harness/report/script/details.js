@@ -52,18 +52,31 @@ function tipText(h) {
       OUT_WORDS[outcome[h.op]] +
       " after " +
       duration(end[h.op] - start[h.op]) +
-      (error(h.op) ? "\n" + error(h.op) : "")
+      (error(h.op) ? "\n" + shorten(error(h.op)) : "")
     );
-  if (h.message) return messageWords(h.message) + "\n" + messageFate(h.message) + "\n" + h.message[5];
+  if (h.message) return messageWords(h.message) + "\n" + messageFate(h.message) + "\n" + shorten(h.message[5]);
   if (h.fault) return h.fault.kind + "\n" + h.fault.action + "\n" + at(h.fault.from) + " to " + at(h.fault.to);
-  return h.node.id + ": " + (h.role ? roleWords(h.role) : "not known") + (h.log ? "\n" + h.log[2] : "");
+  return h.node.id + ": " + (h.role ? roleWords(h.role) : "not known") + (h.log ? "\n" + shorten(h.log[2]) : "");
 }
 function kv(pairs) {
   const list = el("dl", { class: "kv" });
   for (const [name, value] of pairs)
     if (value !== null && value !== undefined && value !== "")
-      list.append(el("dt", {}, name), el("dd", {}, value instanceof Node ? value : String(value)));
+      list.append(el("dt", {}, name), el("dd", {}, value instanceof Node ? value : folded(String(value))));
   return list;
+}
+/* Returns a short text as it is. A long one is shortened, with a button that shows all of it. */
+function folded(text) {
+  if (text.length <= 2 * TEXT_MAX) return text;
+  const label = "show all " + text.length.toLocaleString("en") + " characters",
+    button = el("button", { class: "link", type: "button", onclick: () => part.replaceWith(text) }, label),
+    part = el("span", {}, shorten(text) + " ", button);
+  return part;
+}
+/* Folds the long texts in the tables and pictures that came with the page. */
+function foldCells() {
+  for (const cell of document.querySelectorAll("td, td .ev, .sequence .label span"))
+    if (!cell.children.length) cell.replaceChildren(folded(cell.textContent));
 }
 function select(what, quiet) {
   selected = what;
@@ -94,6 +107,7 @@ function select(what, quiet) {
             (O.d[i] < 0 ? "still open" : duration(end[i] - start[i])),
         ],
         ["process", O.p[i] + (D.concurrency > 0 && O.p[i] >= D.concurrency ? " (client " + lane[i] + ")" : "")],
+        ["value", show(O.v[i]).length > TEXT_MAX ? show(O.v[i]) : null],
         ["node", node(i)],
         ["events", "#" + index[i] + (O.c[i] < 0 ? "" : " and #" + (index[i] + O.c[i]))],
         ["log", O.term && O.term[i] ? "term " + O.term[i] + (O.log[i] ? ", index " + O.log[i] : "") : null],
@@ -104,7 +118,7 @@ function select(what, quiet) {
             : el(
                 "button",
                 { class: "link", type: "button", onclick: () => search("key:" + show(key(i))) },
-                show(key(i)) + " — all operations on it",
+                shorten(show(key(i))) + " — all operations on it",
               ),
         ],
       ]),

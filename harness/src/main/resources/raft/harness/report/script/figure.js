@@ -1,5 +1,13 @@
 /* The contradiction as a figure. Each event has its own column, so events that are close in time can still be read. */
 
+const CHARACTER_WIDTH = 7.4;
+
+/* Takes the middle out of a label that is too wide. Its end has the newest elements of a list, and the event's number. */
+function fitLabel(label, width) {
+  const half = Math.max(12, Math.floor(width / CHARACTER_WIDTH / 2));
+  return label.length > 2 * half ? label.slice(0, half - 1) + "…" + label.slice(-half) : label;
+}
+
 function figure() {
   const host = $("figure");
   if (!host || !D.counterexample?.events.length) return;
@@ -85,7 +93,7 @@ function figure() {
           "  #" +
           op.index;
     // A label that is longer than its bar is placed beside it, on the side with more room.
-    const fits = label.length * 7.4 < b - a,
+    const fits = label.length * CHARACTER_WIDTH < b - a,
       after = fits || b < width / 2;
     g.append(
       svg(
@@ -95,8 +103,9 @@ function figure() {
           : after
             ? { x: b + 6, y: y + 17 }
             : { x: a - 6, y: y + 17, "text-anchor": "end" },
-        label,
+        fits ? label : fitLabel(label, (after ? width - b : a - left) - 20),
       ),
+      svg("title", {}, label),
     );
     root.append(g);
   }

@@ -59,7 +59,7 @@ function fillLists() {
           { class: "log " + ["", "warn", "error"][l[1]] },
           el("span", { class: "mono muted" }, at(when)),
           el("span", {}, id),
-          el("span", {}, l[2]),
+          el("span", {}, folded(l[2])),
         ),
       ),
   );

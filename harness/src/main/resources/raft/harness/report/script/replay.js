@@ -119,7 +119,7 @@ function entryRows() {
       el(
         "tr",
         { class: "entry" },
-        el("th", { scope: "row" }, String(index), text ? el("span", { class: "muted" }, " " + text) : ""),
+        el("th", { scope: "row" }, String(index), text ? entryText(text, "muted") : ""),
         ...entries.map((entry, i) => entryCell(entry, index <= nodeHistories[i].commit, differ)),
       ),
     );
@@ -136,9 +136,14 @@ function writtenText(index) {
 function entryCell({ has, term, text }, committed, differ) {
   if (!has) return el("td", { title: "not reported" }, "?");
   if (has === "no") return el("td", { class: "muted", title: "not in the log" }, "–");
-  const words = (committed ? "✓" : "○") + (term ? " T" + term : "") + (differ && text ? " " + text : "");
-  return el("td", { class: differ ? "no" : "", title: committed ? "committed" : "in the log, not committed" }, words);
+  const words = (committed ? "✓" : "○") + (term ? " T" + term : "");
+  const title = committed ? "committed" : "in the log, not committed";
+  return el("td", { class: differ ? "no" : "", title }, words, differ && text ? entryText(text, "") : "");
 }
+
+/* The style sheet cuts the text to a width that leaves room for the nodes. The tooltip has more of it. */
+const entryText = (text, style) =>
+  el("span", { class: "entry-text " + style, title: shorten(text) }, " " + shorten(text));
 
 function play() {
   if (playing) return pause();

@@ -92,6 +92,7 @@ if (D.messagesIncomplete) {
 
 $("logs").hidden = !D.nodes.some(n => n.logs.length);
 readColors();
+foldCells();
 layout();
 figure();
 if (failing) showFailure();
