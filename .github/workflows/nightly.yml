@@ -22,15 +22,18 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
-      # A violation does not fail this job: the job "merge" reports the result of all shards.
       - name: Run one shard
-        continue-on-error: true
-        run: ./raft nightly --budget=4h --cluster=docker,sim --score --seed ${{ github.run_number }}000000 --shard ${{ matrix.shard }}/3 --store shard
+        # Statuses 1 and 2 are verdicts, which the job "merge" reports for all shards. Any other failure fails this job.
+        run: |
+          status=0
+          ./raft nightly --budget=4h --cluster=docker,sim --score --seed ${{ github.run_number }}000000 --shard ${{ matrix.shard }}/3 --store "$RUNNER_TEMP/shard" || status=$?
+          [ "$status" -le 2 ] || exit "$status"
       - uses: actions/upload-artifact@v4
         if: always()
         with:
           name: shard-${{ matrix.shard }}
-          path: shard
+          path: ${{ runner.temp }}/shard
+          overwrite: true
           retention-days: 7
   merge:
     runs-on: ubuntu-24.04
@@ -49,25 +52,28 @@ jobs:
       - name: Get the results of earlier runs
         uses: actions/cache/restore@v4
         with:
-          path: results/nightly/*/*.json*
+          path: raft-results/nightly/*/*.json*
           key: nightly-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: nightly-
       - uses: actions/download-artifact@v4
         with:
-          path: shards
+          pattern: shard-*
+          path: raft-shards
       # Failures appear as annotations. The overall result appears in the job's summary.
       - name: Merge all shards
-        run: ./raft nightly --merge shards --store results
+        run: |
+          ./raft nightly --merge raft-shards --store raft-results
       - name: Save the results for later runs
         if: always()
         uses: actions/cache/save@v4
         with:
-          path: results/nightly/*/*.json*
+          path: raft-results/nightly/*/*.json*
           key: nightly-${{ github.run_id }}-${{ github.run_attempt }}
       - name: Keep the HTML reports and the failed runs
         if: always()
         uses: actions/upload-artifact@v4
         with:
           name: results
-          path: results
+          path: raft-results
+          overwrite: true
           retention-days: 60

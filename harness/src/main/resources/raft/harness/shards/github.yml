@@ -1,5 +1,5 @@
 # Splits a long search into shards, one for each runner, and merges their results. This file was printed by
-#   ./raft @OPTIONS@ --shards @SHARDS@ --on github --dry-run
+#   @PRINTED_BY@
 name: @NAME@
 on:
   schedule:
@@ -16,21 +16,42 @@ jobs:
       matrix:
         shard: @NUMBERS@
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
-        with:
-          distribution: temurin
-          java-version: "25"
-          cache: maven
-      # A violation does not fail this job: the job "merge" reports the result of all shards.
+      @SET_UP@
+@if namespaces
+      - name: Prepare the machine for --run
+        run: |
+          sudo apt-get update -q
+          sudo apt-get install -y -q --no-install-recommends iptables iproute2 util-linux gcc libc6-dev python3
+          sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+@end
+@if build
+      # FILL IN: install the tools and libraries that your nodes and your client need, and build them. Leave this step as it is if they need nothing.
+      - name: Build your project
+        working-directory: @FOLDER@
+        run: echo "This project has no build step."
+@end
       - name: Run one shard
-        continue-on-error: true
-        run: ./raft @ARGUMENTS@ --store shard
+@if build
+        working-directory: @FOLDER@
+@end
+@if secrets
+        env:
+          @SECRETS@
+@end
+        # Statuses 1 and 2 are verdicts, which the job "merge" reports for all shards. Any other failure fails this job.
+        run: |
+@if variables
+          @VARIABLE_CHECKS@
+@end
+          status=0
+          @SHARD_COMMAND@ --store "$RUNNER_TEMP/shard" || status=$?
+          [ "$status" -le 2 ] || exit "$status"
       - uses: actions/upload-artifact@v4
         if: always()
         with:
           name: shard-${{ matrix.shard }}
-          path: shard
+          path: ${{ runner.temp }}/shard
+          overwrite: true
           retention-days: 7
   merge:
     runs-on: ubuntu-24.04
@@ -38,36 +59,40 @@ jobs:
     needs: shard
     if: always()
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
-        with:
-          distribution: temurin
-          java-version: "25"
-          cache: maven
+      @SET_UP@
+@if nights
       # Earlier results show which failures are already known.
       # Restoring and saving are separate steps, because actions/cache saves nothing after a failure.
       - name: Get the results of earlier runs
         uses: actions/cache/restore@v4
         with:
-          path: results/nightly/*/*.json*
+          path: raft-results/nightly/*/*.json*
           key: @NAME@-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: @NAME@-
+@end
       - uses: actions/download-artifact@v4
         with:
-          path: shards
+          pattern: shard-*
+          path: raft-shards
+@if nights
       # Failures appear as annotations. The overall result appears in the job's summary.
+@end
       - name: Merge all shards
-        run: ./raft @COMMAND@ --merge shards --store results
+        run: |
+          @MERGE_COMMAND@ --merge raft-shards --store raft-results
+@if nights
       - name: Save the results for later runs
         if: always()
         uses: actions/cache/save@v4
         with:
-          path: results/nightly/*/*.json*
+          path: raft-results/nightly/*/*.json*
           key: @NAME@-${{ github.run_id }}-${{ github.run_attempt }}
+@end
       - name: Keep the HTML reports and the failed runs
         if: always()
         uses: actions/upload-artifact@v4
         with:
           name: results
-          path: results
+          path: raft-results
+          overwrite: true
           retention-days: 60

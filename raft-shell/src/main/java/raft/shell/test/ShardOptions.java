@@ -10,7 +10,6 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-import raft.harness.files.SecretVariables;
 import raft.harness.files.ShellWords;
 import raft.harness.shards.Parcel;
 import raft.harness.shards.Shard;
@@ -21,12 +20,8 @@ import raft.shell.command.Home;
 import raft.shell.command.ProgressLine;
 import raft.shell.command.ShutdownHook;
 
-import tools.jackson.databind.json.JsonMapper;
-
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -217,7 +212,7 @@ final class ShardOptions {
             }
             if (dryRun) {
                 for (List<String> words : arguments.values()) {
-                    out().println("docker run --rm " + image() + " " + shellWords(words));
+                    out().println("docker run --rm " + image() + " " + ShellWords.line(words));
                 }
                 return ExitStatus.VALID;
             }
@@ -259,15 +254,9 @@ final class ShardOptions {
         return image == null ? "raftlab/lab:" + Home.VERSION : image;
     }
 
-    private boolean isGiven(String option) {
-        return spec.commandLine().getParseResult().hasMatchedOption(option);
-    }
-
-    /**
-     * Returns the arguments of {@code ./raft} for a shard: the user's options, then {@code more}.
-     */
-    private List<String> arguments(List<String> more) {
-        List<String> words = new ArrayList<>(List.of(command().split(" ")));
+    /** Returns the user's options for a shard, one word each. */
+    private List<String> options() {
+        List<String> words = new ArrayList<>();
         for (OptionSpec option : spec.commandLine().getParseResult().matchedOptionsSet()) {
             String name = option.longestName();
             if (LOCAL.contains(name)) {
@@ -279,56 +268,48 @@ final class ShardOptions {
                 option.originalStringValues().forEach(value -> words.add(name + "=" + value));
             }
         }
-        words.addAll(more);
         return words;
     }
 
     private List<String> inContainer(String part, List<String> more) {
-        List<String> words = arguments(more);
+        List<String> words = new ArrayList<>(List.of(command().split(" ")));
+        words.addAll(options());
+        words.addAll(more);
         words.addAll(List.of("--shard=" + part, "--store=/tmp/results", "--print-results"));
         return words;
     }
 
     /** Returns the command's name, for example "sim run". */
     private String command() {
-        return spec.qualifiedName().replaceFirst("^raft ", "");
+        return spec.qualifiedName().replaceFirst("^raft>? ", "");
     }
 
     private void print(Scheduler scheduler, List<String> more) throws IOException {
         int count = shards == null ? Math.min(SHARDS, shardsMax) : shards;
-        boolean github = scheduler == Scheduler.GITHUB;
-        String options = shellWords(SecretVariables.withoutValues(arguments(List.of())));
-        // Each run of a GitHub workflow needs a new seed, which all its shards share.
-        String seed = isGiven("--seed") ? "" : " --seed ${{ github.run_number }}000000";
-        String part = (github ? "${{ matrix.shard }}/" : "$(JOB_COMPLETION_INDEX)/") + count;
-        String arguments =
-                github
-                        ? options + seed + " --shard " + part
-                        : JsonMapper.shared()
-                                .writeValueAsString(
-                                        SecretVariables.withoutValues(inContainer(part, more)));
-        String name = github ? "github.yml" : "kubernetes.yml";
-        try (InputStream template = Shard.class.getResourceAsStream(name)) {
-            byte[] text = Objects.requireNonNull(template).readAllBytes();
-            out().print(
-                            new String(text, StandardCharsets.UTF_8)
-                                    .replace("@COMMAND@", command())
-                                    .replace("@OPTIONS@", options)
-                                    .replace("@NAME@", command().replace(' ', '-'))
-                                    .replace("@SHARDS@", Integer.toString(count))
-                                    .replace("@NUMBERS@", numbers(count))
-                                    .replace("@IMAGE@", image())
-                                    .replace("@ARGUMENTS@", arguments));
+        ShardJob job = new ShardJob(command(), options(), count);
+        if (scheduler == Scheduler.GITHUB) {
+            printWorkflow(job);
+        } else {
+            String part = "$(JOB_COMPLETION_INDEX)/" + count;
+            out().print(job.forKubernetes(image(), inContainer(part, more)));
         }
         out().flush();
     }
 
-    private static String numbers(int count) {
-        return Shard.split(count).stream().map(Shard::number).toList().toString();
-    }
-
-    private static String shellWords(List<String> words) {
-        return ShellWords.line(words);
+    private void printWorkflow(ShardJob job) throws IOException {
+        String usualBudget = spec.findOption("--budget").defaultValue();
+        var workflow = new GitHubWorkflow(job, usualBudget, RepositoryLayout.here());
+        out().print(workflow.text());
+        out().flush();
+        List<String> advice = new ArrayList<>(workflow.advice());
+        if (image != null) {
+            advice.add("the workflow ignores --image; name your nodes' image with --node-image");
+        }
+        if (!advice.isEmpty()) {
+            err().println("Save the workflow in .github/workflows/ of your repository. Also:");
+            advice.forEach(sentence -> err().println("* " + sentence));
+            err().flush();
+        }
     }
 
     private PrintWriter err() {
