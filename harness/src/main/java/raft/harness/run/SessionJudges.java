@@ -5,6 +5,8 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.Budget;
 import raft.checker.Successes;
 import raft.checker.Verdict;
+import raft.checker.WrongAnswer;
+import raft.checker.WrongAnswers;
 import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
 import raft.checker.model.Model;
@@ -122,17 +124,30 @@ final class SessionJudges {
         if (history == null || run.record().invokedCount() == 0) {
             return List.of();
         }
-        Model named = Models.named(history.header().model());
+        try {
+            return Judges.ofHistory(model(history), BUDGET).judge(run);
+        } catch (IllegalArgumentException e) {
+            // The user has typed an operation that the model of a loaded run lacks.
+            return List.of(Judgment.of(new Verdict.Unknown(0, String.valueOf(e.getMessage()))));
+        }
+    }
+
+    private static Model model(History history) {
         Set<String> functions =
                 history.events().stream()
                         .filter(event -> event.process() != HistoryEvent.NEMESIS)
                         .map(HistoryEvent::f)
                         .collect(Collectors.toSet());
+        return Models.narrowest(Models.named(history.header().model()), functions);
+    }
+
+    /** Returns whether an answer has a value that no operation of the history has written. */
+    static boolean hasUnwrittenValue(History history) {
         try {
-            return Judges.ofHistory(Models.narrowest(named, functions), BUDGET).judge(run);
+            return WrongAnswers.of(history.events(), model(history), BUDGET).stream()
+                    .anyMatch(wrong -> wrong.kind() == WrongAnswer.Kind.INVENTED_VALUE);
         } catch (IllegalArgumentException e) {
-            // The user has typed an operation that the model of a loaded run lacks.
-            return List.of(Judgment.of(new Verdict.Unknown(0, String.valueOf(e.getMessage()))));
+            return false; // The check of the history says what is wrong with it.
         }
     }
 

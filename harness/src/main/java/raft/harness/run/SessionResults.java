@@ -12,8 +12,10 @@ import raft.harness.judge.Judgment;
 import raft.harness.judge.NodeLogs;
 import raft.harness.plan.Policy;
 import raft.harness.plan.Policy.Trait;
+import raft.harness.report.RepeatCommand;
 import raft.harness.report.ReportPage;
 import raft.harness.report.Results;
+import raft.harness.report.RunFiles;
 
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -66,9 +68,9 @@ public final class SessionResults {
                 new Evidence(history, session.run(), session.findings, logs, session.startMillis);
         var judges =
                 new SessionJudges(policy == null ? List.of() : policy.judges(), session, history);
-        boolean hadOtherWriters = Files.exists(folder.path().resolve(OTHER_WRITERS));
+
         Judges.Decision decision =
-                judges.decide(evidence, waivers.excuses(session, hadOtherWriters));
+                judges.decide(evidence, waivers.excuses(session, otherWriters(history)));
         double checkSeconds = (System.nanoTime() - startNanos) / 1e9;
 
         Results results =
@@ -77,7 +79,7 @@ public final class SessionResults {
                                 new RunResults.Facts(
                                         folder.path(),
                                         tested(session),
-                                        parameters.repeat(),
+                                        RepeatCommand.of(new RunFiles(folder.path())),
                                         history == null ? "" : history.header().model(),
                                         List.of(),
                                         judges.gates(),
@@ -92,6 +94,20 @@ public final class SessionResults {
                                         checkSeconds));
         write(session, results);
         return results;
+    }
+
+    /**
+     * Says why other clients may have written, or returns "". Any client can reach nodes that
+     * listen on ports.
+     */
+    private String otherWriters(@Nullable History history) {
+        if (Files.exists(folder.path().resolve(OTHER_WRITERS))) {
+            return "an attached shell wrote too, and this history lacks its writes";
+        }
+        boolean hasPorts = !List.of("sim", "bin").contains(parameters.cluster());
+        return hasPorts && history != null && SessionJudges.hasUnwrittenValue(history)
+                ? "another client may have written a value that this shell has only read"
+                : "";
     }
 
     private @Nullable NodeLogs nodeLogs(SessionRecord session, Policy policy) {

@@ -39,9 +39,9 @@ public record SessionWaivers(Set<Promise> waived, boolean repairsLogs) {
     }
 
     /**
-     * @param hadOtherWriters whether clients outside of the history may have changed the data
+     * @param otherWriters why clients outside of the history may have changed the data, or ""
      */
-    List<Excuse> excuses(SessionRecord session, boolean hadOtherWriters) {
+    List<Excuse> excuses(SessionRecord session, String otherWriters) {
         List<Excuse> excuses = new ArrayList<>();
         for (FaultRecord fault : session.run().faults()) {
             if (session.isTyped(fault.resolved) && !fault.wasSkipped()) {
@@ -51,10 +51,10 @@ public record SessionWaivers(Set<Promise> waived, boolean repairsLogs) {
         if (waived.contains(Promise.FRESH_READS)) {
             excuses.add(new Excuse("fresh reads are waived", SessionWaivers::withoutStaleReads));
         }
-        if (hadOtherWriters) {
-            String cause = "an attached shell wrote too, and this history lacks its writes";
-            excuses.add(new Excuse(cause, SessionWaivers::withoutHistory));
+        if (!otherWriters.isEmpty()) {
+            excuses.add(new Excuse(otherWriters, SessionWaivers::withoutHistory));
         }
+
         return excuses;
     }
 

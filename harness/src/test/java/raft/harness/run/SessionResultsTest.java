@@ -95,6 +95,13 @@ final class SessionResultsTest {
     }
 
     @Test
+    void aValueThatAnotherClientMayHaveWrittenAccusesNoNode() {
+        succeed("read", Value.of(77));
+
+        assertThat(verdict(SessionWaivers.NONE)).isEqualTo(UNPROVEN);
+    }
+
+    @Test
     void aLaterRestartExcusesNothing() {
         readNothing();
         injectAndHeal(new FaultAction.Kill(NODES));

@@ -7,6 +7,7 @@ import raft.checker.history.HistoryHeader;
 import raft.harness.cluster.Cluster;
 import raft.harness.files.Secrets;
 import raft.harness.files.ShellWords;
+import raft.harness.report.RepeatCommand;
 import raft.harness.run.SessionWaivers;
 import raft.harness.sim.travel.Decision;
 import raft.harness.subject.Subject;
@@ -57,7 +58,7 @@ public final class Session implements AutoCloseable {
     }
 
     /** File in the run's folder from which a simulated session can be replayed. */
-    public static final String JOURNEY = "journey.json";
+    public static final String JOURNEY = RepeatCommand.JOURNEY;
 
     private final Path usualStore;
     private volatile @Nullable Path store;
