@@ -3,7 +3,7 @@
     store = raftlab_grpc.Service("kv.proto", "kv.Store")
     answer = store.call(node, "Get", key=key)
 
-'raft init' drafts such a client.
+'raft init' drafts such a client. It leaves the meaning of the answers to raftlab_grpc_answers.
 """
 from __future__ import annotations
 
@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import Any
 
 import raftlab
+from raftlab_grpc_words import may_be_refusal
 from raftlab_idioms import says_no_key
 
 try:
@@ -46,6 +47,7 @@ def unique_number() -> int:
     return random.getrandbits(31)
 
 
+# The drafts of earlier releases call text, is_error and is_missing.
 def text(message: Any, name: str) -> str:
     """Returns a field as text, and an enum by its name."""
     value, constants = getattr(message, name), message.DESCRIPTOR.fields_by_name[name].enum_type
@@ -62,7 +64,7 @@ def is_missing(message: Any, name: str) -> bool:
 
 
 def _says_missing(words: str) -> bool:
-    return says_no_key(words) and "leader" not in words.lower()
+    return says_no_key(words) and not may_be_refusal(words)
 
 
 class Service:

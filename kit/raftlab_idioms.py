@@ -1,4 +1,4 @@
-"""Tells an error in an HTTP answer with the status 200 from an idiom: a store's own way to say that all is well."""
+"""Tells an error in an answer with a good status from an idiom: a store's own way to say that all is well."""
 from __future__ import annotations
 
 import re
@@ -14,6 +14,10 @@ _NO_ERROR = re.compile(r'(?i)["<\s]*(?:err(?:or)?_?)?(?:ok|none|nil|null|false|0
 _FAILURE = re.compile(r"(?i)time.?out|timed|deadline|leader|quorum|unavailable|unknown|retry|again|busy|locked")
 _NO_KEY = re.compile(r"(?i)no.?(such.?)?key|not.?(found|exist)|missing|absent")
 _TRIALS = 5
+
+# The lab uses these keys only before the first fault (ClientProbes). No workload uses them, nor the keys of the trials.
+PROBE_KEY = re.compile("10000000[0-9]{2}")
+TRIAL_KEYS = range(1_500_000_000, 1_900_000_000)
 
 
 class Idioms(NamedTuple):

@@ -11,7 +11,7 @@ from urllib.parse import quote
 import raftlab
 import raftlab_idioms
 from raftlab import Aborted, LeadershipLost, Node, NotLeader, NotSupported
-from raftlab_idioms import Idioms, complaint
+from raftlab_idioms import PROBE_KEY, TRIAL_KEYS, Idioms, complaint
 
 IS_REDIS = "--redis" in sys.argv[1:]
 words = [word for word in sys.argv[1:] if word != "--redis"]
@@ -24,9 +24,6 @@ REDIS_REDIRECTS = r"^(MOVED|ASK|TRYAGAIN|CLUSTERDOWN|NOLEADER|NOTLEADER|READONLY
 REDIS_REFUSALS = r"^(READONLY|LOADING|MASTERDOWN|NOREPLICAS)\b"
 REDIS_CAS = "if redis.call('get', KEYS[1]) == ARGV[1] then redis.call('set', KEYS[1], ARGV[2]) return 1 end return 0"
 
-# The lab uses these keys only before the first fault (ClientProbes). No workload uses them, nor the keys of the trials.
-PROBE_KEY = re.compile("10000000[0-9]{2}")
-TRIAL_KEYS = range(1_500_000_000, 1_900_000_000)
 TRIAL_READS, TRIAL_PAUSE_SECONDS = 20, 0.025
 
 

@@ -1,12 +1,7 @@
 package raft.shell.subject;
 
-import static raft.shell.subject.GrpcRequest.isCalled;
-
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.decode.ProtoFile;
-import raft.harness.decode.ProtoFile.Field;
-import raft.harness.decode.ProtoFile.Message;
 import raft.harness.decode.Protos;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -22,14 +17,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The draft of a client for the gRPC service of a project. Where an answer can mean two things, the
- * draft reports an unknown outcome, which accuses nobody.
+ * The draft of a client for the gRPC service of a project. It has only the requests; the kit's
+ * raftlab_grpc_answers.py reads the answers.
  */
 record GrpcClient(Path project, Protos protos, GrpcRequest read, GrpcRequest write) {
-    private static final String SUCCESS =
-            "(is)?(success|successful|succeeded|ok|accepted|committed|result|status|ack|verdict)";
-    private static final String ERROR = "(err|error)(msg|message|code)?";
-
     /** Returns null if no .proto file has calls that read and write a key. */
     static @Nullable GrpcClient find(Path project) throws IOException {
         Protos protos = new Protos(List.of(project));
@@ -60,12 +51,7 @@ record GrpcClient(Path project, Protos protos, GrpcRequest read, GrpcRequest wri
             return new String(
                             Objects.requireNonNull(template).readAllBytes(), StandardCharsets.UTF_8)
                     .replace("@READ@", call("store", read))
-                    .replace("@RESULT@", result())
-                    .replace(
-                            "@WRITE@",
-                            call(hasOneService ? "store" : "writer", write)
-                                    + "\n"
-                                    + refusal(Stream.concat(redirects(write), failures(write)), ""))
+                    .replace("@WRITE@", call(hasOneService ? "store" : "writer", write))
                     .replace(
                             "@SERVICES@",
                             "store = "
@@ -82,75 +68,7 @@ record GrpcClient(Path project, Protos protos, GrpcRequest read, GrpcRequest wri
     }
 
     private static String call(String service, GrpcRequest call) {
-        return "answer = %s.call(node, \"%s\", %s)"
+        return "%s.call(node, \"%s\", %s)"
                 .formatted(service, call.method().name(), call.arguments());
-    }
-
-    private String result() {
-        Field value =
-                Stream.of("value|val|v", "data|result|response|reply|output", "message|msg")
-                        .flatMap(names -> fields(read, names, false))
-                        .filter(field -> field.shape() != ProtoFile.Shape.REPEATED)
-                        .findFirst()
-                        .orElse(null);
-        List<String> missing =
-                fields(read, ERROR + "|status|code|message|msg", false)
-                        .map(field -> "raftlab_grpc.is_missing(answer, \"" + field.name() + "\")")
-                        .toList();
-        List<String> absent = flags(read, "(key|is)?(found|exists?|present)", "not ").toList();
-        String hint =
-                missing.isEmpty() && absent.isEmpty()
-                        ? "(\"if the key is only missing, let 'read' return None here\")"
-                        : "";
-        return refusal(redirects(read), "")
-                + branch(missing.stream(), "return None")
-                + refusal(failures(read), hint)
-                + branch(absent.stream(), "return None")
-                + (value == null
-                        ? "    raise NotImplementedError(\"return the value that is in 'answer'\")"
-                        : "    return answer."
-                                + value.name()
-                                + (value.type().matches(".*(32|64)") && absent.isEmpty()
-                                        ? " or None"
-                                        : ""));
-    }
-
-    private Stream<String> redirects(GrpcRequest call) {
-        return Stream.concat(
-                flags(call, "(is)?(wrongleader|notleader|redirect(ed)?)", ""),
-                flags(call, "isleader", "not "));
-    }
-
-    private Stream<String> failures(GrpcRequest call) {
-        List<String> flags =
-                Stream.concat(flags(call, SUCCESS, "not "), flags(call, ERROR, "")).toList();
-        return !flags.isEmpty()
-                ? flags.stream()
-                : fields(call, ERROR + "|status(code)?|code", false)
-                        .map(field -> "raftlab_grpc.is_error(answer, \"" + field.name() + "\")");
-    }
-
-    private Stream<String> flags(GrpcRequest call, String names, String negation) {
-        return fields(call, names, true).map(field -> negation + "answer." + field.name());
-    }
-
-    private Stream<Field> fields(GrpcRequest call, String names, boolean areFlags) {
-        Message answer = protos.type(call.method(), false);
-        return answer == null
-                ? Stream.empty()
-                : answer.fields().values().stream()
-                        .filter(
-                                field ->
-                                        isCalled(field, names)
-                                                && field.type().equals("bool") == areFlags);
-    }
-
-    private static String refusal(Stream<String> conditions, String arguments) {
-        return branch(conditions, "raise Refused" + arguments);
-    }
-
-    private static String branch(Stream<String> conditions, String statement) {
-        String condition = conditions.collect(Collectors.joining(" or "));
-        return condition.isEmpty() ? "" : "    if " + condition + ":\n        " + statement + "\n";
     }
 }

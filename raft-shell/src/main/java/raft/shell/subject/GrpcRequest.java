@@ -60,7 +60,7 @@ record GrpcRequest(ProtoFile.Method method, String arguments, int score) {
                 .max(Comparator.comparingInt(GrpcRequest::score));
     }
 
-    static boolean isCalled(Field field, String names) {
+    private static boolean isCalled(Field field, String names) {
         return field.name().replace("_", "").matches("(?i)" + names);
     }
 

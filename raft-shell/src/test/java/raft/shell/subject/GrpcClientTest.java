@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /** The drafts for the usual forms of a service. */
 @Tag("slow")
@@ -22,7 +23,7 @@ final class GrpcClientTest {
             package kv;
             service S { rpc GetLeader(K) returns (R); rpc Put(K) returns (R); rpc Get(K) returns (R); }
             message K { bytes key = 1; int64 value = 2; }
-            message R { Status status = 1; string value = 2; }
+            message R { Status result = 1; string value = 2; }
             enum Status { OK = 0; NOT_LEADER = 1; KEY_NOT_FOUND = 2; }
             """;
 
@@ -55,23 +56,35 @@ final class GrpcClientTest {
         return client == null ? "" : client.text();
     }
 
-    @Test
-    @NeedsPrograms("python3")
-    void aRefusalIsNeitherASuccessNorAMissingKey() throws Exception {
+    /** Runs Python in the project, with the kit. Returns what it printed. */
+    private String python(String... arguments) throws Exception {
         String python = Files.exists(Path.of("/usr/bin/python3")) ? "/usr/bin/python3" : "python3";
         Assumptions.assumeTrue(
                 new ProcessBuilder(python, "-c", "import grpc, grpc_tools.protoc").start().waitFor()
                         == 0,
                 "Python's package grpcio-tools is missing");
-        Files.writeString(project.resolve("client.py"), draft(KEYS));
-        ProcessBuilder server =
-                new ProcessBuilder(python, "-c", SERVER)
+        ProcessBuilder builder =
+                new ProcessBuilder(python, "-B")
                         .directory(project.toFile())
                         .redirectErrorStream(true);
-        server.environment().put("PYTHONPATH", Path.of("../kit").toAbsolutePath().toString());
-        assertThat(server.start().getInputStream())
-                .asString(StandardCharsets.UTF_8)
+        builder.command().addAll(List.of(arguments));
+        builder.environment().put("PYTHONPATH", Path.of("../kit").toAbsolutePath().toString());
+        return new String(builder.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    }
+
+    @Test
+    @NeedsPrograms("python3")
+    void aRefusalIsNeitherASuccessNorAMissingKey() throws Exception {
+        Files.writeString(project.resolve("client.py"), draft(KEYS));
+        assertThat(python("-c", SERVER))
                 .contains("read_ok 7;read_ok None;error 13;error 13;write_ok ;error 13;");
+    }
+
+    @Test
+    @NeedsPrograms("python3")
+    void anAnswerIsASuccessOnlyIfAllOfItIsUnderstood() throws Exception {
+        Path script = Path.of("src/test/resources/raft/shell/subject/grpc_answers.py");
+        assertThat(python(script.toAbsolutePath().toString())).isEqualTo("all as expected\n");
     }
 
     @Test
@@ -87,12 +100,7 @@ final class GrpcClientTest {
                 .contains(
                         "command=dict(op=\"OP_GET\", key=key), client_id=raftlab_grpc.CLIENT_ID,"
                                 + " seq=raftlab_grpc.next_number()",
-                        "op=\"OP_PUT\", key=key, value=value")
-                .containsSubsequence(
-                        "if not answer.success:",
-                        "raise Refused",
-                        "if not answer.found:",
-                        "return None");
+                        "op=\"OP_PUT\", key=key, value=value");
     }
 
     @Test
@@ -102,10 +110,7 @@ final class GrpcClientTest {
                                 "service S { rpc ServeClient(Q) returns (R); } message Q { string"
                                     + " Request = 1; } message R { string Data = 1; bool Success ="
                                     + " 2; }"))
-                .contains(
-                        "Request=f\"SET {key} {value}\"",
-                        "return answer.Data",
-                        "if the key is only missing");
+                .contains("Request=f\"SET {key} {value}\"");
     }
 
     @Test
