@@ -42,6 +42,7 @@ type applier struct {
 	peer             raft
 	me               int
 	asksForSnapshots bool
+	installer        installer // nil unless the project's tests ask too
 	state            *store
 	clients          *server
 
@@ -86,7 +87,7 @@ func (own *applier) run(deliveries reflect.Value) {
 }
 
 func (own *applier) install(term int, index int, snapshot []byte) {
-	if peer, asks := own.peer.(installer); asks && !peer.CondInstallSnapshot(term, index, snapshot) {
+	if own.installer != nil && !own.installer.CondInstallSnapshot(term, index, snapshot) {
 		return
 	}
 	state := newStore(snapshot)
@@ -100,7 +101,7 @@ func (own *applier) install(term int, index int, snapshot []byte) {
 
 func (own *applier) apply(index int, value interface{}) {
 	// With CondInstallSnapshot, the peer may still be delivering older commands.
-	_, mayLag := own.peer.(installer)
+	mayLag := own.installer != nil
 	if (index == 0 && value == nil) || (mayLag && index <= own.installed) {
 		return
 	}

@@ -31,6 +31,7 @@ func Serve(makeRaft interface{}) {
 	port := flags.Int("port", 8000, "the port for clients")
 	folder := flags.String("data", ".", "the folder for the persistent state")
 	snapshots := flags.Bool("snapshots", true, "whether to ask for snapshots")
+	asksToInstall := flags.Bool("ask-to-install", false, "whether to call CondInstallSnapshot")
 	_ = flags.Parse(os.Args[1:])
 
 	// Before Go 1.20, all nodes would draw the same election timeouts.
@@ -59,7 +60,11 @@ func Serve(makeRaft interface{}) {
 	own.serve(reflect.ValueOf(peer))
 
 	clients := newServer(peer)
-	go (&applier{peer: peer, me: *me, asksForSnapshots: *snapshots, state: state, clients: clients}).run(deliveries)
+	service := &applier{peer: peer, me: *me, asksForSnapshots: *snapshots, state: state, clients: clients}
+	if *asksToInstall {
+		service.installer, _ = peer.(installer)
+	}
+	go service.run(deliveries)
 	clients.listen(*port)
 }
 

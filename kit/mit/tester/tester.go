@@ -1,4 +1,4 @@
-// Package tester takes the place of the package tester1 in MIT's labs. Only the Persister and the user's own files stay.
+// Package tester takes the place of the package tester1 in MIT's labs. Only the Persister stays, and what the solution uses.
 package tester
 
 // Annotations go to the course's own report, so these functions do nothing.

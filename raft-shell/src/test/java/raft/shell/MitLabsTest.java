@@ -171,6 +171,71 @@ final class MitLabsTest {
     }
 
     @Test
+    void whatGoTestBuildsIsBuilt() throws IOException {
+        write(
+                "src/raft1/raft_test.go",
+                """
+                package raft
+
+                import ("testing"; "time"; "example.invalid/checker"; . "course/tester1")
+
+                const Pause = 10 * time.Millisecond
+                const (idle mood = iota; busy)
+                type mood int
+                var (names map[mood]string; unused = checker.New())
+
+                func init() { names = map[mood]string{busy: "b\u00fcsy" + Suffix()} }
+                func (rf *Raft) mood() string { return names[busy] }
+                func (rf *Raft) check(t *testing.T) { checker.Run(t) }
+                func config() { checker.Run() }
+                """);
+        write("src/raft1/other_test.go", "//go:build never\n\npackage raft\n\nconst idle = x\n");
+        write("src/raft1/api_test.go", "package raft_test\n\nconst Pause = x\n");
+        write("src/tester1/group.go", "package tester\n\nfunc Suffix() string { return `!` }\n");
+        write("src/labrpc/delay.go", "package labrpc\n\nconst MaxDelay = 2\n");
+        write(
+                "src/raft1/extra.go",
+                """
+                package raft
+
+                import "course/labrpc"
+
+                func (rf *Raft) begin(config int) {
+                \tif len(rf.mood()) != 6 || Pause*labrpc.MaxDelay == 0 || config != int(idle) {
+                \t\tpanic("wrong")
+                \t}
+                }
+                """);
+        change("go rf.deliver(", "rf.begin(0); go rf.deliver(");
+
+        Commands.Ended test = run("test --faults none --time-limit 1s", "src/raft1");
+
+        assertThat(test.status()).as("%s", test).isZero();
+    }
+
+    @Test
+    @Tag("nightly")
+    void condInstallSnapshotIsCalledOnlyIfTheTestsCallIt() throws IOException {
+        write(
+                "src/raft1/old.go",
+                """
+                package raft
+
+                func (rf *Raft) CondInstallSnapshot(int, int, []byte) bool { panic("was asked") }
+                """);
+        change("if applied > 0 {", "if applied >= 0 {");
+
+        Commands.Ended without = run("test --faults none --time-limit 1s", "src/raft1");
+        write(
+                "src/raft1/raft_test.go",
+                "package raft\n\nfunc ask(rf *Raft) { rf.CondInstallSnapshot(0, 0, nil) }\n");
+        Commands.Ended with = run("test --faults none --time-limit 1s", "src/raft1");
+
+        assertThat(without.status()).as("%s", without).isZero();
+        assertThat(with.out() + with.err()).contains("was asked");
+    }
+
+    @Test
     void aWrongDeliveryIsANamedRuleWithAPointerIntoTheUsersFile() throws IOException {
         change(
                 "for ; applied < len(commands); applied++ {",

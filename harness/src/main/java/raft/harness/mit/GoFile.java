@@ -26,14 +26,23 @@ record GoFile(Path path, String text, String code) {
                             + "]|\\\\.)++')|//[^\\n"
                             + "]*+|/\\*(?s:.*?)\\*/");
 
-    /** Returns the files that a build of a folder compiles: no tests, and no backups of editors. */
+    /** Returns the files that {@code go build} compiles in a folder. */
     static List<GoFile> in(Path folder) throws IOException {
+        return withTests(folder).stream().filter(file -> !file.isTest()).toList();
+    }
+
+    /** Returns the files that {@code go test} compiles in a folder. */
+    static List<GoFile> withTests(Path folder) throws IOException {
+        BuildConstraints constraints = BuildConstraints.ofUser();
         List<GoFile> files = new ArrayList<>();
         try (Stream<Path> all = Files.list(folder)) {
             for (Path path : all.sorted().toList()) {
                 String name = String.valueOf(path.getFileName());
-                if (name.matches("[^._].*(?<!_test)\\.go") && Files.isRegularFile(path)) {
-                    String text = Files.readString(path, StandardCharsets.ISO_8859_1);
+                if (!name.endsWith(".go") || !Files.isRegularFile(path)) {
+                    continue;
+                }
+                String text = Files.readString(path, StandardCharsets.ISO_8859_1);
+                if (constraints.allow(name, text)) {
                     files.add(
                             new GoFile(
                                     path, text, STRING_OR_COMMENT.matcher(text).replaceAll("$1")));
@@ -41,6 +50,10 @@ record GoFile(Path path, String text, String code) {
             }
         }
         return files;
+    }
+
+    boolean isTest() {
+        return path.toString().endsWith("_test.go");
     }
 
     boolean has(Pattern pattern) {

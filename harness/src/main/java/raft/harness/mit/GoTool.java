@@ -117,7 +117,7 @@ final class GoTool {
         Map<String, String> environment = builder.environment();
         environment.putAll(modules);
         // This also replaces a -mod=mod of the user, with which Go would rewrite go.mod.
-        environment.put("GOFLAGS", "-buildvcs=false");
+        environment.put("GOFLAGS", "-buildvcs=false " + BuildConstraints.ofUser().flag());
         environment.put("CGO_ENABLED", "0");
         environment.put("PWD", folder.toString());
         environment.keySet().removeAll(List.of("GOOS", "GOARCH"));

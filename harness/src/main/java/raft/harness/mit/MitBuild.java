@@ -1,25 +1,32 @@
 package raft.harness.mit;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import raft.harness.files.FileTools;
 import raft.harness.files.ShellWords;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * Compiles a {@link MitSolution} into a node and a client, without a change to the user's files.
  *
  * <p>An {@link Overlay} replaces the course's RPC with that of kit/mit, makes its persister
- * durable, and hides the course's test harness. It also puts a yield before each lock of the user's
- * code, on the same line, so that all line numbers stay right.
+ * durable, and hides the course's test harness, except the declarations that the solution uses. It
+ * also puts a yield before each lock of the user's code, on the same line, so that all line numbers
+ * stay right.
  */
 @SuppressWarnings("InlineFormatString") // The generated files of Go stand together.
 public final class MitBuild {
@@ -42,21 +49,6 @@ public final class MitBuild {
     private static final Pattern PERSISTER_LOCK =
             Pattern.compile("(" + IN_PERSISTER + "mu\\s+)sync\\.(?:RW)?Mutex");
 
-    /** The course's own files in the package tester1. */
-    private static final Pattern COURSE_FILE =
-            Pattern.compile("(?:annotat\\w+|config|group|persister|\\w*(?:clnts?|srv))\\.go");
-
-    private static final Pattern EXPORTED =
-            Pattern.compile("(?m)^(?:(?:func|const|var|type) |\\t)([A-Z]\\w*+)");
-
-    /** A solution may use constants and small functions of the hidden files. */
-    private static final Pattern CONSTANT =
-            Pattern.compile("(?m)^(?:const |\\t)(\\w+) += (\\d+)\\s*$");
-
-    /** A function without a selector needs no import. */
-    private static final Pattern HELPER =
-            Pattern.compile("(?m)^func (\\w+)\\((?:(?!^})[^.]|\\.{3})*+}");
-
     private static final String GLUE =
             """
             package %s
@@ -64,8 +56,6 @@ public final class MitBuild {
             import raftlabRPC "%s"
 
             func raftlabYield() { raftlabRPC.Yield() }
-
-            %s
             """;
 
     private static final String DISK =
@@ -113,7 +103,9 @@ public final class MitBuild {
                 ShellWords.quoted(scratch.resolve(NODE).toString())
                         + " -index {index} -hosts {all:{host}} -port {port} -data {data}"
                         + " -snapshots="
-                        + solution.hasSnapshots();
+                        + solution.takesSnapshots()
+                        + " -ask-to-install="
+                        + solution.asksBeforeInstalling();
         return MitSolution.PLACEHOLDER.matcher(command).replaceAll(Matcher.quoteReplacement(node));
     }
 
@@ -146,7 +138,10 @@ public final class MitBuild {
                             scratch,
                             rpc.startsWith("."));
             adaptSolution(overlay, rpc);
-            replacePackages(go, overlay, rpc);
+            Path rpcFolder = Path.of(find(go, rpc, "Dir"));
+            overlay.replace(rpcFolder, kit.resolve("labrpc"));
+            replacePersister(go, overlay, rpc);
+            borrow(go, overlay, rpc, rpcFolder);
             addPrograms(go, overlay, rpc);
             var _ =
                     go.run(
@@ -169,28 +164,30 @@ public final class MitBuild {
         isBuilt = true;
     }
 
-    private void replacePackages(GoTool go, Overlay overlay, String rpc) throws IOException {
-        overlay.replace(Path.of(find(go, rpc, "Dir")), kit.resolve("labrpc"));
+    private void replacePersister(GoTool go, Overlay overlay, String rpc) throws IOException {
         String tester = solution.first(TESTER_IMPORT);
         Path folder = tester == null ? solution.folder() : Path.of(find(go, tester, "Dir"));
         if (tester != null) {
             overlay.replace(folder, kit.resolve("tester"));
-            for (GoFile file : GoFile.in(folder)) {
-                if (isUsedAddition(file)) {
-                    overlay.put(file.path(), file.text());
-                }
-            }
         }
         makeDurable(overlay, folder, rpc);
     }
 
-    /** All labs import the package tester1, so some users add a file with their logging to it. */
-    private boolean isUsedAddition(GoFile file) {
-        return !COURSE_FILE.matcher(String.valueOf(file.path().getFileName())).matches()
-                && EXPORTED.matcher(file.code())
-                        .results()
-                        .map(name -> Pattern.compile("\\btester1?\\." + name.group(1) + "\\b"))
-                        .anyMatch(solution::has);
+    /** Adds the declarations that the solution takes from its tests and from the hidden files. */
+    private void borrow(GoTool go, Overlay overlay, String rpc, Path rpcFolder) throws IOException {
+        List<String> command = new ArrayList<>(List.of("run"));
+        GoFile.in(kit.resolve("borrow")).forEach(file -> command.add(file.path().toString()));
+        command.addAll(
+                List.of(
+                        "-overlay=" + overlay.write(),
+                        BuildConstraints.ofUser().flag(),
+                        "-rpc=" + rpc,
+                        "-rpc-folder=" + rpcFolder));
+        JsonNode files = JsonMapper.shared().readTree(go.run(command.toArray(String[]::new)));
+        for (Map.Entry<String, JsonNode> file : files.properties()) {
+            byte[] text = file.getValue().asString().getBytes(UTF_8);
+            overlay.put(Path.of(file.getKey()), new String(text, ISO_8859_1));
+        }
     }
 
     /** Keeps the course's persister, with all that the user has added, and gives it our lock. */
@@ -253,29 +250,7 @@ public final class MitBuild {
             }
         }
         overlay.put(
-                solution.folder().resolve("raftlab_glue.go"),
-                GLUE.formatted(packageName(), rpc, borrowed()));
-    }
-
-    /** Returns the declarations in the hidden files that the user's code needs. */
-    private String borrowed() {
-        String code =
-                solution.harness().stream().map(GoFile::code).collect(Collectors.joining("\n"));
-        return CONSTANT.matcher(code)
-                        .results()
-                        .filter(this::isUsed)
-                        .map(one -> "const %s = %s\n".formatted(one.group(1), one.group(2)))
-                        .distinct()
-                        .collect(Collectors.joining())
-                + HELPER.matcher(code)
-                        .results()
-                        .filter(this::isUsed)
-                        .map(MatchResult::group)
-                        .collect(Collectors.joining("\n"));
-    }
-
-    private boolean isUsed(MatchResult declaration) {
-        return solution.has(Pattern.compile("(?<![\\w.])" + declaration.group(1) + "\\b"));
+                solution.folder().resolve("raftlab_glue.go"), GLUE.formatted(packageName(), rpc));
     }
 
     private void addPrograms(GoTool go, Overlay overlay, String rpc) throws IOException {

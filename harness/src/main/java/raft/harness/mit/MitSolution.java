@@ -46,12 +46,14 @@ public final class MitSolution {
 
     private final Path folder;
     private final List<GoFile> own = new ArrayList<>();
+
+    /** The tests, and the course's files that they run on. */
     private final List<GoFile> harness = new ArrayList<>();
 
     private MitSolution(Path folder) throws IOException {
         this.folder = folder;
-        for (GoFile file : GoFile.in(folder)) {
-            if (file.has(OF_HARNESS) && !file.has(MAKE)) {
+        for (GoFile file : GoFile.withTests(folder)) {
+            if (file.isTest() || (file.has(OF_HARNESS) && !file.has(MAKE))) {
                 harness.add(file);
             } else if (!file.has(PERSISTER) || file.has(METHOD_OF_RAFT)) {
                 own.add(file);
@@ -174,6 +176,21 @@ public final class MitSolution {
         return has(DELIVERS_SNAPSHOTS);
     }
 
+    /** Without tests that run a Raft, the lab assumes those of today's course. */
+    boolean takesSnapshots() {
+        return hasSnapshots() && (testsCall("Snapshot") || !testsCall("Start"));
+    }
+
+    /** The method belongs to the labs of 2021 and 2022, but later solutions often still have it. */
+    boolean asksBeforeInstalling() {
+        return testsCall("CondInstallSnapshot");
+    }
+
+    private boolean testsCall(String method) {
+        Pattern call = Pattern.compile("\\.\\s*" + method + "\\s*\\(");
+        return harness.stream().anyMatch(file -> file.has(call));
+    }
+
     /** Returns a sentence for each part that the lab leaves out, because it is not written. */
     public List<String> unfinished() {
         List<String> parts = new ArrayList<>();
@@ -185,6 +202,8 @@ public final class MitSolution {
             parts.add(
                     "your Raft has no snapshots yet (it never sets SnapshotValid), so the lab asks"
                             + " for none");
+        } else if (!takesSnapshots()) {
+            parts.add("your tests never call Snapshot, so the lab asks for no snapshots");
         }
         return parts;
     }

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 final class MitSolutionTest {
     private static final String MAKE =
@@ -49,6 +50,46 @@ final class MitSolutionTest {
 
         assertThat(solution.files()).containsExactly(own, raft);
         assertThat(solution.unfinished()).singleElement().asString().contains("no snapshots yet");
+    }
+
+    @Test
+    void filesThatGoLeavesOutSayNothingAboutTheSolution() throws IOException {
+        String saves = "package raft\nvar _ = p.Save\n";
+        Path raft = write("raft.go", "//go:build (never || linux) && !race && go1.18\n\n" + MAKE);
+        write("backup.go", "//go:build ignore\n\n" + saves);
+        write("older.go", "// +build linux,never !unix\n\n" + saves);
+        write("disk_windows.go", saves);
+
+        MitSolution solution = MitSolution.namedIn("{mit:.}", folder);
+
+        assertThat(solution.files()).containsExactly(raft);
+        assertThat(solution.hasPersistence()).isFalse();
+        assertThat(new BuildConstraints(List.of("mine")).allow("a.go", "//go:build !mine\n" + MAKE))
+                .isFalse();
+    }
+
+    @Test
+    void theLabAsksForSnapshotsOnlyIfTheTestsDo() throws IOException {
+        write("raft.go", MAKE + "var _ = ApplyMsg{SnapshotValid: true}\n");
+        assertThat(MitSolution.namedIn("{mit:.}", folder).takesSnapshots()).isTrue();
+
+        String test = "package raft\nfunc one() { rf.Start(1) }\n// rf.Snapshot(1, nil)\n";
+        write("raft_test.go", test);
+        assertThat(MitSolution.namedIn("{mit:.}", folder).takesSnapshots()).isFalse();
+
+        write("raft_test.go", test.replace("// ", ""));
+        assertThat(MitSolution.namedIn("{mit:.}", folder).takesSnapshots()).isTrue();
+    }
+
+    @Test
+    void theLabAsksBeforeItInstallsOnlyIfTheTestsDo() throws IOException {
+        write(
+                "raft.go",
+                MAKE + "func (rf *Raft) CondInstallSnapshot() { rf.CondInstallSnapshot() }");
+        assertThat(MitSolution.namedIn("{mit:.}", folder).asksBeforeInstalling()).isFalse();
+
+        write("config.go", "package raft\nvar _ = labrpc.MakeNetwork(rf.CondInstallSnapshot())\n");
+        assertThat(MitSolution.namedIn("{mit:.}", folder).asksBeforeInstalling()).isTrue();
     }
 
     @Test
