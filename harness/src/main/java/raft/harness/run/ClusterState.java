@@ -2,6 +2,7 @@ package raft.harness.run;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.faults.Cue;
@@ -86,7 +87,15 @@ final class ClusterState {
     private long restNanos;
     private long lastEnded;
 
-    ClusterState(List<String> members, FaultPlan plan) {
+    /** Null unless the plan is a storm that runs in real time, and is not paced. */
+    private final @Nullable ServingTime servingTime;
+
+    /**
+     * @param mustRecover see {@link Cluster#mustRecover}
+     */
+    ClusterState(List<String> members, FaultPlan plan, boolean mustRecover) {
+        this.servingTime =
+                mustRecover && plan.isStorm() && !plan.isPaced() ? new ServingTime() : null;
         this.isPaced = plan.isPaced();
         follow(plan);
         this.members = members;
@@ -139,6 +148,11 @@ final class ClusterState {
     /** Returns whether no write was decided since {@link #beginRecovery}. */
     boolean isRecovering() {
         return recoveringSinceNanos >= 0;
+    }
+
+    /** Returns whether a storm must let the cluster serve for longer; see {@link ServingTime}. */
+    boolean needsServingTime() {
+        return servingTime != null && invokedIndex >= 0 && servingTime.isOwed();
     }
 
     long lastWriteNanos() {
@@ -229,7 +243,8 @@ final class ClusterState {
                         case ENDED -> ended.contains(id);
                         case RECOVERED ->
                                 lastWriteNanos - endedNanos.getOrDefault(id, Long.MAX_VALUE)
-                                        >= restNanos;
+                                                >= restNanos
+                                        && !needsServingTime();
                         case CAUGHT_UP -> ended.contains(id) && haveCaughtUp(awayBy.get(id));
                     };
         };
@@ -251,6 +266,12 @@ final class ClusterState {
      * @param isDecided whether the write succeeded, or is a compare-and-set whose comparison failed
      */
     void writeEnded(boolean isDecided, long nowNanos) {
+        if (servingTime != null && isDecided) {
+            boolean isUndisturbed = isRecovering() && ended.containsAll(awayBy.keySet());
+            servingTime.writeDecided(nowNanos, isUndisturbed ? nowNanos - recoveringSinceNanos : 0);
+        } else if (servingTime != null) {
+            servingTime.writeFailed();
+        }
         if (isDecided) {
             recoveringSinceNanos = -1;
             lastWriteNanos = nowNanos;

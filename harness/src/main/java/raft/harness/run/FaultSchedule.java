@@ -198,15 +198,15 @@ final class FaultSchedule {
     }
 
     /**
-     * Returns whether the first fault must wait because the cluster has no data to lose yet. A
-     * fault planned for time 0 never waits.
+     * Returns whether the first fault must wait because the cluster has no data to lose yet, or has
+     * hardly served. A fault planned for time 0 never waits.
      */
     private boolean awaitsFirstWrite(PlannedFault next) {
-        return run.cluster.startsSlowly()
+        boolean lacksData = run.cluster.startsSlowly() && !run.record.hadDataAt(run.now());
+        return (lacksData || run.state.needsServingTime())
                 && !active.hasInjectedAny()
                 && next.startMillis() > 0
-                && next.trigger().equals(Trigger.TIME)
-                && !run.record.hadDataAt(run.now());
+                && next.trigger().equals(Trigger.TIME);
     }
 
     /**

@@ -47,7 +47,7 @@ final class Run {
         this.cluster = cluster;
         this.plan = plan;
         this.options = options;
-        this.state = new ClusterState(cluster.nodes(), plan);
+        this.state = new ClusterState(cluster.nodes(), plan, cluster.mustRecover());
         this.history = history;
     }
 

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 final class ClusterStateTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3", "n4", "n5");
 
-    private final ClusterState state = new ClusterState(NODES, FaultPlan.NONE);
+    private final ClusterState state = new ClusterState(NODES, FaultPlan.NONE, false);
 
     private static NodeStatus status(String node, String leader, long term, long commitIndex) {
         String role = node.equals(leader) ? "leader" : "follower";

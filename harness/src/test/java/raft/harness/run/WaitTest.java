@@ -15,7 +15,8 @@ import java.util.List;
 final class WaitTest {
     private static final long PATIENCE_MILLIS = 1_000;
 
-    private final ClusterState state = new ClusterState(List.of("n1", "n2", "n3"), FaultPlan.NONE);
+    private final ClusterState state =
+            new ClusterState(List.of("n1", "n2", "n3"), FaultPlan.NONE, false);
 
     private Wait await(String trigger) {
         assertThat(Trigger.parse(trigger)).hasToString(trigger);
