@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 
 import raft.harness.docker.engine.Engine;
 import raft.harness.docker.engine.EngineException;
+import raft.harness.report.RunFiles;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -70,6 +71,13 @@ final class CommandRun {
         // This output shows how close the run came to "not enough evidence".
         System.out.println(options + ": " + results.get("gates").findValuesAsString("words"));
         return results;
+    }
+
+    /** Returns the options from which a replay of this run takes its nodes. */
+    static String savedOptions(JsonNode results) {
+        JsonNode test = new RunFiles(Path.of(results.get("run").asString())).test();
+        return String.join(
+                " ", test.at("/source/arguments").valueStream().map(JsonNode::asString).toList());
     }
 
     /**

@@ -54,7 +54,7 @@ final class ComposeContainersTest {
         JsonNode results = kept.json();
         assertThat(results.get("verdict").asString()).isEqualTo("valid");
         CommandRun.assertEachFaultIsProven(results);
-        assertThat(results.get("repeat").asString())
+        assertThat(CommandRun.savedOptions(results))
                 .contains("--compose " + EXAMPLE.resolve("docker-compose.yml"), "--client ");
         assertThat(kept.runFolder().resolve("nodes/store/node.log"))
                 .content()

@@ -49,7 +49,7 @@ final class EtcdContainersTest {
         JsonNode results = CommandRun.results(folder, 1, options);
         assertThat(results.get("verdict").asString()).isEqualTo("violation");
         assertThat(results.get("explanation").asString()).contains("read").contains("returned");
-        assertThat(results.get("repeat").asString()).contains("--system etcd:reads=serializable");
+        assertThat(CommandRun.savedOptions(results)).contains("--system etcd:reads=serializable");
         assertThat(results.get("messages").toString()).contains("etcd's streams");
     }
 

@@ -98,6 +98,10 @@ final class EveryCommandTest {
                         "branch here",
                         "save",
                         "test --cluster sim --seed 7 --time-limit 2s --store HERE",
+                        "test --cluster sim --seed 7 --time-limit 2s --faults none --store HERE;"
+                                + " replay --store HERE",
+                        "search --count 1 --time-limit 1s --store HERE",
+                        "sim run --count 1 --time-limit 1s --store HERE",
                         "check",
                         "history list",
                         "history show",

@@ -131,9 +131,11 @@ final class NightKilledTest {
                 DocumentBuilderFactory.newInstance()
                         .newDocumentBuilder()
                         .parse(folder.resolve("junit.xml").toFile());
-        assertThat(xml.getElementsByTagName("testcase").getLength()).isEqualTo(2);
+        assertThat(xml.getElementsByTagName("testcase").getLength())
+                .as("the canary, the test and the whole night")
+                .isEqualTo(3);
         assertThat(Files.readString(folder.resolve("index.html")))
-                .contains("<h1>1 of 1 combinations tested; ")
+                .contains("1 of 1 combinations tested; ")
                 .doesNotContain("running (takes about");
         // Every test of the night has its results, even if its first attempt was killed.
         for (JsonNode one : done) {

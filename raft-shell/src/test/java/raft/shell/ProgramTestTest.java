@@ -10,6 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import raft.harness.faults.FaultPlan;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.SimOptions;
+import raft.harness.report.RunFiles;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.ScenarioFile;
 import raft.harness.search.Showed;
@@ -152,7 +153,7 @@ class Raft(Raft):
 
         assertThat(test(words)).as(out + "\n" + err).isEqualTo(1);
         assertThat(out.toString()).contains("VIOLATION: the history is not linearizable");
-        assertThat(out.toString()).contains("--replay " + folder).contains("To explain: ");
+        assertThat(out.toString()).contains("raft replay " + folder).contains("To explain: ");
         assertThat(folder.resolve("latest/scenario.json")).exists();
     }
 
@@ -188,8 +189,8 @@ class Raft(Raft):
 
         assertThat(test(run.toArray(String[]::new))).as(out + "\n" + err).isEqualTo(1);
         assertThat(err.toString()).contains("virtual time");
-        assertThat(out.toString()).contains(bin);
         Path failure = folder.resolve("latest/scenario.json").toRealPath();
+        assertThat(failure.resolveSibling("test.json")).content().contains(bin);
         assertThat(failure).content().contains("\"operationTimeoutNanos\" : 500000000");
 
         assertThat(test("--bin", "python3 " + wrong, "--replay", failure.toString())).isEqualTo(1);
@@ -387,8 +388,10 @@ class Raft(Raft):
                         "--time-limit",
                         "1s",
                         "--no-shrink");
-        assertThat(search.out()).as(search.err()).contains(", 2 nodes");
-        assertThat(commands.run("why").out()).contains(", 2 nodes");
+        assertThat(search.out()).as(search.err()).contains("on 2 nodes");
+        assertThat(commands.run("replay").status()).isOne();
+        assertThat(new RunFiles(folder.resolve("latest")).test().path("nodes").asInt())
+                .isEqualTo(2);
 
         String load =
                 CampaignFolder.newestFailure(folder)

@@ -112,7 +112,8 @@ final class ReplayTest {
         assertThat(SearchPage.html(search, search, ""))
                 .contains(search.relativize(run) + "/report.html");
         assertThat(run("replay sim-seeds/" + search.getFileName()).status()).isEqualTo(1);
-        assertThat(run("check sim-seeds/" + search.getFileName()).err()).contains("is a search");
+        assertThat(run("history show sim-seeds/" + search.getFileName()).err())
+                .contains("is a search");
     }
 
     @Test

@@ -269,7 +269,7 @@ raftlab.serve(read=lambda node, key: node.ask(key), write=write)
         assertThat(results.get("linearizability").asString()).isEqualTo("valid");
         assertThat(results.get("warnings").toString())
                 .contains("the lab killed n3, because it had not ended 1 s after SIGTERM");
-        assertThat(results.get("repeat").asString()).contains("--shutdown 1000ms");
+        assertThat(CommandRun.savedOptions(results)).contains("--shutdown 1000ms");
     }
 
     @Test

@@ -170,11 +170,11 @@ final class SessionVerdictTest {
     }
 
     @Test
-    void theCommandToRepeatHasTheWholeLineThatStartedTheCluster() {
+    void theScriptHasTheWholeLineThatStartedTheCluster() {
         RunFiles run = after("up sim --seed 7; put x 'a b'; kill n1");
 
         Path script = run.folder().resolve("session.raft");
-        assertThat(run.results().path("repeat").asString()).endsWith("shell -f " + script);
+        assertThat(run.results().path("repeat").asString()).endsWith("raft replay " + run.folder());
         assertThat(script).content().endsWith("--seed 7\nput x 'a b'\nkill n1\n");
     }
 

@@ -136,9 +136,10 @@ raftlab.serve(read=get, write=lambda node, key, value: get(node, f"{key}={value}
                                 + " DB_PASSWORD=swordfish --log-failure login.[a-z]");
 
         assertThat(test.awaitEnd()).as("%s", test.out()).isEqualTo(1);
-        assertThat(test.out())
-                .contains("login ***", "--env DB_PASSWORD ")
-                .doesNotContain("swordfish");
+        assertThat(test.out()).contains("login ***").doesNotContain("swordfish");
+        assertThat(project.resolve("runs/latest/test.json"))
+                .content()
+                .contains("--env DB_PASSWORD ");
         for (String file :
                 List.of("test.json", "results.json", "report.html", "nodes/n1/node.log")) {
             assertThat(project.resolve("runs/latest/" + file))

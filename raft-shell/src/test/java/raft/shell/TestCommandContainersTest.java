@@ -108,7 +108,7 @@ final class TestCommandContainersTest {
                         + " --concurrency 20 --time-limit 10s";
         JsonNode results = CommandRun.results(folder, 0, options);
         assertThat(results.get("verdict").asString()).isEqualTo("valid");
-        assertThat(results.get("repeat").asString()).contains(" --tls");
+        assertThat(CommandRun.savedOptions(results)).contains("--tls");
         CommandRun.assertEachFaultIsProven(results);
     }
 

@@ -90,13 +90,13 @@ final class WhyOfRealNodesTest {
         };
         Commands.Ended search = run("search --budget 10m --fail-fast --no-shrink", bug);
         assertThat(search.out())
-                .containsIgnoringWhitespaces("never asked for votes", "search --plan");
+                .containsIgnoringWhitespaces("never asked for votes", "raft replay");
         try (Stream<Path> searches = Files.list(folder.resolve("runs/sim-seeds"))) {
             assertThat(
                             new Commands(folder)
                                     .run("why", searches.toList().getFirst().toString())
                                     .out())
-                    .containsIgnoringWhitespaces("must step down", "search --plan");
+                    .containsIgnoringWhitespaces("must step down", "raft replay");
         }
         String repeat = "search --plan " + folder.resolve("runs/latest/plan.json").toRealPath();
 

@@ -199,8 +199,9 @@ public final class SimRun {
             return null;
         }
         Profile profile = scenario.makeWorkload().profile();
+        boolean isOfRegisters = verdict.rule().isOfHistory() && profile.data() == DataType.REGISTER;
         Boolean onlyStaleReads =
-                verdict.rule().isOfHistory() && profile.data() == DataType.REGISTER
+                isOfRegisters
                         ? StaleReads.explainAll(history(scenario, events), profile.judge(), BUDGET)
                         : null;
         return Signatures.of(List.of(verdict), onlyStaleReads).getFirst();

@@ -136,8 +136,8 @@ final class SessionResultsTest {
     }
 
     @Test
-    void aValueThatAGuestMayHaveWrittenIsNoViolation() throws IOException {
-        succeed("read", Value.of(7));
+    void aKeyThatAGuestMayHaveDeletedIsNoViolation() throws IOException {
+        readNothing();
         assertThat(verdict(SessionWaivers.NONE)).isEqualTo("violation");
 
         Files.createFile(folder.path().resolve(SessionResults.OTHER_WRITERS));
