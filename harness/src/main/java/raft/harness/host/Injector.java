@@ -134,7 +134,7 @@ final class Injector implements AutoCloseable {
         this.eavesdropper = options.equipment().eavesdropper();
         this.cuts = new Cuts(hosts, all.workers());
         this.obstacles = new Obstacles(all, options.system(), operator, eavesdropper);
-        this.shaping = new Shaping(hosts);
+        this.shaping = new Shaping(hosts, all.workers());
         this.packetQueues = new PacketQueues(hosts, all.workers());
         this.operations = new Operations(operator, statuses, new Returns());
         this.statuses = statuses;

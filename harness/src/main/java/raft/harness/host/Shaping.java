@@ -8,11 +8,14 @@ import raft.harness.faults.Link;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -32,13 +35,27 @@ final class Shaping {
     /** How long to measure the bandwidth. */
     private static final long MEASURE_MILLIS = 400;
 
+    private static final String FLOOD =
+            """
+            x=$(head -c 1000 /dev/zero | tr '\\0' x)
+            for ((i = 0; i < %s; i++)); do
+              for to in %s; do echo -n $x >/dev/udp/$to/%s; done
+            done
+            sleep %s
+            """;
+
+    private static final String SHOW_CLASSES = "tc -s class show dev " + DEVICE;
     private static final Pattern CLASS =
-            Pattern.compile("class htb 1:([0-9a-f]+) .*?\\n\\s*Sent (\\d+) bytes", Pattern.DOTALL);
+            Pattern.compile(
+                    "class htb 1:([0-9a-f]+) .*?\\n\\s*Sent (\\d+) bytes.*?backlog \\S+ (\\d+)p",
+                    Pattern.DOTALL);
 
     private final SortedMap<String, NodeHost> hosts = new TreeMap<>();
     private final Map<Long, FaultAction.PacketRate> active = new TreeMap<>();
+    private final EveryHost everyHost;
 
-    Shaping(Iterable<NodeHost> hosts) {
+    Shaping(Iterable<NodeHost> hosts, ExecutorService workers) {
+        this.everyHost = new EveryHost(hosts, workers);
         hosts.forEach(host -> this.hosts.put(host.node(), host));
     }
 
@@ -116,9 +133,7 @@ final class Shaping {
     }
 
     private void applyAll() throws IOException {
-        for (NodeHost host : hosts.values()) {
-            apply(host);
-        }
+        everyHost.check(this::apply);
     }
 
     private void apply(NodeHost sender) throws IOException {
@@ -191,75 +206,82 @@ final class Shaping {
                 .orElse(0);
     }
 
+    /** Measures all links at once. Each takes half a second, and other faults wait meanwhile. */
     private FaultOutcome prove(FaultAction.PacketRate rate) throws IOException {
-        List<String> evidence = new ArrayList<>();
-        boolean proven = !rate.links().isEmpty();
-        for (Link link : rate.links()) {
-            NodeHost sender = hosts.get(link.from());
-            NodeHost receiver = hosts.get(link.to());
-            if (sender != null && receiver != null) {
-                proven &= proveRate(sender, receiver, rate.kbitPerSecond(), evidence);
-            }
-        }
-        return new FaultOutcome(proven ? Status.INSTALLED : Status.INDETERMINATE, evidence);
+        Map<Link, FaultOutcome> found = new ConcurrentHashMap<>();
+        everyHost.check(sender -> found.putAll(measure(sender, rate)));
+        return found.isEmpty()
+                ? Findings.of(Status.INDETERMINATE, "there is no link to limit")
+                : Findings.all(
+                        rate.links().stream().filter(found::containsKey).map(found::get).toList());
     }
 
-    /**
-     * Sends more than the limit allows and measures how much passed. The limit works if some data
-     * passed, but not too much.
-     */
-    private boolean proveRate(NodeHost sender, NodeHost receiver, int kbit, List<String> evidence)
+    /** Sends more than the limit allows on each limited link of one host. */
+    private Map<Link, FaultOutcome> measure(NodeHost sender, FaultAction.PacketRate rate)
             throws IOException {
-        long bytes = kbit * 125L * MEASURE_MILLIS / 1000 + 20_000;
-        int packets = (int) (bytes / 1_000) + 1;
-        long before = sentBytes(sender, receiver);
+        List<NodeHost> receivers =
+                hosts.values().stream()
+                        .filter(one -> rate.links().contains(new Link(sender.node(), one.node())))
+                        .toList();
+        if (receivers.isEmpty()) {
+            return Map.of();
+        }
+        int kbit = rate.kbitPerSecond();
+        long packets = (kbit * 125L * MEASURE_MILLIS / 1000 + 20_000) / 1_000 + 1;
+        String addresses = String.join(" ", receivers.stream().map(NodeHost::address).toList());
+
         long begin = System.nanoTime();
+        String before = sender.shell().check(SHOW_CLASSES, COMMAND_MILLIS);
         sender.shell()
                 .check(
-                        "x=$(head -c 1000 /dev/zero | tr '\\0' x); for ((i = 0; i < "
-                                + packets
-                                + "; i++)); do echo -n $x >/dev/udp/"
-                                + receiver.address()
-                                + "/"
-                                + CutRules.PROBE_PORT
-                                + "; done; sleep "
-                                + MEASURE_MILLIS / 1e3,
+                        FLOOD.formatted(
+                                packets, addresses, CutRules.PROBE_PORT, MEASURE_MILLIS / 1e3),
                         COMMAND_MILLIS);
-        long passed = sentBytes(sender, receiver) - before;
+        String after = sender.shell().check(SHOW_CLASSES, COMMAND_MILLIS);
         double seconds = (System.nanoTime() - begin) / 1e9;
-        double measuredKbit = passed * 8 / 1e3 / seconds;
-        // The tolerance is needed because htb lets short bursts exceed the limit.
-        boolean limited = measuredKbit <= kbit * 1.15 + 64;
-        evidence.add(
-                String.format(
-                        Locale.ROOT,
-                        "%s->%s passed %d of %d bytes in %.2f s: %.0f kbit/s, expected %d",
-                        sender.node(),
-                        receiver.node(),
-                        passed,
-                        packets * 1_042L,
-                        seconds,
-                        measuredKbit,
-                        kbit));
-        return limited && passed > 0;
+        // The probes that still wait would block the links for seconds.
+        apply(sender);
+
+        Map<Link, FaultOutcome> found = new HashMap<>();
+        for (NodeHost receiver : receivers) {
+            Link link = new Link(sender.node(), receiver.node());
+            Counters now = counters(after, link);
+            long passed = now.sentBytes - counters(before, link).sentBytes;
+            double measuredKbit = passed * 8 / 1e3 / seconds;
+            // htb lets a short burst exceed the limit. After a large packet of a node, it may pass
+            // nothing for a while.
+            boolean isLimited =
+                    measuredKbit <= kbit * 1.15 + 64 && (passed > 0 || now.waitingPackets > 0);
+            String words =
+                    String.format(
+                            Locale.ROOT,
+                            "%s passed %d of %d bytes in %.2f s: %.0f kbit/s, expected %d",
+                            link,
+                            passed,
+                            packets * 1_042,
+                            seconds,
+                            measuredKbit,
+                            kbit);
+            found.put(
+                    link, Findings.of(isLimited ? Status.INSTALLED : Status.INDETERMINATE, words));
+        }
+        return found;
     }
 
-    private long sentBytes(NodeHost sender, NodeHost receiver) throws IOException {
-        int number = 0x10;
-        for (String node : hosts.keySet()) {
-            if (node.equals(receiver.node())) {
-                break;
-            }
-            number++;
-        }
-        String shown = sender.shell().check("tc -s class show dev " + DEVICE, COMMAND_MILLIS);
+    private record Counters(long sentBytes, long waitingPackets) {}
+
+    /**
+     * @param shown the output of {@link #SHOW_CLASSES} on the link's sender
+     */
+    private Counters counters(String shown, Link link) throws IOException {
+        int number = 0x10 + hosts.headMap(link.to()).size();
         Matcher matcher = CLASS.matcher(shown);
         while (matcher.find()) {
             if (Integer.parseInt(matcher.group(1), 16) == number) {
-                return Long.parseLong(matcher.group(2));
+                return new Counters(
+                        Long.parseLong(matcher.group(2)), Long.parseLong(matcher.group(3)));
             }
         }
-        throw new IOException(
-                sender.node() + " has no htb class for its link to " + receiver.node());
+        throw new IOException("there is no htb class for the link " + link);
     }
 }
