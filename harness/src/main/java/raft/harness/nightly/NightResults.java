@@ -93,6 +93,20 @@ final class NightResults {
         return options.canaries().stream().allMatch(this::found) ? "found" : "pending";
     }
 
+    /** Returns what the first round has taken, plus an estimate for the tests that it left out. */
+    private double secondsForAll() {
+        double spent =
+                runs.stream()
+                        .filter(run -> run.round() == 0)
+                        .mapToDouble(NightRun::wallSeconds)
+                        .sum();
+        return spent
+                + options.cells().stream()
+                        .filter(cell -> !has(cell.id(), 0))
+                        .mapToDouble(cell -> expectedSeconds(cell.cluster()))
+                        .sum();
+    }
+
     /**
      * Returns the duration of the last test on this kind of cluster, or else {@link
      * NightOptions#timeMillis}.
@@ -139,13 +153,11 @@ final class NightResults {
                             canary.bug(), canary.cluster(), last.explain()));
         }
         String name = folder.path().getFileName().toString();
-        double secondsForAll =
-                options.cells().stream().mapToDouble(cell -> expectedSeconds(cell.cluster())).sum();
         return NightSummary.of(
                 name,
                 options,
                 finished,
-                secondsForAll,
+                secondsForAll(),
                 runs,
                 canary(),
                 score,

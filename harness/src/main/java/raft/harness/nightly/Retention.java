@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Deletes data of nightly tests that is no longer needed.
@@ -33,6 +34,7 @@ public final class Retention {
             List.of("messages.jsonl", "raft.jsonl", "history.jsonl.index");
 
     private static final int RUNS_PER_FAILURE = 3;
+    private static final long FURTHER_RUN_BYTES_MAX = 1_000_000;
 
     private Retention() {}
 
@@ -53,7 +55,7 @@ public final class Retention {
                         .toList();
         if (run.isValid() && !alike.isEmpty()) {
             thin(Path.of(run.run()));
-        } else if (!run.isValid() && alike.size() >= RUNS_PER_FAILURE) {
+        } else if (!run.isValid() && isSurplus(run, alike)) {
             discard(night, run);
             return run.representedBy(alike.getFirst());
         } else if (run.isValid() && run.cluster().equals("sim")) {
@@ -62,6 +64,22 @@ public final class Retention {
             }
         }
         return run;
+    }
+
+    /** A simulated run repeats exactly, so further runs of its finding are worth little space. */
+    private static boolean isSurplus(NightRun run, List<NightRun> alike) throws IOException {
+        if (alike.size() >= RUNS_PER_FAILURE) {
+            return true;
+        }
+        return !alike.isEmpty()
+                && run.cluster().equals("sim")
+                && bytesOf(run) > FURTHER_RUN_BYTES_MAX;
+    }
+
+    private static long bytesOf(NightRun run) throws IOException {
+        try (Stream<Path> files = Files.walk(Path.of(run.run()))) {
+            return files.mapToLong(file -> file.toFile().length()).sum();
+        }
     }
 
     /** Deletes the folder of a test that has just ended. */

@@ -245,6 +245,20 @@ final class NightTrustTest {
     }
 
     @Test
+    void onlyOneLargeSimulatedRunOfAFindingStays() throws Exception {
+        night(
+                1,
+                (_, _, _) -> {
+                    Night.Finished found = crash("here");
+                    String run = NightFolder.JSON.readTree(found.output()).path("run").asString();
+                    Files.write(Path.of(run, "messages.jsonl"), new byte[2_000_000]);
+                    return found;
+                });
+
+        assertThat(folder.resolve("runs/retries").toFile().list()).hasSize(1);
+    }
+
+    @Test
     void aFindingIsLabelledAsItsSavedRun() throws Exception {
         night(1, (_, _, _) -> crash("here"));
 
