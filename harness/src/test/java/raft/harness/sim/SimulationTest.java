@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import raft.harness.judge.Rules;
 import raft.harness.plan.Keyed;
 import raft.harness.plan.Scenario;
 import raft.harness.run.PlantedBug;
@@ -61,6 +62,16 @@ final class SimulationTest {
         Path file = Path.of("src/test/resources/scenarios/seed-61555.json");
         SimRun.Result result = SimRun.run(ScenarioFile.read(file), NodeCode.right(), null);
         assertThat(result.judgment().words()).isEmpty();
+    }
+
+    /** Two empty disks among three members lose data in any Raft. L1 only gives this timing. */
+    @Test
+    @Tag("slow")
+    void noMemberIsReplacedWhileTooManyOthersHaveLostTheirDisks() throws IOException {
+        Path file = Path.of("src/test/resources/scenarios/seed-104175598.json");
+        NodeCode code = NodeCode.planted(PlantedBug.named("L1"), SOURCES);
+        SimRun.Result result = SimRun.run(ScenarioFile.read(file), code, null);
+        assertThat(result.judgment().rule()).isNotEqualTo(Rules.LEADER_COMPLETENESS);
     }
 
     @ParameterizedTest

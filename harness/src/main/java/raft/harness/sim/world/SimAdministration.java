@@ -188,6 +188,7 @@ final class SimAdministration {
                     committed.voters().stream()
                             .map(NodeId::name)
                             .filter(one -> !world.nodeNamed(one).claimed)
+                            .filter(one -> one.equals(name) || !world.nodeNamed(one).hasLostDisk())
                             .toList();
             String whyNot = Administration.whyItMustStay(name, staying, world.nodes());
             if (whyNot != null) {
