@@ -77,6 +77,7 @@ final class Disks {
         this.folder = host.instruments().dataFolder();
         this.filler = folder + "/.filler";
         this.logPattern = folder + "/" + host.instruments().logFiles();
+        process.watchDisk(() -> !full.isEmpty() || !broken.isEmpty());
     }
 
     // ---- Power loss ----

@@ -222,7 +222,8 @@ final class Injector implements AutoCloseable {
                     damageLogs(names, n -> n.disks.damageLogEnd(id, zeroedBytes));
             case FaultAction.MissingLog(var names) -> damageLogs(names, n -> n.disks.deleteLog(id));
             case FaultAction.LostWrites(var names, int kept) ->
-                    onEach(names, n -> n.disks.losePower(id, kept));
+                    resultsOfEach(names, n -> n.disks.losePower(id, kept))
+                            .thenApply(Findings::onSome);
             case FaultAction.FullDisk(var names) ->
                     resultsOfEach(names, n -> n.disks.fill(id)).thenApply(Findings::onSome);
             case FaultAction.SlowDisk(var names, int millis) ->

@@ -87,6 +87,7 @@ final class NodeProcess {
     private final BooleanSupplier isEndangered;
     private final Consumer<String> restarts;
     private volatile boolean mayRefuse;
+    private BooleanSupplier hasFailingDisk = () -> false;
 
     /**
      * Whether the lab could not bring the node's disk back after a power loss. Nothing that follows
@@ -275,6 +276,11 @@ final class NodeProcess {
     /** Sets whether the node's files are damaged, so that it is right if it does not start. */
     void mayRefuse(boolean may) {
         mayRefuse = may;
+    }
+
+    /** Sets the test for a fault that fails the node's writes. Its heal must start the node. */
+    void watchDisk(BooleanSupplier isFailing) {
+        hasFailingDisk = isFailing;
     }
 
     /** Returns whether the node is down because of its damaged files. */
@@ -640,6 +646,10 @@ final class NodeProcess {
             String role = status.role().isEmpty() ? "" : " as " + status.role();
             String term = status.termIsCounted() ? "" : " in term " + status.term();
             return found(Status.INSTALLED, how + "; the node answers" + role + term);
+        }
+        if (hasFailingDisk.getAsBoolean() && !isRunning()) {
+            return found(
+                    Status.INSTALLED, how + "; it has ended, because another fault fails its disk");
         }
         return refuses()
                 ? found(Status.INSTALLED, how + "; it refuses to run with its damaged files")

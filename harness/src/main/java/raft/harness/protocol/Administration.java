@@ -238,6 +238,11 @@ public final class Administration {
     private FaultOutcome takeOut(String node, List<String> before) {
         changed = true;
         Said said = askLeader(new Request.Admin.Remove(node));
+        if (!said.ok() && said.refusal == null && settled().voters.contains(node)) {
+            // The request was lost with its leader.
+            Said again = askLeader(new Request.Admin.Remove(node));
+            said = again.ok() ? again : said;
+        }
         // Even if the leader did not answer, it may have removed the node. So check the voters.
         if (said.refusal != null) {
             return said.outcome();

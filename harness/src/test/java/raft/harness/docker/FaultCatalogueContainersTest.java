@@ -200,6 +200,14 @@ final class FaultCatalogueContainersTest {
         }
     }
 
+    @Test
+    void theProofOfALowRateLeavesTheLinksFreeForThatOfACut() throws Exception {
+        Injected rate =
+                cluster.inject(new FaultAction.PacketRate(List.copyOf(cluster.allLinks()), 32));
+        assertProven(rate.outcome());
+        assertProven(cluster.inject(new FaultAction.Cut(List.of(new Link("n3", "n2")))).outcome());
+    }
+
     /**
      * Injects a packet fault, which needs a kernel that can pass packets to a user-space program.
      * On other kernels, this method checks that the fault was skipped, and returns null.
@@ -443,6 +451,23 @@ final class FaultCatalogueContainersTest {
             assertThat(healed.evidence().getFirst()).contains("had ended with exit code 3");
             assertThat(cluster.observe()).allMatch(NodeStatus::reachable);
         }
+    }
+
+    @Test
+    void powerLossIsProvenIfOneOfItsNodesLosesData() throws Exception {
+        Injected kill = cluster.inject(new FaultAction.Kill(N1));
+        Injected loss = cluster.inject(new FaultAction.LostWrites(List.of("n1", "n2"), 0));
+        assertProven(loss.outcome());
+        assertProven(cluster.heal(loss));
+        assertProven(cluster.heal(kill));
+    }
+
+    @Test
+    void aFaultIsHealedAlthoughABrokenDiskStopsItsNodeAgain() throws Exception {
+        Injected errors = cluster.inject(new FaultAction.DiskErrors(N1));
+        Injected kill = cluster.inject(new FaultAction.Kill(N1));
+        assertProven(cluster.heal(kill));
+        assertProven(cluster.heal(errors));
     }
 
     @Test
