@@ -2,6 +2,7 @@ package raft.shell;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.faults.FaultPlan;
 import raft.harness.judge.FindingSignature;
 import raft.harness.plan.NodeChoice;
 import raft.harness.plan.PlanFile;
@@ -105,7 +106,7 @@ record ReplayLine(Mode mode, List<String> options, List<String> programArguments
                 run.results().path("seconds").asDouble(0));
     }
 
-    private static void addSettings(RunFiles run, List<String> options) {
+    private static void addSettings(RunFiles run, List<String> options) throws IOException {
         JsonNode test = run.test();
         add(
                 options,
@@ -114,7 +115,7 @@ record ReplayLine(Mode mode, List<String> options, List<String> programArguments
         for (String name : List.of("workload", "rate", "concurrency", "seed")) {
             add(options, "--" + name, test.path(name).asString(null));
         }
-        add(options, "--time-limit", millis(test.path("timeMillis")));
+        add(options, "--time-limit", timeLimit(run));
         add(options, "--timeout", millis(test.path("operationTimeoutMillis")));
         add(options, "--fault-length", millis(test.path("faultIntervalMillis")));
         // A run whose nodes did not start has drawn no plan.
@@ -132,6 +133,19 @@ record ReplayLine(Mode mode, List<String> options, List<String> programArguments
         } else {
             add(options, "--plan", ShortPath.of(run.folder().resolve(PLAN)));
         }
+    }
+
+    /** The second try of a fault comes after the time limit that the run began with. */
+    private static @Nullable String timeLimit(RunFiles run) throws IOException {
+        JsonNode limit = run.test().path("timeMillis");
+        FaultPlan plan = PlanFile.content(run.folder().resolve(PLAN)).plan();
+        if (run.test().has("planFile")
+                || plan.isStorm()
+                || plan.isPaced()
+                || plan.faults().isEmpty()) {
+            return millis(limit);
+        }
+        return Math.max(limit.asLong(0), plan.faults().getLast().endMillis()) + "ms";
     }
 
     /**

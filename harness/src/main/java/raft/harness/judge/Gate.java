@@ -4,6 +4,7 @@ import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.TxnStep;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
+import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Trigger;
 
 import java.util.ArrayList;
@@ -237,12 +238,33 @@ public record Gate(String name, boolean passed, String words) {
                                         : ", but the recipe's last fault never started"
                                 : "")
                         + (onlySkipped ? ", skipped: " + reason(faults.getFirst()) : "");
-        // A program need not read its clocks.
-        boolean mayLackEffect =
-                request.allKinds().stream()
-                        .allMatch(kind -> kind.family() == FaultKind.Family.CLOCK);
-        boolean enough = met || (mayLackEffect && !request.insisted());
+        boolean enough = met || mayLackEffect(request);
         return new Gate(request.label() + "-proven", enough && unhealed == 0, words);
+    }
+
+    /** A program need not read its clocks. */
+    private static boolean mayLackEffect(FaultChoice.Request request) {
+        return !request.insisted()
+                && request.allKinds().stream()
+                        .allMatch(kind -> kind.family() == FaultKind.Family.CLOCK);
+    }
+
+    /** Returns one failed attempt for each request that still needs a proven fault. */
+    public static List<PlannedFault> unproven(RunRecord record, FaultChoice choice) {
+        List<PlannedFault> attempts = new ArrayList<>();
+        for (FaultChoice.Request request : choice.requests()) {
+            if (!mayLackEffect(request)
+                    && faultsOf(record, request).noneMatch(RunRecord.FaultRecord::wasInstalled)) {
+                faultsOf(record, request)
+                        .filter(
+                                fault ->
+                                        fault.injected != null
+                                                && request.kinds().contains(fault.planned.kind()))
+                        .findFirst()
+                        .ifPresent(fault -> attempts.add(fault.planned));
+            }
+        }
+        return attempts;
     }
 
     private static Stream<RunRecord.FaultRecord> faultsOf(

@@ -66,6 +66,8 @@ public record Policy(
         MEASURES_PACE,
         /** The run costs real time, so it ends soon after a violation is found. */
         ENDS_AT_VIOLATION,
+        /** A generated plan gets a second try of each requested fault that was not proven. */
+        RETRIES_FAULTS,
         /** The lab can carry the nodes' packets, so a storm is paced. */
         HAS_RELAY,
         /** The nodes print what their Raft delivers; see {@link DeliveryRules}. */
@@ -91,7 +93,11 @@ public record Policy(
     public static final Policy STORE =
             new Policy(
                     Load.USUAL.with(100, 20),
-                    Set.of(Trait.CHECKS_LOAD, Trait.TESTS_CLIENT, Trait.ENDS_AT_VIOLATION),
+                    Set.of(
+                            Trait.CHECKS_LOAD,
+                            Trait.TESTS_CLIENT,
+                            Trait.ENDS_AT_VIOLATION,
+                            Trait.RETRIES_FAULTS),
                     List.of(Judges.NODE_LOGS));
 
     /**

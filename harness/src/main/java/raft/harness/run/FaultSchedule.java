@@ -6,6 +6,7 @@ import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Trigger;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -79,6 +80,32 @@ final class FaultSchedule {
         waiting.addAll(run.plan.faults().subList(count, run.plan.faults().size()));
         long startMillis = waiting.isEmpty() ? 0 : waiting.getFirst().startMillis();
         postponedMillis = Math.max(0, run.now() / 1_000_000 - startMillis);
+    }
+
+    /**
+     * Adds a second try of a fault to the end of the plan, and makes the run longer. No other fault
+     * overlaps it, because that is the usual reason why a proof fails.
+     */
+    void retry(PlannedFault first) {
+        List<PlannedFault> all = new ArrayList<>(run.plan.faults());
+        long id = all.stream().mapToLong(PlannedFault::id).max().orElse(0) + 1;
+        long startMillis = run.options.runNanos() / 1_000_000;
+        PlannedFault second =
+                new PlannedFault(
+                                id,
+                                first.kind(),
+                                Trigger.TIME,
+                                startMillis,
+                                startMillis + first.durationMillis(),
+                                first.order(),
+                                first.parameters())
+                        .aimedAt(first.target());
+        all.add(second);
+        waiting.add(second);
+        run.plan = run.plan.with(all);
+
+        long endMillis = second.endMillis() + second.durationMillis();
+        run.options = run.options.with(endMillis * 1_000_000, run.options.operationTimeoutNanos());
     }
 
     /** Returns the messages for which faults are waiting. */

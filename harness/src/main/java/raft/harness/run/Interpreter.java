@@ -5,9 +5,11 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.history.HistoryEvent;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
+import raft.harness.judge.Gate;
 import raft.harness.judge.RunRecord;
 import raft.harness.judge.StaleReads;
 import raft.harness.workload.Operation;
@@ -157,8 +159,22 @@ public final class Interpreter {
      *     stays readable
      */
     public RunRecord run() throws InterruptedException {
+        return run(FaultChoice.NONE);
+    }
+
+    /**
+     * Like {@link #run()}, with a second try for each of these requests that the plan leaves
+     * without a proven fault.
+     */
+    RunRecord run(FaultChoice retried) throws InterruptedException {
         run.start();
         runWorkload();
+        for (PlannedFault unproven : Gate.unproven(run.record, retried)) {
+            if (!stopRequested.getAsBoolean() && !hasClusterFailed()) {
+                schedule.retry(unproven);
+                runWorkload();
+            }
+        }
         run.record.workloadNanos = run.now();
         if (!stopRequested.getAsBoolean() && run.record.stuckNanos == 0) {
             endFaults();
@@ -180,6 +196,15 @@ public final class Interpreter {
         return run.record;
     }
 
+    /** Returns the plan with the faults that the run has added. */
+    FaultPlan plan() {
+        return run.plan;
+    }
+
+    private boolean hasClusterFailed() {
+        return run.record.stuckNanos > 0 || run.record.crashNanos >= 0;
+    }
+
     private void runWorkload() throws InterruptedException {
         while (!stopRequested.getAsBoolean()) {
             long wakeNanos = schedule.advance();
@@ -187,9 +212,7 @@ public final class Interpreter {
             if (faults.awaitsMajority()) {
                 endNanos = Math.max(endNanos, run.now() + EventLoop.OBSERVE_EVERY_NANOS);
             }
-            if (run.record.stuckNanos > 0
-                    || run.record.crashNanos >= 0
-                    || (episodes != null && episodes.steering.isOver())) {
+            if (hasClusterFailed() || (episodes != null && episodes.steering.isOver())) {
                 return;
             }
             boolean isCalm = episodes != null && episodes.isCalm();

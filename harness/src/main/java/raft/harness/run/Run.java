@@ -29,7 +29,7 @@ final class Run {
     final RunRecord record = new RunRecord();
     final ClusterState state;
 
-    // These two change with each episode of a steered run.
+    // These two change with each episode of a steered run, and with the second try of a fault.
     FaultPlan plan;
     Interpreter.Options options;
 

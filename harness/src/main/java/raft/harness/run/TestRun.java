@@ -612,12 +612,16 @@ public final class TestRun {
         record = interpreter.record();
         secondsToFirstOperation = secondsSinceProcessStart();
         startMillis = cluster.utcMillis();
+        // A storm has many faults of each kind anyway.
+        boolean retries =
+                drawsPlan && !plan.isStorm() && !plan.isPaced() && policy.has(Trait.RETRIES_FAULTS);
         try {
-            interpreter.run();
+            interpreter.run(retries ? choice : FaultChoice.NONE);
             if (!endedEarly && !stopRequested.getAsBoolean()) {
                 nodes.demandLiveness();
             }
         } finally {
+            plan = interpreter.plan();
             judgments.addAll(nodes.findings(record));
             if (plan.isPaced() && !drawsPlan) {
                 cluster.failedRestarts()

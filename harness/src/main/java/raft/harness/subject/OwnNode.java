@@ -27,7 +27,9 @@ final class OwnNode extends InContainers {
 
     @Override
     public Policy policy() {
-        return Policy.SIMULATED.with(Policy.Trait.ENDS_AT_VIOLATION, true);
+        return Policy.SIMULATED
+                .with(Policy.Trait.ENDS_AT_VIOLATION, true)
+                .with(Policy.Trait.RETRIES_FAULTS, true);
     }
 
     @Override

@@ -56,6 +56,8 @@ final class TestRunTest {
                             new PlannedFault(
                                     1, FaultKind.PARTITION_LEADER_ALONE, 2_000, 7_000, NODES),
                             new PlannedFault(2, FaultKind.KILL_LEADER, 8_000, 12_000, NODES)));
+    private static final FaultOutcome UNPROVEN =
+            new FaultOutcome(FaultOutcome.Status.INDETERMINATE, List.of("no answer"));
 
     @TempDir private Path root;
 
@@ -958,6 +960,40 @@ final class TestRunTest {
                                 new PlannedFault(1, FaultKind.PAUSE_ONE, 2_000, 5_000, NODES),
                                 new PlannedFault(2, FaultKind.PAUSE_ONE, 8_000, 11_000, NODES))),
                 (folder, progress) -> other);
+    }
+
+    private Results runWithGeneratedPlan() throws Exception {
+        var given =
+                new Runs.Given(
+                        "fake", "store", false, 3, Runs.load("register", 50, 10, 1_000), 6_000, 42);
+        var choice = FaultChoice.of(List.of(FaultKind.Family.PAUSE));
+        return Runs.run(
+                given, choice, null, root, (_, _) -> cluster, Budget.DEFAULT, _ -> {}, () -> false);
+    }
+
+    @Test
+    void anUnprovenFaultGetsASecondTryWhichIsSavedInThePlan() throws Exception {
+        cluster.onInject = fault -> fault.id() == 1 ? UNPROVEN : FakeCluster.PROVEN;
+
+        Results results = runWithGeneratedPlan();
+
+        assertThat(results.gates()).filteredOn(gate -> !gate.passed()).isEmpty();
+        assertThat(PlanFile.content(Path.of(results.run(), "plan.json")).plan().faults())
+                .extracting(PlannedFault::startMillis)
+                .containsExactly(750L, 6_000L);
+    }
+
+    @Test
+    void aFaultGetsNoThirdTry() throws Exception {
+        cluster.onInject = _ -> UNPROVEN;
+
+        assertThat(runWithGeneratedPlan().verdict()).isEqualTo("insufficient-evidence");
+        assertThat(cluster.injected).hasSize(2);
+    }
+
+    @Test
+    void aProvenFaultGetsNoSecondTry() throws Exception {
+        assertThat(runWithGeneratedPlan().faults()).hasSize(1);
     }
 
     /** A fault whose injection was not proven may still have happened. */
