@@ -62,6 +62,21 @@ final class StartScriptTest {
     }
 
     @Test
+    void aNightInAnotherFolderPrintsACommandThatWorksThere() throws Exception {
+        String there = "cd " + folder + "; ";
+        String options =
+                " nightly --cluster sim --bug L1 -w register --faults partition-leader-alone"
+                    + " --nodes 3 --time-limit 10s --rounds 1 --seed 1 --canary none --store runs"
+                    + " -o json";
+        Ended night = bash(there + CommandRun.HOME.resolve("raft") + options);
+        var test = JsonMapper.shared().readTree(night.out().lines().findFirst().orElseThrow());
+
+        Ended again = bash(there + test.get("repeat").asString() + " --store runs");
+
+        assertThat(again.out()).as("%s", again).contains("VIOLATION");
+    }
+
+    @Test
     @Tag("nightly")
     void importAndWhyNeedNoMoreMemoryThanCheck() throws Exception {
         Path large = folder.resolve("large.edn");

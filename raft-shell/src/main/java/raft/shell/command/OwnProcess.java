@@ -58,9 +58,11 @@ public final class OwnProcess {
                 .filter(INHERITED.asMatchPredicate())
                 .forEach(command::add);
         command.add("-D" + STARTER + "=" + ProcessHandle.current().pid());
-        String home = System.getProperty("raft.home");
-        if (home != null) {
-            command.add("-Draft.home=" + home);
+        for (String name : List.of("raft.home", "raft.command")) {
+            String value = System.getProperty(name);
+            if (value != null) {
+                command.add("-D" + name + "=" + value);
+            }
         }
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), "raft.shell.Main"));
         command.addAll(words);
