@@ -120,6 +120,7 @@ final class ShellTest {
                 "stop n1, n2; start n2 n1 | ''",
                 "kill follower; pause follower | kill [n1]; pause [n2]",
                 "kill follower n1 | kill [n2]; kill [n1]",
+                "kill n3 n4 n5; wait 3s; kill follower; heal n3 n4 n5 | kill [n1]",
                 "disk followers full | disk full on [n1, n2, n3, n5]",
                 "clock n1 n2 5s | wall clock wrong by 5000 ms on [n1, n2]",
                 "disk n1 n2 slow 0.2s | every sync 200 ms slower on [n1, n2]",

@@ -19,6 +19,7 @@ import tools.jackson.databind.json.JsonMapper;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -169,7 +170,7 @@ public abstract class Verb implements Callable<Integer>, InSession {
         return word.equals("follower") ? List.of(free.getFirst()) : free;
     }
 
-    /** Returns the nodes that answer and are neither leader nor candidate. */
+    /** Returns the nodes that answer and do not lead. Candidates come last. */
     private List<String> followers() throws InterruptedException {
         if (!cluster().whyNoLeader().isEmpty() && cluster().leader() == null) {
             throw new UsageException(
@@ -178,7 +179,7 @@ public abstract class Verb implements Callable<Integer>, InSession {
         // The last known status may be older than the user's last fault.
         return cluster().statuses().stream()
                 .filter(node -> node.reachable() && !node.isLeader())
-                .filter(node -> !node.role().endsWith("candidate"))
+                .sorted(Comparator.comparing(node -> node.role().endsWith("candidate")))
                 .map(NodeStatus::node)
                 .toList();
     }
