@@ -74,7 +74,10 @@ final class FindingView {
                 finding.failedCount() > 0 && !begun.isEmpty()
                         ? scenario.plan().faults().size() / finding.rounds()
                         : begun.size();
-        String plan = count == 0 ? "A run without faults" : "A plan of " + counted(count, "fault");
+        String plan =
+                count == 0
+                        ? "A run without planned faults"
+                        : "A plan of " + counted(count, "fault");
         String rounds =
                 finding.rounds() > 1 && count > 0
                         ? ", played " + finding.rounds() + " times in a row,"

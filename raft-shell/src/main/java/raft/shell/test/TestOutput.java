@@ -280,19 +280,19 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
 
     /** Returns the command that searches what a test has tested. */
     private static String searchCommand(Subject subject, Settings settings) {
-        if (SavedSubject.optionsFileOf(subject.choice()) != null
-                && settings.asked().waived().isEmpty()) {
-            return ShellWords.lab("search");
+        List<String> words = new ArrayList<>(List.of("search"));
+        if (SavedSubject.optionsFileOf(subject.choice()) == null) {
+            words.addAll(subject.arguments());
+            int count = settings.members().size();
+            ShellWords.add(
+                    words, "--nodes", count == 5 || !subject.nodes().isEmpty() ? null : count);
         }
-        List<String> words = new ArrayList<>(subject.arguments());
-        int count = settings.members().size();
-        ShellWords.add(words, "--nodes", count == 5 || !subject.nodes().isEmpty() ? null : count);
         ShellWords.add(
                 words,
                 "--waive",
                 settings.asked().waived().isEmpty()
                         ? null
                         : Promise.labels(settings.asked().waived()));
-        return ShellWords.lab("search ") + ShellWords.line(words);
+        return ShellWords.lab(ShellWords.line(words));
     }
 }
