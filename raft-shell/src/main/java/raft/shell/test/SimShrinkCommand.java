@@ -6,9 +6,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-import raft.harness.files.ShellWords;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.Scenario;
+import raft.harness.report.RepeatCommand;
 import raft.harness.search.Original;
 import raft.harness.search.Reproduction;
 import raft.harness.search.Shrinker;
@@ -95,12 +95,7 @@ final class SimShrinkCommand implements Callable<Integer> {
         SimOutput.print(out, Shrinker.size(scenario) + " -> " + Shrinker.size(small.scenario()));
         SimOutput.print(out, last.judgment().words());
         SimOutput.print(out, small.secondRun());
-        SimOutput.print(
-                out,
-                "Repeat it: "
-                        + ShellWords.lab("sim replay ")
-                        + ShellWords.quoted(file.toString())
-                        + chosen.words());
+        SimOutput.print(out, "Repeat it: " + RepeatCommand.of(file));
         return ExitStatus.VIOLATION;
     }
 }
