@@ -97,8 +97,8 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
         }
         String[] arguments = words.toArray(String[]::new);
         CommandLine parser = Main.commandLine(Objects.requireNonNull(session), arguments);
-        if (parser.getSubcommands().get(words.getFirst()).getCommand()
-                instanceof TestCommand test) {
+        CommandLine command = Objects.requireNonNull(parser.getSubcommands().get(words.getFirst()));
+        if (command.getCommand() instanceof TestCommand test) {
             test.setReplay();
         }
         return parser.setOut(histories.out()).setErr(histories.err()).execute(arguments);

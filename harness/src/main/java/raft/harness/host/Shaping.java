@@ -35,15 +35,6 @@ final class Shaping {
     /** How long to measure the bandwidth. */
     private static final long MEASURE_MILLIS = 400;
 
-    private static final String FLOOD =
-            """
-            x=$(head -c 1000 /dev/zero | tr '\\0' x)
-            for ((i = 0; i < %s; i++)); do
-              for to in %s; do echo -n $x >/dev/udp/$to/%s; done
-            done
-            sleep %s
-            """;
-
     private static final String SHOW_CLASSES = "tc -s class show dev " + DEVICE;
     private static final Pattern CLASS =
             Pattern.compile(
@@ -228,15 +219,10 @@ final class Shaping {
         }
         int kbit = rate.kbitPerSecond();
         long packets = (kbit * 125L * MEASURE_MILLIS / 1000 + 20_000) / 1_000 + 1;
-        String addresses = String.join(" ", receivers.stream().map(NodeHost::address).toList());
 
         long begin = System.nanoTime();
         String before = sender.shell().check(SHOW_CLASSES, COMMAND_MILLIS);
-        sender.shell()
-                .check(
-                        FLOOD.formatted(
-                                packets, addresses, CutRules.PROBE_PORT, MEASURE_MILLIS / 1e3),
-                        COMMAND_MILLIS);
+        sender.shell().check(flood(packets, receivers), COMMAND_MILLIS);
         String after = sender.shell().check(SHOW_CLASSES, COMMAND_MILLIS);
         double seconds = (System.nanoTime() - begin) / 1e9;
         // The probes that still wait would block the links for seconds.
@@ -266,6 +252,19 @@ final class Shaping {
                     link, Findings.of(isLimited ? Status.INSTALLED : Status.INDETERMINATE, words));
         }
         return found;
+    }
+
+    /** Returns a script that sends the probes, and waits for the measurement. */
+    private static String flood(long packets, List<NodeHost> receivers) {
+        String addresses = String.join(" ", receivers.stream().map(NodeHost::address).toList());
+        return """
+        x=$(head -c 1000 /dev/zero | tr '\\0' x)
+        for ((i = 0; i < %s; i++)); do
+          for to in %s; do echo -n $x >/dev/udp/$to/%s; done
+        done
+        sleep %s
+        """
+                .formatted(packets, addresses, CutRules.PROBE_PORT, MEASURE_MILLIS / 1e3);
     }
 
     private record Counters(long sentBytes, long waitingPackets) {}

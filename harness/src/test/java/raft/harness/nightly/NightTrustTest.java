@@ -84,8 +84,9 @@ final class NightTrustTest {
                 """
                 {"verdict":"violation","run":"%s","finding":"a crash","count":5,"repeat":"replay %1$s",\
                 "signature":{"rule":"no crash","kind":"crash","place":"%s"}}
-                """;
-        return new Night.Finished(line.formatted(run, place), 1);
+                """
+                        .formatted(run, place);
+        return new Night.Finished(line, 1);
     }
 
     @Test
