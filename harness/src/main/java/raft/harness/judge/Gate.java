@@ -4,7 +4,6 @@ import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.TxnStep;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
-import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Trigger;
 
 import java.util.ArrayList;
@@ -249,22 +248,12 @@ public record Gate(String name, boolean passed, String words) {
                         .allMatch(kind -> kind.family() == FaultKind.Family.CLOCK);
     }
 
-    /** Returns one failed attempt for each request that still needs a proven fault. */
-    public static List<PlannedFault> unproven(RunRecord record, FaultChoice choice) {
-        List<PlannedFault> attempts = new ArrayList<>();
-        for (FaultChoice.Request request : choice.requests()) {
-            if (!mayLackEffect(request)
-                    && faultsOf(record, request).noneMatch(RunRecord.FaultRecord::wasInstalled)) {
-                faultsOf(record, request)
-                        .filter(
-                                fault ->
-                                        fault.injected != null
-                                                && request.kinds().contains(fault.planned.kind()))
-                        .findFirst()
-                        .ifPresent(fault -> attempts.add(fault.planned));
-            }
-        }
-        return attempts;
+    /** Returns whether a request needs a proven fault, has none, and waits for no proof. */
+    public static boolean lacksProof(RunRecord record, FaultChoice.Request request) {
+        return !mayLackEffect(request)
+                && faultsOf(record, request)
+                        .filter(fault -> request.isMetBy(fault.planned))
+                        .noneMatch(fault -> fault.injected == null || fault.wasInstalled());
     }
 
     private static Stream<RunRecord.FaultRecord> faultsOf(

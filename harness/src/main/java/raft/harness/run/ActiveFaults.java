@@ -383,15 +383,22 @@ final class ActiveFaults {
     Stream<PlannedFault> restarting() {
         return Stream.concat(
                         Stream.concat(installing.values().stream(), healing.values().stream())
-                                .filter(f -> f.planned.kind().family() == FaultKind.Family.KILL),
+                                .filter(ActiveFaults::endsProcesses),
                         inForce.values().stream().filter(ActiveFaults::isLateKill))
                 .map(fault -> fault.planned);
+    }
+
+    private static boolean endsProcesses(Fault fault) {
+        return fault.planned.kind().family() == FaultKind.Family.KILL
+                || fault.resolved.action() instanceof FaultAction.LostWrites;
     }
 
     private static boolean isLateKill(Fault fault) {
         FaultAction action = fault.resolved.action();
         return fault.isExtended
                 && fault.planned.until().equals(Trigger.TIME)
-                && (action instanceof FaultAction.Kill || action instanceof FaultAction.Stop);
+                && (action instanceof FaultAction.Kill
+                        || action instanceof FaultAction.Stop
+                        || action instanceof FaultAction.LostWrites);
     }
 }

@@ -83,8 +83,8 @@ final class FaultSchedule {
     }
 
     /**
-     * Adds a second try of a fault to the end of the plan, and makes the run longer. No other fault
-     * overlaps it, because that is the usual reason why a proof fails.
+     * Adds a second try of a fault to the end of the plan, and makes the run longer. It is planned
+     * alone, because an overlap is the usual reason why a proof fails.
      */
     void retry(PlannedFault first) {
         List<PlannedFault> all = new ArrayList<>(run.plan.faults());

@@ -169,9 +169,14 @@ public final class Interpreter {
     RunRecord run(FaultChoice retried) throws InterruptedException {
         run.start();
         runWorkload();
-        for (PlannedFault unproven : Gate.unproven(run.record, retried)) {
-            if (!stopRequested.getAsBoolean() && !hasClusterFailed()) {
-                schedule.retry(unproven);
+        for (FaultChoice.Request request : retried.requests()) {
+            if (Gate.lacksProof(run.record, request)
+                    && !stopRequested.getAsBoolean()
+                    && !hasClusterFailed()) {
+                run.plan.faults().stream()
+                        .filter(fault -> request.kinds().contains(fault.kind()))
+                        .findFirst()
+                        .ifPresent(schedule::retry);
                 runWorkload();
             }
         }

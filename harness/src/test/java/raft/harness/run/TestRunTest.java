@@ -984,6 +984,18 @@ final class TestRunTest {
     }
 
     @Test
+    void thePlanWaitsUntilTheNodesAreBackFromAPowerLoss() throws Exception {
+        cluster.healNanos = 8_000_000_000L;
+        var loss = new PlannedFault(1, FaultKind.DISK_LOST_WRITES_ALL, 2_000, 3_000, NODES);
+        var pause = new PlannedFault(2, FaultKind.PAUSE_ONE, 4_000, 5_000, NODES);
+
+        var faults = run(new FaultPlan(List.of(loss, pause)), (_, _) -> cluster).faults();
+
+        assertThat(faults.getLast().askedMillis())
+                .isGreaterThanOrEqualTo(faults.getFirst().healedMillis());
+    }
+
+    @Test
     void aFaultGetsNoThirdTry() throws Exception {
         cluster.onInject = _ -> UNPROVEN;
 
