@@ -135,7 +135,7 @@ final class NightKilledTest {
                 .as("the canary, the test and the whole night")
                 .isEqualTo(3);
         assertThat(Files.readString(folder.resolve("index.html")))
-                .contains("1 of 1 combinations tested; ")
+                .contains("Combinations tested <b>1 of 1</b>")
                 .doesNotContain("running (takes about");
         // Every test of the night has its results, even if its first attempt was killed.
         for (JsonNode one : done) {

@@ -155,7 +155,7 @@ final class RunsInBrowserTest {
         browser.until(
                 "document.title.startsWith('Night 2') && document.documentElement.dataset.ready");
         assertThat(browser.text("h1")).isEqualTo("1 new failure, 0 known");
-        assertThat(browser.text("body")).contains("2 of 2 combinations tested; ");
+        assertThat(browser.text("body")).contains("Combinations tested 2 of 2");
         assertThat(browser.text("#failures"))
                 .contains("New failure, contradicting answers", "./raft why ");
         assertThat(browser.text("#matrix")).contains("retries:sessions=off,reads=20", "✗");

@@ -65,11 +65,11 @@ final class StandInNode {
         Path file = Path.of(System.getenv("RAFT_DATA_DIR"), "starts");
         int starts = Files.exists(file) ? Integer.parseInt(Files.readString(file)) + 1 : 1;
         // Sync the file, or a power loss would lose the number of starts.
+        // It is not truncated, because the write may fail.
         Files.write(
                 file,
                 Integer.toString(starts).getBytes(StandardCharsets.UTF_8),
                 StandardOpenOption.CREATE,
-                StandardOpenOption.TRUNCATE_EXISTING,
                 StandardOpenOption.WRITE,
                 StandardOpenOption.SYNC);
         return starts;
