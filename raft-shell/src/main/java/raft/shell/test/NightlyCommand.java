@@ -141,8 +141,8 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
             paramLabel = "N",
             description =
                     "delete valid runs after N nights (default: 30); only the first valid run of"
-                        + " each combination keeps its history; three runs of each failure stay for"
-                        + " ever")
+                        + " each combination keeps its history; up to three runs of each failure"
+                        + " stay for ever")
     private int keepNights;
 
     @Mixin private MatrixOptions combinations = new MatrixOptions();
