@@ -34,6 +34,7 @@ import raft.shell.live.Session;
 import raft.shell.live.UsageException;
 import raft.shell.subject.ProjectFile;
 import raft.shell.subject.SubjectOptions;
+import raft.shell.subject.WaiveOption;
 import raft.shell.view.TextLines;
 
 import java.io.IOException;
@@ -47,7 +48,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** {@code up}: starts the cluster of the shell. */
@@ -139,13 +139,7 @@ public final class UpCommand extends Verb implements ProjectFile.User {
                             + " and disks need")
     boolean plain;
 
-    @Option(
-            names = "--waive",
-            split = ",",
-            paramLabel = "PROMISES",
-            description =
-                    "what the verdict must not demand: fresh-reads, durability or wrong-clocks")
-    List<String> waivedLabels = List.of();
+    @Mixin WaiveOption waive = new WaiveOption();
 
     @Mixin SubjectOptions.All tested = new SubjectOptions.All();
 
@@ -258,18 +252,8 @@ public final class UpCommand extends Verb implements ProjectFile.User {
         }
     }
 
-    private Set<Promise> waivedByUser() {
-        try {
-            return waivedLabels.stream()
-                    .map(label -> Promise.ofLabel(label.strip()))
-                    .collect(Collectors.toSet());
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
-        }
-    }
-
     private SessionWaivers waivers(Subject subject) {
-        Set<Promise> waived = new HashSet<>(subject.policy().waived(waivedByUser()));
+        Set<Promise> waived = new HashSet<>(subject.policy().waived(waive.waived()));
         if (subject.lacks().contains(FaultKind.Family.KILL)) {
             waived.add(Promise.DURABILITY);
         }
@@ -305,7 +289,7 @@ public final class UpCommand extends Verb implements ProjectFile.User {
                 "--election-timeout",
                 electionTimeout == null ? null : electionTimeout.toMillis() + "ms");
         ShellWords.add(
-                words, "--waive", waivedLabels.isEmpty() ? null : Promise.labels(waivedByUser()));
+                words, "--waive", waive.waived().isEmpty() ? null : Promise.labels(waive.waived()));
         words.addAll(subject.choice().nodes().words());
         words.addAll(subject.choice().variantWords());
         return ShellWords.line(words);

@@ -9,6 +9,7 @@ import raft.harness.plan.Asked;
 import raft.harness.plan.Seed;
 import raft.shell.command.Candidates;
 import raft.shell.command.DurationOption;
+import raft.shell.subject.WaiveOption;
 
 import java.nio.file.Path;
 import java.time.Duration;

@@ -29,6 +29,7 @@ import raft.shell.command.ClusterKind;
 import raft.shell.command.DurationOption;
 import raft.shell.subject.ProgramOptions;
 import raft.shell.subject.SubjectOptions;
+import raft.shell.subject.WaiveOption;
 
 import java.io.IOException;
 import java.nio.file.Path;

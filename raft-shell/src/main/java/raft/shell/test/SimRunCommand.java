@@ -28,6 +28,7 @@ import raft.shell.live.Session;
 import raft.shell.subject.ProgramOptions;
 import raft.shell.subject.ProjectFile;
 import raft.shell.subject.SubjectOptions;
+import raft.shell.subject.WaiveOption;
 
 import java.io.IOException;
 import java.nio.file.Path;

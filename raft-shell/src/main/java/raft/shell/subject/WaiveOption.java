@@ -1,4 +1,4 @@
-package raft.shell.test;
+package raft.shell.subject;
 
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 
 /** The option {@code --waive}. */
-final class WaiveOption {
+public final class WaiveOption {
     @Option(
             names = "--waive",
             split = ",",
@@ -33,7 +33,7 @@ final class WaiveOption {
         }
     }
 
-    Set<Promise> waived() {
+    public Set<Promise> waived() {
         return Set.copyOf(promises);
     }
 }
