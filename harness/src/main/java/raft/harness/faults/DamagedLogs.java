@@ -97,6 +97,11 @@ public final class DamagedLogs {
         return hasIntactMajority(voters);
     }
 
+    public synchronized boolean isEmpty() {
+        forgetRepaired();
+        return damaged.isEmpty();
+    }
+
     private void forgetRepaired() {
         damaged.removeIf(node -> !underWay.contains(node) && isRepaired.test(node));
     }

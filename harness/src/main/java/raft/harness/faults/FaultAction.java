@@ -664,8 +664,6 @@ public sealed interface FaultAction {
      * @param via the node that gets the request
      */
     record AdminRequest(Change change, String via, String node) implements FaultAction {
-        public static final String ONLY_OPERATORS =
-                "this fault needs another store whose client can change the members or the leader";
 
         /** What is asked for. */
         public enum Change {

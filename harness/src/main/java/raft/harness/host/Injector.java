@@ -1,5 +1,7 @@
 package raft.harness.host;
 
+import com.google.common.base.Suppliers;
+
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Exit;
@@ -13,7 +15,9 @@ import raft.harness.faults.Findings;
 import raft.harness.faults.Link;
 import raft.harness.faults.View;
 import raft.harness.launcher.Launcher;
+import raft.harness.protocol.AdminClient;
 import raft.harness.protocol.Administration;
+import raft.harness.protocol.ProtocolOperator;
 import raft.harness.protocol.ProtocolSystem;
 import raft.harness.protocol.StatusProbe;
 import raft.harness.system.Operator;
@@ -72,7 +76,7 @@ final class Injector implements AutoCloseable {
     private final DamagedLogs damagedLogs;
     private final boolean controlled;
     private final boolean smallVolumes;
-    private final boolean administrable;
+    private final Supplier<Operator> operator;
     private final Lane network = new Lane("faults-network");
 
     private final Lane requests = new Lane("faults-requests");
@@ -121,7 +125,7 @@ final class Injector implements AutoCloseable {
             Hosts all,
             List<String> members,
             StatusProbe statuses,
-            Supplier<Operator> operator,
+            Supplier<Operator> clientOperator,
             Consumer<String> restarts,
             HostCluster.Settings options)
             throws IOException {
@@ -130,13 +134,20 @@ final class Injector implements AutoCloseable {
         this.members = List.copyOf(members);
         this.controlled = hosts.stream().allMatch(host -> host.instruments().hasLibrary());
         this.smallVolumes = hosts.stream().allMatch(host -> host.instruments().hasSmallVolume());
-        this.administrable = options.system() instanceof ProtocolSystem;
+        AdminClient admin = new AdminClient(all.addresses(NodeHost::client), options.credentials());
+        Map<String, String> peers = new TreeMap<>();
+        hosts.forEach(host -> peers.put(host.node(), host.address() + ":" + Placement.PEER_PORT));
+        this.operator =
+                options.system() instanceof ProtocolSystem
+                        ? Suppliers.ofInstance(
+                                new ProtocolOperator(admin, peers, members, statuses))
+                        : clientOperator;
         this.eavesdropper = options.equipment().eavesdropper();
         this.cuts = new Cuts(hosts, all.workers());
         this.obstacles = new Obstacles(all, options.system(), operator, eavesdropper);
         this.shaping = new Shaping(hosts, all.workers());
         this.packetQueues = new PacketQueues(hosts, all.workers());
-        this.operations = new Operations(operator, statuses, new Returns());
+        this.operations = new Operations(operator, this.members, statuses, new Returns());
         this.statuses = statuses;
         this.lastWords = all::whatItSaid;
         this.damagedLogs =
@@ -145,15 +156,7 @@ final class Injector implements AutoCloseable {
                                 controlled
                                         ? statuses.isRepaired(name, STATUS_MILLIS)
                                         : node(name).files.isIntact());
-        Map<String, String> peers = new TreeMap<>();
-        hosts.forEach(host -> peers.put(host.node(), host.address() + ":" + Placement.PEER_PORT));
-        this.administration =
-                new Administration(
-                        all.addresses(NodeHost::client),
-                        options.credentials(),
-                        peers,
-                        members,
-                        statuses);
+        this.administration = new Administration(admin, statuses);
         for (NodeHost host : hosts) {
             NodeProcess process =
                     new NodeProcess(
@@ -209,11 +212,6 @@ final class Injector implements AutoCloseable {
                             n -> n.process.losePower(id, n.host.instruments().power().get()));
             case FaultAction.OfSyncs syncs when !controlled ->
                     onEach(syncs.nodes(), n -> n.launched.inject(id, syncs));
-            case FaultAction.RemoveVoter(String name) when !administrable -> removeMember(id, name);
-            case FaultAction.ReplaceVoter(String name) when !administrable ->
-                    removeMember(id, name);
-            case FaultAction.TransferLeadership(String to) when !administrable ->
-                    requests.submit(() -> operations.transfer(to));
             case FaultAction.AdminRequest request -> requests.submit(() -> ask(id, request));
             case FaultAction.CutFile _, FaultAction.OldFile _ ->
                     throw new IllegalStateException(FaultAction.ONLY_OTHER_STORES);
@@ -235,12 +233,16 @@ final class Injector implements AutoCloseable {
             case FaultAction.MemoryLimit(var names, long headroom) ->
                     onEach(names, n -> n.quotas().limitMemory(id, headroom));
             case FaultAction.AddVoter(String name) ->
-                    requests.submit(() -> administration.grow(id, name));
+                    requests.submit(() -> operations.add(id, name));
             case FaultAction.RemoveVoter(String name) ->
                     requests.submit(() -> removeVoter(id, name));
             case FaultAction.ReplaceVoter(String name) -> replace(id, name);
-            case FaultAction.RaftCommand command ->
-                    requests.submit(() -> administration.command(command));
+            case FaultAction.TransferLeadership(String to) ->
+                    requests.submit(() -> operations.transfer(to));
+            case FaultAction.TakeSnapshot(var names) ->
+                    requests.submit(() -> administration.snapshots(names));
+            case FaultAction.StartElection(String name) ->
+                    requests.submit(() -> administration.election(name));
         };
     }
 
@@ -301,8 +303,7 @@ final class Injector implements AutoCloseable {
                     request.nodesThatLeave().isEmpty()
                             ? CompletableFuture.completedFuture(NOTHING_LEFT)
                             : requests.submit(() -> operations.restore(id));
-            case FaultAction.Membership _ when !administrable ->
-                    requests.submit(() -> operations.restore(id));
+
             case FaultAction.LogDamage damage ->
                     healOnEach(
                             damage.nodes(),
@@ -330,20 +331,9 @@ final class Injector implements AutoCloseable {
                                                         n.process.startIfEnded("is healed")))
                                         : outcome;
                             });
-            case FaultAction.AddVoter(String name) ->
-                    requests.submit(() -> administration.ungrow(id, name));
-            case FaultAction.RemoveVoter(String name) ->
-                    requests.submit(
-                            () ->
-                                    administration.hasRemoved(id)
-                                            ? administration.restoreVoter(id, name)
-                                            : notDone(name));
-            case FaultAction.ReplaceVoter(String name) ->
-                    requests.submit(
-                            () ->
-                                    administration.hasRemoved(id)
-                                            ? administration.restoreVoter(id, name)
-                                            : notDone(name));
+            case FaultAction.AddVoter _ -> requests.submit(() -> operations.undoAddition(id));
+            case FaultAction.RemoveVoter _, FaultAction.ReplaceVoter _ ->
+                    requests.submit(() -> operations.restore(id));
             case FaultAction.RaftCommand ignored -> CompletableFuture.completedFuture(NOTHING_LEFT);
         };
     }
@@ -361,8 +351,8 @@ final class Injector implements AutoCloseable {
             case FaultAction.FailedSync(var names) -> names;
             case FaultAction.MemoryLimit(var names, long headroom) -> names;
             case FaultAction.ReplaceVoter(String name) -> List.of(name);
-            case FaultAction.RemoveVoter(String name) when !administrable -> List.of(name);
-            case FaultAction.AdminRequest request -> request.nodesThatLeave();
+            case FaultAction.RemoveVoter _, FaultAction.AdminRequest _ ->
+                    operator.get().mayEndWhenRemoved() ? action.nodesThatLeave() : List.of();
             default -> List.of();
         };
     }
@@ -417,10 +407,6 @@ final class Injector implements AutoCloseable {
 
     public List<Exit> exits() {
         return nodes.values().stream().flatMap(node -> node.process.exits().stream()).toList();
-    }
-
-    private static FaultOutcome notDone(String name) {
-        return Findings.of(Status.SKIPPED, name + " was not removed by this fault");
     }
 
     /** Returns every kind of fault that is impossible on these hosts, and the reason. */
@@ -547,21 +533,13 @@ final class Injector implements AutoCloseable {
         return node.files.heal(id);
     }
 
-    private CompletableFuture<FaultOutcome> removeMember(long id, String name) {
-        List<String> left = members.stream().filter(one -> !one.equals(name)).toList();
-        return requests.submit(
-                () -> damagedLogs.allow(left) ? operations.remove(id, name) : tooManyDamaged(name));
-    }
-
     private FaultOutcome ask(long id, FaultAction.AdminRequest request) {
-        List<String> left =
-                members.stream().filter(one -> !request.nodesThatLeave().contains(one)).toList();
-        return damagedLogs.allow(left)
+        return request.nodesThatLeave().stream().allMatch(this::mayLeave)
                 ? operations.ask(id, request)
                 : tooManyDamaged(request.node());
     }
 
-    /** Prepares and starts a node of another store that becomes a member again. */
+    /** Prepares and starts a node that becomes a member again. */
     private final class Returns implements Operations.Returns {
         @Override
         public FaultOutcome empty(long fault, String name) {
@@ -582,11 +560,17 @@ final class Injector implements AutoCloseable {
     }
 
     private FaultOutcome removeVoter(long id, String name) {
-        boolean allowed =
-                configurations().stream()
+        return mayLeave(name) ? operations.remove(id, name) : tooManyDamaged(name);
+    }
+
+    /**
+     * Asks the nodes only if a log is damaged, because that would spoil the timing of an outline.
+     */
+    private boolean mayLeave(String name) {
+        return damagedLogs.isEmpty()
+                || configurations().stream()
                         .map(voters -> voters.stream().filter(one -> !one.equals(name)).toList())
                         .allMatch(damagedLogs::allow);
-        return allowed ? administration.removeVoter(id, name) : tooManyDamaged(name);
     }
 
     private Node node(String name) {
@@ -625,13 +609,14 @@ final class Injector implements AutoCloseable {
 
     /**
      * Removes the voter, stops it, deletes its data, and starts it again. Healing adds it as a new
-     * member.
+     * member. A node that always rejoins empty loses its data only then.
      */
     private CompletableFuture<FaultOutcome> replace(long id, String name) {
         return requests.submit(() -> removeVoter(id, name))
                 .thenCompose(
                         removed ->
                                 removed.status() != Status.INSTALLED
+                                                || operator.get().rejoinsEmpty()
                                         ? CompletableFuture.completedFuture(removed)
                                         : onEach(
                                                         List.of(name),
@@ -759,7 +744,6 @@ final class Injector implements AutoCloseable {
         var _ =
                 requests.submit(
                                 () -> {
-                                    administration.restoreAll();
                                     operations.restoreAll();
                                     return NOTHING_LEFT;
                                 })

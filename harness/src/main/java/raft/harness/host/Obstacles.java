@@ -64,10 +64,7 @@ final class Obstacles {
             case FaultAction.Membership _, FaultAction.RaftCommand _
                     when !(system instanceof ProtocolSystem) ->
                     toOperator(action);
-            case FaultAction.AdminRequest request ->
-                    system instanceof ProtocolSystem
-                            ? FaultAction.AdminRequest.ONLY_OPERATORS
-                            : toOperator(withSameNeeds(request));
+            case FaultAction.AdminRequest request -> toOperator(withSameNeeds(request));
             case FaultAction.AddVoter(String name)
                     when hosts.stream().noneMatch(host -> host.node().equals(name)) ->
                     "there is no pod for " + name + "; only a spare or removed node can be added";
@@ -112,7 +109,10 @@ final class Obstacles {
 
     private String toOperator(FaultAction action) {
         Operator told = operator.get();
-        String lacks = "the client of " + system.name() + " cannot ";
+        String lacks =
+                system instanceof ProtocolSystem
+                        ? "the nodes' status has no \"configuration\", so the lab cannot "
+                        : "the client of " + system.name() + " cannot ";
         return switch (action) {
             case FaultAction.TransferLeadership _ ->
                     told.transfersLeadership() ? "" : lacks + "transfer leadership";

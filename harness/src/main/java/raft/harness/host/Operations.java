@@ -1,10 +1,13 @@
 package raft.harness.host;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.cluster.NodeStatus;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultOutcome.Status;
 import raft.harness.faults.Findings;
+import raft.harness.protocol.ImpossibleRequestException;
 import raft.harness.protocol.StatusProbe;
 import raft.harness.system.Operator;
 
@@ -14,14 +17,17 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Changes the members and the leader of another store through its {@link Operator}, and proves each
+ * Changes the members and the leader of real nodes through their {@link Operator}, and proves each
  * change. Call this class from one {@link Lane}.
  */
 final class Operations {
@@ -66,7 +72,13 @@ final class Operations {
     private final Supplier<Operator> operator;
     private final StatusProbe statuses;
     private final Returns returns;
-    private final Map<String, Absence> absences = new ConcurrentSkipListMap<>();
+    private final List<String> founders;
+
+    /** The removed nodes, by fault. */
+    private final Map<Long, Absence> absences = new ConcurrentSkipListMap<>();
+
+    /** The nodes that {@link #add} has added, by fault. */
+    private final Map<Long, String> additions = new TreeMap<>();
 
     /** The changes of members that were asked for, and may have no answer yet. */
     private final List<CompletableFuture<Void>> openChanges = new ArrayList<>();
@@ -74,13 +86,24 @@ final class Operations {
     private List<String> members = List.of();
     private String problem = "";
 
+    /** What it means that the last {@link #repeat} has failed. */
+    private Status failure = Status.INDETERMINATE;
+
     /** The proofs for members that returned only at a {@link #retry}, by fault. */
     private final Map<Long, FaultOutcome> lateReturns = new HashMap<>();
 
     private final AtomicBoolean isRetryQueued = new AtomicBoolean();
     private int turn;
 
-    Operations(Supplier<Operator> operator, StatusProbe statuses, Returns returns) {
+    /**
+     * @param founders the initial members
+     */
+    Operations(
+            Supplier<Operator> operator,
+            List<String> founders,
+            StatusProbe statuses,
+            Returns returns) {
+        this.founders = founders;
         this.operator = operator;
         this.statuses = statuses;
         this.returns = returns;
@@ -102,7 +125,7 @@ final class Operations {
                             return false;
                         });
         return !leads
-                ? Findings.of(Status.INDETERMINATE, to + " does not lead" + problem)
+                ? Findings.of(failure, to + " does not lead" + problem)
                 : from[0].isEmpty()
                         ? Findings.of(Status.INDETERMINATE, to + " led before it was asked to")
                         : Findings.of(
@@ -118,15 +141,15 @@ final class Operations {
                 var _ = send(request);
             }
             case REMOVE -> {
-                String obstacle = whyNotRemoved(node);
+                String obstacle = whyNotRemoved(away -> away.node.equals(node));
                 if (!obstacle.isEmpty()) {
                     return Findings.of(Status.SKIPPED, obstacle);
                 }
-                absences.put(node, new Absence(fault, node, false));
+                absences.put(fault, new Absence(fault, node, false));
                 openChanges.add(send(request));
             }
             case ADD -> {
-                Absence away = absences.get(node);
+                Absence away = absenceOf(node);
                 if (away == null || !away.isAwaited) {
                     return Findings.of(Status.SKIPPED, node + " is not known to be removed");
                 }
@@ -157,41 +180,126 @@ final class Operations {
                 work, Thread.ofPlatform().daemon().name("admin-request")::start);
     }
 
-    private String whyNotRemoved(String node) {
+    private @Nullable Absence absenceOf(String node) {
         return absences.values().stream()
-                .filter(away -> away.isOverdue || away.node.equals(node))
+                .filter(away -> away.node.equals(node))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private String whyNotRemoved(Predicate<Absence> isInTheWay) {
+        return absences.values().stream()
+                .filter(away -> away.isOverdue || isInTheWay.test(away))
                 .map(away -> away.node + " is still removed")
                 .findFirst()
                 .orElse("");
     }
 
     FaultOutcome remove(long fault, String node) {
-        String obstacle = whyNotRemoved(node);
+        // Another fault, or the user of the shell, may have added a removed node again.
+        String obstacle =
+                whyNotRemoved(
+                        away -> away.node.equals(node) && (!away.isAwaited || away.isPrepared));
         if (!obstacle.isEmpty()) {
             return Findings.of(Status.SKIPPED, obstacle);
         }
-        if (!repeat(node, via -> isMember(via, node), true)) {
+        // A node that answers may not know yet that this member has returned.
+        boolean mustBeMember = founders.contains(node) && absenceOf(node) == null;
+        if (!repeat(node, via -> isMember(via, node) || !mustBeMember, true)
+                || !members.contains(node)) {
             return Findings.of(Status.SKIPPED, node + " is not known to be a member" + problem);
         }
-        List<String> before = members;
-        if (before.size() < 2) {
-            return Findings.of(Status.SKIPPED, node + " is the last member");
+        String reason = operator.get().whyItMustStay(node, members);
+        if (!reason.isEmpty()) {
+            return Findings.of(Status.SKIPPED, reason);
         }
-        absences.put(node, new Absence(fault, node, true));
-        boolean gone =
-                repeat(
+        FaultOutcome outcome = takeOut(node);
+        // A removal that was not seen may still happen.
+        if (outcome.status() != Status.SKIPPED) {
+            absences.put(fault, new Absence(fault, node, true));
+        }
+        return outcome;
+    }
+
+    /** Adds a spare node, or a member that another fault has removed. */
+    FaultOutcome add(long fault, String node) {
+        if (!readMembers(node)) {
+            return unknownMembers();
+        }
+        if (members.contains(node)) {
+            return Findings.of(Status.SKIPPED, node + " is already one of the members " + members);
+        }
+        FaultOutcome outcome = putIn(node);
+        if (outcome.status() != Status.SKIPPED) {
+            additions.put(fault, node);
+        }
+        return outcome;
+    }
+
+    /** Removes the node that this fault added, unless it would be a member without the fault. */
+    FaultOutcome undoAddition(long fault) {
+        String node = additions.get(fault);
+        if (node == null) {
+            return Findings.of(Status.SKIPPED, "this fault added no member");
+        }
+        if (founders.contains(node) && absenceOf(node) == null) {
+            return Findings.of(Status.INSTALLED, node + " stays, because its removal is healed");
+        }
+        return readMembers(node) ? takeOut(node) : unknownMembers();
+    }
+
+    private FaultOutcome takeOut(String node) {
+        return change(
+                node,
+                via -> {
+                    if (isMember(via, node)) {
+                        operator.get().remove(via, node);
+                    }
+                    return !isMember(via, node);
+                });
+    }
+
+    private FaultOutcome putIn(String node) {
+        FaultOutcome added =
+                change(
                         node,
                         via -> {
-                            if (isMember(via, node)) {
-                                operator.get().remove(via, node);
+                            if (!isMember(via, node)) {
+                                operator.get().add(via, node);
                             }
-                            return !isMember(via, node);
-                        },
-                        true);
+                            return isMember(via, node);
+                        });
+        // A node that may have ended is started only after this.
+        return added.status() != Status.INSTALLED
+                        || operator.get().mayEndWhenRemoved()
+                        || repeat("", via -> hasHeard(via, node))
+                ? added
+                : Findings.of(
+                        Status.INDETERMINATE,
+                        node + " does not know that it is one of the members " + members);
+    }
 
+    /** If the nodes report their voters, a new member must report itself as one. */
+    private boolean hasHeard(String via, String node) {
+        return statuses.askNow(via, STATUS_MILLIS).voters().isEmpty()
+                || statuses.askNow(node, STATUS_MILLIS).voters().contains(node);
+    }
+
+    private FaultOutcome change(String node, Attempt attempt) {
+        List<String> before = members;
+        boolean isDone = repeat(node, attempt, true);
         return Findings.of(
-                gone ? Status.INSTALLED : Status.INDETERMINATE,
-                "the members are " + members + ", previously " + before + (gone ? "" : problem));
+                isDone ? Status.INSTALLED : failure,
+                "the members are " + members + ", previously " + before + (isDone ? "" : problem));
+    }
+
+    /** Returns whether {@link #members} is current, before a change that concerns this node. */
+    private boolean readMembers(String node) {
+        return repeat(node, via -> isMember(via, node) || !members.isEmpty(), true);
+    }
+
+    private FaultOutcome unknownMembers() {
+        return Findings.of(failure, "the members are unknown" + problem);
     }
 
     /**
@@ -199,11 +307,7 @@ final class Operations {
      * may try again.
      */
     FaultOutcome restore(long fault) {
-        Absence away =
-                absences.values().stream()
-                        .filter(one -> one.fault == fault)
-                        .findFirst()
-                        .orElse(null);
+        Absence away = absences.get(fault);
         if (away == null) {
             return lateReturns.getOrDefault(
                     fault, Findings.of(Status.SKIPPED, "this fault removed no member"));
@@ -213,7 +317,7 @@ final class Operations {
         FaultOutcome outcome = bringBack(away);
         away.isOverdue = outcome.status() != Status.INSTALLED;
         if (!away.isOverdue) {
-            absences.remove(away.node);
+            absences.remove(fault);
         }
         return outcome;
     }
@@ -247,18 +351,15 @@ final class Operations {
     /** A node loses its files only if the present leader says that it is no member. */
     private FaultOutcome prepare(Absence away) {
         String node = away.node;
-        if (!away.isPrepared
-                && !repeat(node, via -> isMember(via, node) || !members.isEmpty(), true)) {
-            return Findings.of(Status.INDETERMINATE, "the members are unknown" + problem);
+        if (!away.isPrepared && !readMembers(node)) {
+            return unknownMembers();
         }
         if (away.isPrepared || members.contains(node)) {
             return Findings.of(Status.INSTALLED, "the members are " + members);
         }
         Operator store = operator.get();
         FaultOutcome outcome =
-                store.rejoinsEmpty()
-                        ? returns.empty(away.fault, node)
-                        : returns.start(away.fault, node);
+                store.rejoinsEmpty() ? returns.empty(away.fault, node) : restart(away);
         if (outcome.status() == Status.INSTALLED
                 && store.rejoinsEmpty()
                 && store.rejoinsRunning()) {
@@ -269,36 +370,37 @@ final class Operations {
     }
 
     private FaultOutcome bringBack(Absence away) {
-        String node = away.node;
-        FaultOutcome prepared = prepare(away);
-        if (prepared.status() != Status.INSTALLED) {
-            return prepared;
+        FaultOutcome outcome = prepare(away);
+        if (outcome.status() == Status.INSTALLED && away.isPrepared) {
+            outcome = putIn(away.node);
         }
-        boolean added =
-                !away.isPrepared
-                        || repeat(
-                                node,
-                                via -> {
-                                    if (!isMember(via, node)) {
-                                        operator.get().add(via, node);
-                                    }
-                                    return isMember(via, node);
-                                },
-                                true);
-        if (!added) {
-            return Findings.of(Status.INDETERMINATE, "the members are " + members + problem);
-        }
-        return Findings.all(
-                List.of(
-                        Findings.of(Status.INSTALLED, "the members are " + members),
-                        returns.start(away.fault, node)));
+        return outcome.status() == Status.INSTALLED
+                ? Findings.all(List.of(outcome, restart(away)))
+                : outcome;
     }
 
-    /** Leaves out the removals that were only asked for, because they may not be committed. */
+    /** A node that had no reason to end stays down, so that its crash shows. */
+    private FaultOutcome restart(Absence away) {
+        return operator.get().mayEndWhenRemoved() || operator.get().rejoinsEmpty()
+                ? returns.start(away.fault, away.node)
+                : Findings.of(Status.INSTALLED);
+    }
+
+    /**
+     * Restores the initial members; the next call tries again what has failed. It leaves out the
+     * removals that were only asked for, because they may not be committed.
+     */
     void restoreAll() {
+        absences.values().removeIf(away -> !founders.contains(away.node));
+        additions.values().removeIf(founders::contains);
         for (Absence away : absences.values()) {
             if (away.isAwaited) {
                 var _ = restore(away.fault);
+            }
+        }
+        for (String spare : new TreeSet<>(additions.values())) {
+            if (takeOut(spare).status() == Status.INSTALLED) {
+                additions.values().removeIf(spare::equals);
             }
         }
     }
@@ -327,6 +429,7 @@ final class Operations {
     private boolean repeat(String except, Attempt attempt, boolean mayLead) {
         long deadline = System.nanoTime() + EFFECT_NANOS;
         problem = "";
+        failure = Status.INDETERMINATE;
         int attemptCount = 0;
         while (System.nanoTime() - deadline < 0 && !Thread.currentThread().isInterrupted()) {
             boolean isItsTurn = mayLead && attemptCount++ % 2 == 1;
@@ -348,6 +451,10 @@ final class Operations {
                                         .node())) {
                     return true;
                 }
+            } catch (ImpossibleRequestException e) {
+                problem = "; " + e.getMessage();
+                failure = Status.SKIPPED;
+                return false;
             } catch (IOException e) {
                 problem = "; the last error: " + e.getMessage();
             }

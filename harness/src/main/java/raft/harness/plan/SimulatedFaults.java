@@ -37,7 +37,7 @@ public final class SimulatedFaults {
                     "simulated nodes share the memory of one process";
             case FaultAction.Membership ignored -> "";
             case FaultAction.RaftCommand ignored -> "";
-            case FaultAction.AdminRequest _ -> FaultAction.AdminRequest.ONLY_OPERATORS;
+            case FaultAction.AdminRequest _ -> "";
         };
     }
 

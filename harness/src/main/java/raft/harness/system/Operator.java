@@ -35,6 +35,16 @@ public interface Operator {
         return false;
     }
 
+    /** Whether a node may exit because it was removed. Otherwise such an exit is a crash. */
+    default boolean mayEndWhenRemoved() {
+        return true;
+    }
+
+    /** Returns why the lab must not remove one of these members, or "" if it may. */
+    default String whyItMustStay(String node, List<String> members) {
+        return members.size() < 2 ? node + " is the last member" : "";
+    }
+
     /** Returns the members as the node {@code via} knows them. */
     default List<String> members(String via) throws IOException {
         throw new IOException("not supported");

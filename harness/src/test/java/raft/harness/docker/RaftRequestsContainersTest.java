@@ -142,6 +142,23 @@ final class RaftRequestsContainersTest {
     }
 
     @Test
+    void removalThatIsOnlyAskedForHappensAndIsHealed() throws Exception {
+        String follower = follower();
+        Injected asked =
+                cluster.inject(
+                        new FaultAction.AdminRequest(
+                                FaultAction.AdminRequest.Change.REMOVE, leader().node(), follower));
+        assertProven(asked.outcome());
+        long deadline = System.nanoTime() + 15_000_000_000L;
+        while (voters().contains(follower) && System.nanoTime() < deadline) {
+            Thread.sleep(50);
+        }
+        assertThat(voters()).doesNotContain(follower);
+        assertProven(cluster.heal(asked));
+        assertThat(status(follower).voters()).contains(follower);
+    }
+
+    @Test
     void memberIsAddedAgainOnceAMajorityRuns() throws Exception {
         String out = follower();
         Injected shrunk = cluster.inject(new FaultAction.RemoveVoter(out));

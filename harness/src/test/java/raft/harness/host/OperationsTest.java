@@ -96,7 +96,7 @@ final class OperationsTest {
         var unused = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
         statuses = new StatusProbe(system, Map.of("n1", unused, "n2", unused, "n3", unused), null);
         Store store = new Store();
-        operations = new Operations(() -> store, statuses, store);
+        operations = new Operations(() -> store, List.copyOf(members), statuses, store);
     }
 
     @AfterEach
@@ -161,5 +161,29 @@ final class OperationsTest {
 
         assertThat(operations.restore(1).status()).isEqualTo(Status.INSTALLED);
         assertThat(deeds).containsExactly("start");
+    }
+
+    @Test
+    void healingASkippedAdditionRemovesNobody() {
+        assertThat(operations.add(1, "n2").status()).isEqualTo(Status.SKIPPED);
+        assertThat(operations.undoAddition(1).status()).isEqualTo(Status.SKIPPED);
+        assertThat(members).contains("n2");
+    }
+
+    @Test
+    void theInitialMembersReturnAfterChangesThatWereNeverHealed() {
+        assertThat(
+                        List.of(
+                                operations.add(1, "n4"),
+                                operations.remove(2, "n3"),
+                                operations.add(3, "n3"),
+                                operations.remove(4, "n3")))
+                .map(FaultOutcome::status)
+                .containsOnly(Status.INSTALLED);
+        assertThat(members).containsExactly("n1", "n2", "n4");
+
+        operations.restoreAll();
+
+        assertThat(members).containsExactly("n1", "n2", "n3");
     }
 }

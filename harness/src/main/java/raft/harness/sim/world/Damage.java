@@ -111,6 +111,11 @@ final class Damage {
                 .collect(Collectors.toSet());
     }
 
+    /** Returns whether every log is intact or repaired. */
+    boolean isEmpty() {
+        return damagedLogs.isEmpty();
+    }
+
     /** Returns whether these nodes may become the voters. A majority must have an intact log. */
     boolean allowsVoters(List<NodeId> voters) {
         return damagedLogs.allow(voters.stream().map(NodeId::name).toList());

@@ -2,22 +2,26 @@ package raft.harness.sim.world;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.client.Reply;
 import raft.client.Request;
 import raft.core.Configuration;
 import raft.core.Effect.RoleName;
 import raft.core.NodeId;
 import raft.harness.cluster.Completion;
 import raft.harness.coverage.Sometimes;
+import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.DamagedLogs;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultOutcome.Status;
-import raft.harness.protocol.Administration;
+import raft.harness.protocol.ProtocolOperator;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
@@ -73,6 +77,13 @@ final class SimAdministration {
      */
     void turn(SimFaults.Change change, LongConsumer again) {
         FaultAction action = change.fault().action();
+        if (action instanceof FaultAction.AdminRequest request
+                && change.injected()
+                && change.step() > 0) {
+            // The result is reported already. This is the second half of an addition.
+            send(request, new Request.Admin.Promote(request.node()), _ -> {});
+            return;
+        }
         if (change.step() == 0 && change.injected()) {
             begun.put(
                     change.fault().id(),
@@ -89,6 +100,10 @@ final class SimAdministration {
         FaultOutcome outcome =
                 switch (action) {
                     case FaultAction.Membership membership -> membership(change, membership, start);
+                    case FaultAction.AdminRequest request ->
+                            change.injected()
+                                    ? ask(change, request, start, again)
+                                    : endRequest(change, request, start);
                     case FaultAction.RaftCommand command ->
                             change.injected()
                                     ? command(change, command, start)
@@ -190,8 +205,8 @@ final class SimAdministration {
                             .filter(one -> !world.nodeNamed(one).claimed)
                             .filter(one -> one.equals(name) || !world.nodeNamed(one).hasLostDisk())
                             .toList();
-            String whyNot = Administration.whyItMustStay(name, staying, world.nodes());
-            if (whyNot != null) {
+            String whyNot = ProtocolOperator.whyItMustStay(name, staying, world.nodes());
+            if (!whyNot.isEmpty()) {
                 return outcome(Status.SKIPPED, whyNot);
             }
             node.claimed = true;
@@ -336,6 +351,66 @@ final class SimAdministration {
                 : outcome(
                         Status.INDETERMINATE,
                         words + " within " + LOOKS_MAX * LOOK_NANOS / 1_000_000_000 + " s");
+    }
+
+    // ---- Requests whose result the plan does not wait for ----
+
+    private FaultOutcome ask(
+            SimFaults.Change change,
+            FaultAction.AdminRequest request,
+            Begun start,
+            LongConsumer again) {
+        String name = request.node();
+        SimNode node = world.nodeNamed(name);
+        switch (request.change()) {
+            case TRANSFER ->
+                    world.nodeNamed(request.via())
+                            .operate(new Request.Admin.TransferLeadership(name));
+            case REMOVE -> {
+                if (node.claimed) {
+                    return outcome(Status.SKIPPED, "another fault is adding or removing " + name);
+                }
+                if (!world.damage.isEmpty()) {
+                    return outcome(Status.SKIPPED, name + " was skipped: " + DamagedLogs.TOO_MANY);
+                }
+                node.claimed = true;
+                begun.put(change.fault().id(), start.changed(node));
+                send(request, new Request.Admin.Remove(name), _ -> {});
+            }
+            case ADD -> {
+                if (!node.claimed
+                        || node.hasLostDisk()
+                        || world.watch.members().contains(node.id)) {
+                    return outcome(Status.SKIPPED, name + " is not known to be removed");
+                }
+                String address = SimPeers.addressOf(node.id).toString();
+                send(request, new Request.Admin.AddLearner(name, address), _ -> again.accept(0));
+            }
+        }
+        return outcome(Status.INSTALLED, "the client was told to " + request);
+    }
+
+    private void send(
+            FaultAction.AdminRequest request, Request.Admin change, Consumer<Reply> client) {
+        SimNode via = world.nodeNamed(request.via());
+        if (via.life != null) {
+            world.changeMembers(via, via.life.raft.configuration(), change, client);
+        }
+    }
+
+    /** Adds the node of a removal again, once that removal is committed or lost. */
+    private @Nullable FaultOutcome endRequest(
+            SimFaults.Change change, FaultAction.AdminRequest request, Begun start) {
+        if (request.nodesThatLeave().isEmpty()) {
+            return outcome(Status.INSTALLED, "nothing to heal");
+        }
+        SimNode node = start.node;
+        if (node != null && change.step() == 0 && !world.watch.members().isVoter(node.id)) {
+            world.census.coverage().goals().add(CoverageGoal.MEMBER_REMOVED, 1);
+        }
+        return node != null && isChanging()
+                ? late(change, "a change of the members was not decided")
+                : growAgain(change, start);
     }
 
     // ---- Raft's own commands ----

@@ -2,6 +2,8 @@ package raft.harness.sim.world;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.base.Bytes;
+import raft.client.Reply;
 import raft.client.Request;
 import raft.core.Configuration;
 import raft.core.Effect;
@@ -38,6 +40,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
@@ -682,6 +685,12 @@ public final class SimCluster implements Steppable {
      * Asks the leader for a membership change, unless too few voters would then have an intact log.
      */
     void changeMembers(SimNode leader, Configuration now, Request.Admin change) {
+        changeMembers(leader, now, change, _ -> {});
+    }
+
+    /** The same, with a client that gets the answer. */
+    void changeMembers(
+            SimNode leader, Configuration now, Request.Admin change, Consumer<Reply> client) {
         List<NodeId> voters = new ArrayList<>(now.voters());
         switch (change) {
             case Request.Admin.Promote(String name) -> voters.add(new NodeId(name));
@@ -689,7 +698,7 @@ public final class SimCluster implements Steppable {
             default -> {}
         }
         if (damage.allowsVoters(voters)) {
-            leader.operate(change);
+            leader.ask(change, Bytes.EMPTY, client);
             upkeep.changeBegins(leader, change);
         }
     }

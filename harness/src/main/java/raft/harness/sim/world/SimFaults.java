@@ -101,6 +101,7 @@ final class SimFaults {
             return;
         }
         if (fault.action() instanceof FaultAction.Membership
+                || fault.action() instanceof FaultAction.AdminRequest
                 || fault.action() instanceof FaultAction.RaftCommand) {
             administration.turn(change, nanos -> again(change, nanos, change.step + 1));
             return;

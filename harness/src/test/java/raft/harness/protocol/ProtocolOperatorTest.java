@@ -1,6 +1,8 @@
 package raft.harness.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.sun.net.httpserver.HttpServer;
 
@@ -10,7 +12,6 @@ import raft.base.Refusal;
 import raft.client.Reply;
 import raft.client.Request;
 import raft.harness.cluster.NodeStatus;
-import raft.harness.faults.FaultOutcome.Status;
 import raft.harness.protocol.ScriptedNode.Step;
 
 import java.io.IOException;
@@ -20,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-final class AdministrationTest {
+final class ProtocolOperatorTest {
     private static NodeStatus node(String name, String role, long term, String... voters) {
         return new NodeStatus(name, true, role, term, null, 9, 9, 9, List.of(voters), null, "{}");
     }
@@ -28,7 +29,7 @@ final class AdministrationTest {
     @Test
     void votersAreThoseOfTheLeaderWhomAMajorityFollows() {
         assertThat(
-                        Administration.committedVoters(
+                        ProtocolOperator.committedVoters(
                                 List.of(
                                         node("n1", "leader", 4, "n1", "n2", "n3"),
                                         node("n2", "leader", 7, "n2", "n3", "n4"),
@@ -40,7 +41,7 @@ final class AdministrationTest {
     @Test
     void deposedLeaderIsNotBelievedWhileItsSuccessorIsDown() {
         assertThat(
-                        Administration.committedVoters(
+                        ProtocolOperator.committedVoters(
                                 List.of(
                                         node("n1", "leader", 4, "n1", "n2", "n3"),
                                         NodeStatus.unreachable("n2"),
@@ -51,7 +52,7 @@ final class AdministrationTest {
     @Test
     void onlyVotersCountTowardsTheMajority() {
         assertThat(
-                        Administration.committedVoters(
+                        ProtocolOperator.committedVoters(
                                 List.of(
                                         node("n1", "leader", 4, "n1", "n2", "n3"),
                                         node("n4", "follower", 4, "n1", "n2", "n3"),
@@ -62,33 +63,37 @@ final class AdministrationTest {
     @Test
     void votersAreUnknownWithoutALeaderOrDuringAChange() {
         assertThat(
-                        Administration.committedVoters(
+                        ProtocolOperator.committedVoters(
                                 List.of(node("n1", "follower", 4, "n1", "n2", "n3"))))
                 .isEmpty();
         assertThat(
-                        Administration.committedVoters(
+                        ProtocolOperator.committedVoters(
                                 List.of(node("n1", "leader", 4), node("n2", "follower", 4))))
                 .isEmpty();
     }
 
     @Test
-    void votersThatCouldNotBeRestoredAreRestoredAgain() throws IOException {
+    void anUnsupportedRequestIsImpossible() throws IOException {
         withLeaderThatRefuses(
-                (administration, leader) -> {
-                    administration.grow(1, "n3");
-                    administration.restoreAll();
-                    leader.received.clear();
-                    administration.restoreAll();
-                    assertThat(leader.received).containsExactly(new Request.Admin.Remove("n2"));
+                (operator, leader) -> {
+                    assertThatThrownBy(() -> operator.add("n2", "n3"))
+                            .isInstanceOf(ImpossibleRequestException.class);
+                    assertThatThrownBy(() -> operator.remove("n2", "n3"))
+                            .isInstanceOf(ImpossibleRequestException.class);
+                    assertThat(leader.received)
+                            .containsExactly(
+                                    new Request.Admin.AddLearner("n3", "n3:1"),
+                                    new Request.Admin.Remove("n3"));
                 });
     }
 
     @Test
-    void healingASkippedGrowthRemovesNoVoter() throws IOException {
+    void votersComeFromTheStatusWithoutARequest() throws IOException {
         withLeaderThatRefuses(
-                (administration, leader) -> {
-                    assertThat(administration.grow(1, "n2").status()).isEqualTo(Status.SKIPPED);
-                    assertThat(administration.ungrow(1, "n2").status()).isEqualTo(Status.SKIPPED);
+                (operator, leader) -> {
+                    assertThat(operator.changesMembers()).isTrue();
+                    assertThat(assertDoesNotThrow(() -> operator.members("n1")))
+                            .containsExactly("n2");
                     assertThat(leader.received).isEmpty();
                 });
     }
@@ -97,7 +102,7 @@ final class AdministrationTest {
      * Runs a test in which n2 has replaced the initial member n1 as the only voter. n2 refuses all
      * requests.
      */
-    private static void withLeaderThatRefuses(BiConsumer<Administration, ScriptedNode> test)
+    private static void withLeaderThatRefuses(BiConsumer<ProtocolOperator, ScriptedNode> test)
             throws IOException {
         String status =
                 """
@@ -122,14 +127,13 @@ final class AdministrationTest {
                                 ProtocolSystem.ofImage("none"),
                                 Map.of("n2", http.getAddress()),
                                 null)) {
-            var administration =
-                    new Administration(
-                            Map.of("n2", spare.address()),
-                            null,
+            var operator =
+                    new ProtocolOperator(
+                            new AdminClient(Map.of("n2", spare.address()), null),
                             Map.of("n3", "n3:1"),
                             List.of("n1"),
                             statuses);
-            test.accept(administration, spare);
+            test.accept(operator, spare);
         } finally {
             http.stop(0);
         }
