@@ -9,6 +9,7 @@ import raft.harness.faults.Cue;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Link;
+import raft.harness.links.HeldMessages;
 import raft.harness.links.LinkFaults;
 import raft.harness.messages.MessageLog;
 import raft.harness.messages.Observer;
@@ -47,7 +48,11 @@ final class ProgramNetwork {
     private final MessageLog messages;
     private final Services services = new Services();
     private final LinkFaults links = new LinkFaults();
-    private final HeldMessages holds = new HeldMessages(links);
+
+    /** A copy of a client's request would be a second write, which Raft alone cannot prevent. */
+    private final HeldMessages<Event.Delivery> holds =
+            new HeldMessages<>(links, type -> !JsonOperations.REQUESTS.contains(type));
+
     private final Map<Link, Long> sentCounts = new HashMap<>();
     private final Deque<Runnable> stopped = new ArrayDeque<>();
 
@@ -166,7 +171,7 @@ final class ProgramNetwork {
                 passage.isLost()
                         || (!isQuiet()
                                 && Keyed.permille(Keyed.part(draw, 1), network.lossPermille()));
-        lost = lost || !holds.passes(link, delivery(to, message), now);
+        lost = lost || !holds.passes(link, delivery(to, message), message.type(), now);
         observer.travels(from, to, !lost && to.isResponsive(), now);
         if (lost) {
             record(message);
@@ -254,6 +259,7 @@ final class ProgramNetwork {
                                                     delivery.message().from(),
                                                     delivery.to().name()),
                                             delivery,
+                                            delivery.message().type(),
                                             cluster.nowNanos()));
         }
         return "all messages pass through the lab, which now applies " + fault.action();

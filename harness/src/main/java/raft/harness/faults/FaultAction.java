@@ -218,7 +218,8 @@ public sealed interface FaultAction {
      */
     record PacketHold(List<Link> links, int selection, int catchMillis) implements Packets {
         public static final String ONLY_PROGRAMS =
-                "the lab carries single messages only for --bin, and in the storms of --run";
+                "the lab carries single messages only in the simulation, for --bin, and in the"
+                        + " storms of --run";
 
         public PacketHold(List<Link> links, int selection) {
             this(links, selection, 0);

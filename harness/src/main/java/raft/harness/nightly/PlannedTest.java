@@ -57,6 +57,9 @@ record PlannedTest(
                 arguments,
                 "--search",
                 lengths.searchMillis() > 0 ? lengths.searchMillis() + "ms" : null);
+        if (lengths.searchMillis() > 0) {
+            arguments.add("--in-night");
+        }
         List<String> leftOut =
                 new ArrayList<>(plantedBug == null ? night.subject().leftOut() : List.of());
         if (lengths.testMillis() < night.timeMillis()) {

@@ -182,6 +182,10 @@ public record Scenario(
      * @param workload null to let the seed choose
      */
     public static Scenario ofSeed(long seed, long runMillis, @Nullable String workload) {
+        ScenarioGenerator storms = ScenarioGenerator.ofOwnNode(runMillis, workload);
+        if (storms.tour(seed) != null) {
+            return storms.scenario(seed);
+        }
         SimOptions drawn = SimOptions.swarm(seed);
         SimOptions options = losesPowerOnly(seed) ? drawn.testingLogs() : drawn;
         return new Scenario(

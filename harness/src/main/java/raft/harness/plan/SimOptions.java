@@ -195,6 +195,19 @@ public record SimOptions(
     }
 
     /**
+     * A cluster without random disturbances, for faults that aim at a phase. A message takes longer
+     * than the injection of a fault, and a few dozen entries cause a snapshot.
+     */
+    static SimOptions directed(long seed, int nodeCount) {
+        return defaults(seed, nodeCount)
+                .calm()
+                .withNetwork(new Network(8 * MILLI, 10 * MILLI, 0, MILLI, 0, 0))
+                .withUpkeep(
+                        new Upkeep(
+                                0, 0, 0, 0, KeyValueStore.SESSION_COUNT_MAX, 1 << 10, 1 << 10, -1));
+    }
+
+    /**
      * Picks from the seed which disturbances (such as lost messages or slow fsyncs) are on, and how
      * strong they are.
      *

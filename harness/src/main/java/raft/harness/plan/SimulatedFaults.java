@@ -3,6 +3,7 @@ package raft.harness.plan;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
+import raft.harness.plan.episodes.Episodes;
 
 import java.util.Map;
 import java.util.Set;
@@ -22,7 +23,7 @@ public final class SimulatedFaults {
         return switch (action) {
             case FaultAction.Cut ignored -> "";
             case FaultAction.Flap ignored -> "";
-            case FaultAction.PacketHold ignored -> FaultAction.PacketHold.ONLY_PROGRAMS;
+
             case FaultAction.Packets ignored -> "";
             case FaultAction.Kill ignored -> "";
             case FaultAction.Stop ignored -> "";
@@ -48,8 +49,10 @@ public final class SimulatedFaults {
 
     /** Returns the kinds for a storm of our node. */
     public static Set<FaultKind> inStorms() {
-        // This lacks the bare majority, because our node may wait for ever after some disk faults.
         Set<FaultKind> kinds = ALL.kinds();
+        kinds.addAll(Episodes.faultsInRealTime());
+        // Our node may wait for ever after some disk faults.
+        kinds.remove(FaultKind.PARTITION_BARE_MAJORITY);
         // Its timers use the monotonic clock, so a jump starts no election.
         kinds.remove(FaultKind.CLOCK_JUMP_LEADER);
         return kinds;

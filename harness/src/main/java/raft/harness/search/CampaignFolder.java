@@ -19,6 +19,7 @@ import raft.harness.os.SudoFiles;
 import raft.harness.plan.NodeChoice;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Seed;
+import raft.harness.plan.episodes.EpisodeCoverage;
 import raft.harness.report.SearchSummary;
 import raft.harness.shards.Shard;
 import raft.harness.shards.ShardFolders;
@@ -293,7 +294,9 @@ public final class CampaignFolder {
         merged.takeFindings(largest.values(), root, totals.seconds());
         List<Shard> missing = new ArrayList<>(Shard.split(shardCount));
         missing.removeAll(largest.keySet());
-        SearchResult result = new SearchResult(merged, parameters, totals, failures, missing, null);
+        SearchResult result =
+                new SearchResult(
+                        merged, parameters, totals, failures, missing, null, new EpisodeCoverage());
         String cluster =
                 first.document("campaign.json", FileFormat.SEARCH).path("cluster").asString("");
         merged.ended(result, Map.of("cluster", cluster));

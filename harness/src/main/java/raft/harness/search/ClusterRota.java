@@ -55,12 +55,9 @@ final class ClusterRota {
         }
     }
 
-    /**
-     * Returns how much of a plain cluster's storms are outlines. Episodes find the bugs of young
-     * Rafts sooner, so they come first unless the Raft has shown the features of a mature one.
-     */
-    double outlineShare(boolean hasSnapshots) {
-        return offersMembers || hasSnapshots || youth.hasPassed() ? 0.8 : 0.1;
+    /** Returns whether the Raft can change its members, or has withstood the search for a while. */
+    boolean seemsMature() {
+        return offersMembers || youth.hasPassed();
     }
 
     Shape first() {

@@ -5,9 +5,9 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.judge.FindingKind;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.SimOptions;
-import raft.harness.plan.episodes.OutlineAgenda;
+import raft.harness.plan.episodes.EpisodeAgenda;
+import raft.harness.plan.episodes.EpisodeCoverage;
 import raft.harness.plan.episodes.OutlinePosition;
-import raft.harness.plan.episodes.StormGenerator;
 import raft.harness.report.FirstWords;
 import raft.harness.report.RepeatCommand;
 import raft.harness.run.RunFolder;
@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -47,10 +48,10 @@ final class RealLoop implements SearchLoop {
     private final SearchOptions options;
     private final RunPool pool;
     private final SearchListener listener;
-    private final StormGenerator generator;
+
     private final ClusterRota rota;
-    private final OutlineAgenda agenda;
-    private final boolean keepsPosition;
+    private final EpisodeAgenda agenda;
+
     private final Parallelism parallelism;
     private final Triage triage;
     private final SearchStatistics statistics;
@@ -88,19 +89,17 @@ final class RealLoop implements SearchLoop {
         this.listener = listener;
         this.pool = new RunPool(runner, listener);
         long count = options.count > 0 ? options.share(options.count) : Integer.MAX_VALUE;
-        this.generator =
-                new StormGenerator(
-                        options.seed(0), LongStream.range(0, count).map(options::seed).iterator());
         this.rota = new ClusterRota(size);
-        OutlinePosition saved = OutlinePosition.read(options.root);
-        this.keepsPosition = saved != null;
+        OutlinePosition start =
+                Objects.requireNonNullElse(
+                        options.isOfNight ? OutlinePosition.read(options.root) : null,
+                        new OutlinePosition(options.shard.number(), options.shard.of(), Map.of()));
         this.agenda =
-                new OutlineAgenda(
+                new EpisodeAgenda(
                         options.seed(0),
-                        saved != null
-                                ? saved
-                                : new OutlinePosition(
-                                        options.shard.number(), options.shard.of(), Map.of()));
+                        LongStream.range(0, count).map(options::seed).iterator(),
+                        start,
+                        options.faults == null);
         this.statistics = new SearchStatistics(agenda);
         this.widthMax =
                 options.jobs > 0 ? options.jobs : 2 * Runtime.getRuntime().availableProcessors();
@@ -183,12 +182,12 @@ final class RealLoop implements SearchLoop {
         }
         pool.keepOnly(result.runs());
         save(result);
-        statistics.coverage.reached(generator.constellations());
+        statistics.coverage.reached(agenda.constellations());
         return result.totals();
     }
 
     private void save(ClusterResults result) throws IOException {
-        if (keepsPosition) {
+        if (options.isOfNight) {
             agenda.position().write(options.root);
         }
         for (Finding finding : result.findings()) {
@@ -253,7 +252,7 @@ final class RealLoop implements SearchLoop {
         int starts =
                 clusters.stream().allMatch(job -> job.equals(tiny)) ? 1 : StormFeed.STARTS_PER_LIFE;
         return options.plan == null
-                && generator.hasNext()
+                && agenda.hasNextStorm()
                 && budget.secondsLeft() > starts * pool.startSeconds();
     }
 
@@ -292,7 +291,7 @@ final class RealLoop implements SearchLoop {
             boolean hasRoom = taken < parallelism.width();
             boolean fitsTiny =
                     widthMax > 1
-                            && generator.stormCount() > 0
+                            && agenda.stormCount() > 0
                             && !active.isEmpty()
                             && !clusters.contains(tiny)
                             && (hasRoom
@@ -308,13 +307,7 @@ final class RealLoop implements SearchLoop {
     }
 
     private RunPool.Job start(ClusterRota.Shape shape) {
-        StormFeed feed =
-                new StormFeed(
-                        shape,
-                        options,
-                        new StormFeed.Sources(generator, agenda, rota),
-                        triage.waived(),
-                        budget);
+        StormFeed feed = new StormFeed(shape, options, agenda, rota, triage.waived(), budget);
         RunPool.Job job =
                 pool.start(
                         feed.scenario(),
@@ -387,7 +380,7 @@ final class RealLoop implements SearchLoop {
                     triage.report(
                             sure,
                             pool.startsCheaply() ? Math.min(widthMax, parallelism.width() + 2) : 1,
-                            !sure.isOfStart() && generator.stormCount() > 0);
+                            !sure.isOfStart() && agenda.stormCount() > 0);
             if (reported != null) {
                 folder.findings().add(reported.saved(1), seconds);
             }
@@ -403,7 +396,7 @@ final class RealLoop implements SearchLoop {
                 options.count > 0
                         ? ""
                         : ", " + Math.max(0, Math.round(budget.secondsLeft())) + " s left";
-        if (generator.stormCount() == 0 && !triage.isConfirming()) {
+        if (agenda.stormCount() == 0 && !triage.isConfirming()) {
             return (pool.startSeconds() == 0 ? "starting the nodes" : "measuring the nodes' timers")
                     + left;
         }
@@ -413,7 +406,7 @@ final class RealLoop implements SearchLoop {
                         .collect(Collectors.joining(" "));
         return "storm %d, %d leaders%s%s%s"
                 .formatted(
-                        generator.stormCount(),
+                        agenda.stormCount(),
                         statistics.leaderCount()
                                 + clusters.stream()
                                         .mapToLong(job -> job.handle.leaderChanges())
@@ -421,6 +414,11 @@ final class RealLoop implements SearchLoop {
                         speeds.isEmpty() ? "" : ", clusters: " + speeds,
                         triage.isConfirming() ? ", confirming" : "",
                         left);
+    }
+
+    @Override
+    public EpisodeCoverage episodes() {
+        return agenda.coverage();
     }
 
     @Override

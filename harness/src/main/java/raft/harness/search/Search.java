@@ -47,7 +47,7 @@ import java.util.TreeMap;
 public final class Search {
     static final int NODES_MAX = 9;
 
-    private static final int USUAL_COUNT = 1_000;
+    static final int USUAL_COUNT = 1_000;
     private static final Duration USUAL_BUDGET = Duration.ofMinutes(2);
     private static final Duration PLAN_BUDGET = Duration.ofSeconds(45);
     private static final Duration NO_LIMIT = Duration.ofDays(365);
@@ -145,9 +145,17 @@ public final class Search {
                             .sorted(Comparator.comparingLong(CampaignFolder.Failure::seed))
                             .toList();
             SearchResult result =
-                    new SearchResult(folder, parameters, totals, failures, List.of(), clusters);
+                    new SearchResult(
+                            folder,
+                            parameters,
+                            totals,
+                            failures,
+                            List.of(),
+                            clusters,
+                            loop.episodes());
 
             Map<String, Object> figures = new TreeMap<>(Map.of("cluster", subject.kind()));
+            figures.put("outlines", loop.episodes().playedOutlines());
             figures.putAll(clusters == null ? Map.of() : clusters.statistics().figures());
             // A second Ctrl-C may end the last phase.
             folder.ended(result, figures);

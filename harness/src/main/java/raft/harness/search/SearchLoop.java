@@ -2,6 +2,8 @@ package raft.harness.search;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.plan.episodes.EpisodeCoverage;
+
 import java.io.IOException;
 
 /**
@@ -23,6 +25,8 @@ interface SearchLoop extends AutoCloseable {
 
     /** Shrinks and saves the findings that have waited for the end. */
     default void saveFindings() throws IOException, InterruptedException {}
+
+    EpisodeCoverage episodes();
 
     default @Nullable ClusterResults clusters() {
         return null;

@@ -7,9 +7,12 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Promise;
+import raft.harness.plan.Asked;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.SimOptions;
 import raft.harness.shards.Shard;
+import raft.harness.subject.Programs;
+import raft.harness.subject.Subject;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,7 +68,10 @@ public final class SearchOptions {
      * Whether it precedes a test. It then saves only one seed of each finding, and counts the
      * others.
      */
-    public boolean isOfTest;
+    boolean isOfTest;
+
+    /** Whether it is one of a night's searches, each of which continues the one before it. */
+    public boolean isOfNight;
 
     public SubjectRun.Context context = new SubjectRun.Context("", null, false);
 
@@ -73,6 +79,27 @@ public final class SearchOptions {
 
     public SearchOptions(Path root) {
         this.root = root;
+    }
+
+    /**
+     * Fits the search to the test that follows it. Call this after setting the other fields.
+     *
+     * @param size the test's number of nodes
+     * @param isSizeChosen whether the user has asked for that number
+     */
+    public void precedeTest(Subject subject, Asked test, int size, boolean isSizeChosen) {
+        isOfTest = true;
+        workload = test.workload().equals(Scenario.REGISTER) ? null : test.workload();
+        waived = test.waived();
+        // The seeds of our own node choose their size.
+        boolean keepsSize = subject.isVirtual() ? subject instanceof Programs : isSizeChosen;
+        nodes = keepsSize && subject.nodes().isEmpty() ? size : 0;
+        // In a night, a known bug must not hide the next one.
+        failsFast = !isOfNight;
+        if (subject.isVirtual()) {
+            jobs = Runtime.getRuntime().availableProcessors();
+            shrinking = Duration.ZERO;
+        }
     }
 
     List<String> members(int size) {

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.coverage.Coverage;
 import raft.harness.judge.Gate;
 import raft.harness.judge.Outcome;
+import raft.harness.plan.episodes.EpisodeCoverage;
 import raft.harness.shards.Shard;
 
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.List;
  * @param failures sorted by seed
  * @param missing the shards without results
  * @param clusters the details of a search in real time on this machine, or null
+ * @param episodes of the search on this machine
  */
 public record SearchResult(
         CampaignFolder folder,
@@ -22,7 +24,8 @@ public record SearchResult(
         SearchTotals totals,
         List<CampaignFolder.Failure> failures,
         List<Shard> missing,
-        @Nullable ClusterResults clusters) {
+        @Nullable ClusterResults clusters,
+        EpisodeCoverage episodes) {
     /** With this many one-minute runs, our node should often meet every rare situation. */
     private static final int ENOUGH_SEEDS = 2_000;
 

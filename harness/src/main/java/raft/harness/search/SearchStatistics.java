@@ -6,7 +6,7 @@ import raft.harness.faults.Promise;
 import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.FaultTotals;
 import raft.harness.judge.Outcome;
-import raft.harness.plan.episodes.OutlineAgenda;
+import raft.harness.plan.episodes.EpisodeAgenda;
 import raft.harness.report.Results;
 
 import java.util.Map;
@@ -17,7 +17,7 @@ import java.util.TreeSet;
 /** Sums up the clusters of a search. Replays of findings do not count. */
 public final class SearchStatistics {
     final Coverage coverage = new Coverage();
-    private final OutlineAgenda outlines;
+    private final EpisodeAgenda agenda;
     private final long startNanos = System.nanoTime();
     private final Set<Integer> sizes = new TreeSet<>();
     private CoverageTotals messages = CoverageTotals.NONE;
@@ -32,12 +32,13 @@ public final class SearchStatistics {
     private double nodeSeconds;
     private double firstStormSeconds = Double.MAX_VALUE;
 
-    SearchStatistics(OutlineAgenda outlines) {
-        this.outlines = outlines;
+    SearchStatistics(EpisodeAgenda agenda) {
+        this.agenda = agenda;
     }
 
-    public OutlineAgenda outlines() {
-        return outlines;
+    /** See {@link EpisodeAgenda#lacksSnapshots}. */
+    public boolean lacksSnapshots() {
+        return agenda.lacksSnapshots();
     }
 
     void add(StormFeed feed, RunResult run) {
@@ -127,7 +128,6 @@ public final class SearchStatistics {
         figures.put("clusters", clusterCount);
         figures.put("sizes", sizes);
         figures.put("episodes", episodeCount);
-        figures.put("outlines", outlines.playedCount());
 
         figures.put("secondsToFirstStorm", stormCount == 0 ? -1 : firstStormSeconds);
         figures.put("clusterSeconds", cost.seconds());

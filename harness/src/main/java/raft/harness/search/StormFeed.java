@@ -9,9 +9,8 @@ import raft.harness.faults.Promise;
 import raft.harness.plan.Load;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.episodes.ClusterCapabilities;
+import raft.harness.plan.episodes.EpisodeAgenda;
 import raft.harness.plan.episodes.Episodes;
-import raft.harness.plan.episodes.OutlineAgenda;
-import raft.harness.plan.episodes.StormGenerator;
 
 import java.time.Duration;
 import java.util.List;
@@ -19,9 +18,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Hands storms to one cluster, with outlines between their episodes, and decides when the cluster
- * retires. Most retire as soon as their start has paid off, because some bugs need an empty log.
- * Others grow old.
+ * Hands storms to one cluster, and decides when the cluster retires. Most retire as soon as their
+ * start has paid off, because some bugs need an empty log. Others grow old.
  */
 final class StormFeed implements Runner.EpisodeSource {
     /** A cluster lives at least this many times as long as its start took. */
@@ -36,21 +34,12 @@ final class StormFeed implements Runner.EpisodeSource {
     private static final Duration STORM_TIME_MAX = Duration.ofSeconds(20);
     private static final int EPISODE_ELECTIONS_MAX = 100;
 
-    private static final int OUTLINES_PER_STORM = 18;
-    private static final int OUTLINES_PER_TINY_CLUSTER = 5;
-
-    /** Outlines bring their own requests, which must find free clients. */
-    private static final int REQUESTS_IN_OUTLINE = 4;
-
-    /** What the clusters of a search share. */
-    record Sources(StormGenerator storms, OutlineAgenda outlines, ClusterRota rota) {}
-
     final ClusterRota.Shape shape;
 
     private final SearchOptions options;
-    private final OutlineAgenda agenda;
+    private final EpisodeAgenda agenda;
     private final ClusterRota rota;
-    private final StormGenerator generator;
+
     private final Set<Promise> waived;
     private final Deadline budget;
     private final Set<FaultKind> faults;
@@ -58,12 +47,9 @@ final class StormFeed implements Runner.EpisodeSource {
 
     private final boolean growsOld;
     private final Scenario empty;
-    private StormGenerator.@Nullable EpisodeQueue storm;
+    private EpisodeAgenda.@Nullable Storm storm;
     private Deadline stormEnd = Deadline.after(Duration.ZERO);
     private double stormEndNodeSeconds;
-    private OutlineAgenda.@Nullable Turn outline;
-    private int outlinesLeft;
-    private double outlineCredit = 0.5;
     private long snapshotCount;
 
     // The search reads these after the run.
@@ -76,14 +62,15 @@ final class StormFeed implements Runner.EpisodeSource {
     StormFeed(
             ClusterRota.Shape shape,
             SearchOptions options,
-            Sources sources,
+            EpisodeAgenda agenda,
+            ClusterRota rota,
             Set<Promise> waived,
             Deadline budget) {
         this.shape = shape;
         this.options = options;
-        this.generator = sources.storms;
-        this.agenda = sources.outlines;
-        this.rota = sources.rota;
+
+        this.agenda = agenda;
+        this.rota = rota;
         this.waived = Set.copyOf(waived);
         this.budget = budget;
         this.faults = options.allowed(Episodes.faultsInRealTime());
@@ -126,68 +113,53 @@ final class StormFeed implements Runner.EpisodeSource {
     @Override
     public @Nullable Scenario next(ClusterProgress progress) {
         recoveredCount = episodeCount;
+        learnFrom(progress);
+        ClusterCapabilities cluster = progress.capabilities().within(faults);
+        if (shape.isExtra()) {
+            storm = Objects.requireNonNullElseGet(storm, EpisodeAgenda::briefStorm);
+            return nextEpisode(progress, cluster);
+        }
+        hasNoFault = cluster.faults().isEmpty();
+        boolean goesOn =
+                storm != null
+                        && !stormEnd.hasPassed()
+                        && progress.nodeSeconds() <= stormEndNodeSeconds;
+        Scenario next = goesOn ? nextEpisode(progress, cluster) : null;
+        while (next == null && beginStorm(progress, cluster)) {
+            next = nextEpisode(progress, cluster);
+        }
+        return next;
+    }
+
+    private void learnFrom(ClusterProgress progress) {
+        long snapshots = progress.goals().count(CoverageGoal.SNAPSHOT);
         if (storm == null) {
             beganNanos = System.nanoTime();
         } else {
-            generator.reached(storm, progress.goals(), progress.constellations());
-        }
-        long snapshots = progress.goals().count(CoverageGoal.SNAPSHOT);
-        if (outline != null) {
-            agenda.ended(outline, snapshots > snapshotCount);
+            agenda.ended(
+                    storm, progress.goals(), progress.constellations(), snapshots > snapshotCount);
         }
         snapshotCount = snapshots;
         if (options.faults == null) {
             rota.learnFrom(progress.capabilities());
         }
-        ClusterCapabilities cluster = progress.capabilities().within(faults);
-        if (shape.isExtra()) {
-            return episodeCount < OUTLINES_PER_TINY_CLUSTER ? nextOutline(progress, cluster) : null;
+        if (rota.seemsMature()) {
+            agenda.assumeMature();
         }
-        hasNoFault = cluster.faults().isEmpty();
-        boolean goesOn =
-                !stormEnd.hasPassed()
-                        && progress.nodeSeconds() <= stormEndNodeSeconds
-                        && outlinesLeft > 0;
-        while (goesOn || beginStorm(progress, cluster)) {
-            outlineCredit +=
-                    shape.changesMembers() ? 1 : rota.outlineShare(agenda.hasSeenSnapshot());
-            Scenario next = outlineCredit >= 1 ? nextOutline(progress, cluster) : null;
-            outlineCredit %= 1;
-            next = next == null ? nextEpisode(progress, cluster) : next;
-            // The chosen faults may allow no episode.
-            next = next == null && options.faults != null ? nextOutline(progress, cluster) : next;
-            if (next != null) {
-                return next;
-            }
-            goesOn = false;
-        }
-        return null;
-    }
-
-    private @Nullable Scenario nextOutline(ClusterProgress progress, ClusterCapabilities cluster) {
-        OutlineAgenda.Turn turn = agenda.next(cluster, options.faults == null);
-        outline = turn;
-        if (turn == null) {
-            return null;
-        }
-        outlinesLeft--;
-        episodeCount++;
-        return episode(empty, turn.plan(), progress.calibration().load(REQUESTS_IN_OUTLINE, false));
     }
 
     private @Nullable Scenario nextEpisode(ClusterProgress progress, ClusterCapabilities cluster) {
-        outline = null;
-        StormGenerator.EpisodeQueue present = Objects.requireNonNull(storm);
+        EpisodeAgenda.Storm present = Objects.requireNonNull(storm);
         boolean restarts = (present.restarts() || cutsPower) && progress.affordsRestart();
-        FaultPlan plan = present.next(restarts ? cluster : cluster.without(FaultKind::restarts));
-        if (plan == null) {
+        EpisodeAgenda.Turn turn = agenda.next(present, cluster, restarts);
+        if (turn == null) {
             return null;
         }
         episodeCount++;
         return episode(
                 empty,
-                plan,
-                progress.calibration().load(present.requestsPerElection(), present.isPatient()));
+                turn.plan(),
+                progress.calibration().load(turn.requestsPerElection(), turn.isPatient()));
     }
 
     /** Returns a cluster's next scenario, with enough time for its faults. */
@@ -199,19 +171,17 @@ final class StormFeed implements Runner.EpisodeSource {
     }
 
     private boolean beginStorm(ClusterProgress progress, ClusterCapabilities cluster) {
-        var next = storm != null && retires(progress) ? null : generator.next(cluster);
+        var next = storm != null && retires(progress) ? null : agenda.nextStorm(cluster);
         if (next == null) {
             return false;
         }
         if (cutsPower && storm == null) {
             next.beginWith(CoverageGoal.MAJORITY_RESTART);
         }
-        if (cluster.changesMembers() && storm == null) {
-            next.beginWith(CoverageGoal.MEMBER_REMOVED);
-        }
+
         storm = next;
         stormCount++;
-        outlinesLeft = OUTLINES_PER_STORM;
+
         Duration time = options.time;
         stormEnd = time == null ? Deadline.after(STORM_TIME_MAX) : budget;
         stormEndNodeSeconds =

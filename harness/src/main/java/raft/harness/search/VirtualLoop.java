@@ -12,6 +12,9 @@ import raft.harness.plan.Scenario;
 import raft.harness.plan.ScenarioGenerator;
 import raft.harness.plan.Seed;
 import raft.harness.plan.Simulation;
+import raft.harness.plan.episodes.EpisodeCoverage;
+import raft.harness.plan.episodes.EpisodeTour;
+import raft.harness.plan.episodes.Episodes;
 import raft.harness.report.ShortPath;
 import raft.harness.sim.NodeCode;
 import raft.harness.sim.SimRun;
@@ -28,6 +31,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /**
  * Runs many seeds on several threads. Each run stays in memory and on one thread, and depends only
@@ -52,6 +56,7 @@ final class VirtualLoop implements SearchLoop {
     private final NodeCode code;
     private final ScenarioGenerator storms;
     private final VirtualFindings findings;
+    private final EpisodeCoverage episodes = new EpisodeCoverage();
     private final long startNanos;
     private final AtomicLong startedCount = new AtomicLong();
 
@@ -77,11 +82,15 @@ final class VirtualLoop implements SearchLoop {
         this.listener = listener;
         this.code = subject.code();
         this.storms =
-                new ScenarioGenerator(
-                        options.allowed(Search.faults(subject)),
-                        options.nodes,
-                        parameters.workSeconds() * 1_000L,
-                        Objects.requireNonNullElse(options.workload, Scenario.REGISTER));
+                code.program() == null && options.faults == null
+                        ? ScenarioGenerator.ofOwnNode(
+                                parameters.workSeconds() * 1_000L, options.workload)
+                        : new ScenarioGenerator(
+                                options.allowed(Search.faults(subject)),
+                                options.nodes,
+                                parameters.workSeconds() * 1_000L,
+                                Objects.requireNonNullElse(options.workload, Scenario.REGISTER));
+        episodes.addPossible(Episodes.possibleOn(storms.largest()));
         this.findings = new VirtualFindings(subject, code, options, folder, listener);
         String difference =
                 subject instanceof Programs bin
@@ -163,9 +172,24 @@ final class VirtualLoop implements SearchLoop {
             long seed = options.seed(number);
             if (!returned.contains(seed)) {
                 Scenario scenario = scenario(seed);
-                note(seed, scenario, run(scenario));
+                SimRun.Result result = run(scenario);
+                noteEpisodes(storms.tour(seed), result);
+                note(seed, scenario, result);
             }
         }
+    }
+
+    private void noteEpisodes(@Nullable EpisodeTour tour, SimRun.Result result) {
+        if (tour != null) {
+            result.faults().stream()
+                    .flatMap(fault -> Stream.ofNullable(tour.episodes().get(fault.planned.id())))
+                    .forEach(episodes::addPlayed);
+        }
+    }
+
+    @Override
+    public EpisodeCoverage episodes() {
+        return episodes;
     }
 
     private SimRun.Result run(Scenario scenario) {

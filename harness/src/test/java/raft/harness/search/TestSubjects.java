@@ -16,12 +16,12 @@ import java.util.List;
 import java.util.Map;
 
 /** Subjects from this project's examples. */
-final class TestSubjects implements Installation {
-    static final Path HOME = Path.of("..").toAbsolutePath().normalize();
+public final class TestSubjects implements Installation {
+    public static final Path HOME = Path.of("..").toAbsolutePath().normalize();
 
     private TestSubjects() {}
 
-    static Subject program(Object bin) throws Exception {
+    public static Subject program(Object bin) throws Exception {
         return of(bin.toString(), null, null, new Choice.Client(null, List.of(), null, null));
     }
 

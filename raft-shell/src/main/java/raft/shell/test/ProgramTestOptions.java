@@ -37,6 +37,10 @@ final class ProgramTestOptions {
                             + " show a run that fails")
     @Nullable Duration search;
 
+    /** A night adds this to the tests that it starts. */
+    @Option(names = "--in-night", hidden = true)
+    boolean isOfNight;
+
     /** Returns what is wrong with the options, or "". */
     String problem(boolean hasProgram, boolean isVirtual) {
         if (search != null && (search.isZero() || replay != null || chapter != null)) {

@@ -6,7 +6,8 @@ import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.Promise;
 import raft.harness.files.ShellWords;
 import raft.harness.judge.CoverageTotals;
-import raft.harness.plan.episodes.OutlineAgenda;
+import raft.harness.plan.episodes.EpisodeCoverage;
+import raft.harness.plan.episodes.SnapshotThreshold;
 import raft.harness.report.FirstWords;
 import raft.harness.report.ShortPath;
 import raft.harness.report.Summary;
@@ -65,6 +66,12 @@ final class SearchReport {
                                     ? "search longer"
                                     : "allow more --faults"));
         }
+        EpisodeCoverage episodes = result.episodes();
+        if (episodes.playedOutlines() > 0) {
+            lines.add(
+                    "Interrupted Raft's operations in %d of %d ways."
+                            .formatted(episodes.playedOutlines(), episodes.possibleOutlines()));
+        }
         return lines;
     }
 
@@ -88,20 +95,14 @@ final class SearchReport {
         clusters.failures().forEach(run -> lines.add(words(run)));
         clusters.unconfirmed().forEach(one -> lines.add(words(one)));
         lines.addAll(coverage(result));
-        OutlineAgenda outlines = clusters.statistics().outlines();
-        if (outlines.playedCount() > 0) {
-            lines.add(
-                    "Interrupted Raft's operations in %d of %d ways."
-                            .formatted(outlines.playedCount(), outlines.knownCount()));
-        }
         Coverage coverage = result.totals().coverage();
-        if (outlines.lacksSnapshots()
+        if (clusters.statistics().lacksSnapshots()
                 && coverage != null
                 && coverage.remedy(CoverageGoal.SNAPSHOT)
                         .equals(CoverageAdvisor.FREQUENT_SNAPSHOTS)) {
             lines.add(
                     "A node missed %d writes, and the lab saw no snapshot. If your Raft has snapshots, lower their threshold to about 50 entries."
-                            .formatted(OutlineAgenda.SNAPSHOT_WRITES_MAX));
+                            .formatted(SnapshotThreshold.MAX));
         }
         SearchVerdict verdict = clusters.verdict();
         if (verdict.isInconclusive() && !clusters.runs().isEmpty()) {

@@ -19,7 +19,6 @@ import raft.harness.plan.Asked;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Seed;
 import raft.harness.plan.Settings;
-import raft.harness.plan.episodes.OutlinePosition;
 import raft.harness.report.Comparison;
 import raft.harness.report.Results;
 import raft.harness.search.SavedFinding;
@@ -351,22 +350,10 @@ public final class TestCommand
 
         subject.prepare(request.members());
         SearchOptions options = SearchConsole.options(subject, root());
-        String workload = request.asked().workload();
-        options.workload = workload.equals(Scenario.REGISTER) ? null : workload;
-        options.nodes = keepsSize() || subject.isVirtual() ? request.members().size() : 0;
-        if (!subject.nodes().isEmpty() || (subject.isVirtual() && request.program() == null)) {
-            options.nodes = 0;
-        }
-        options.waived = request.asked().waived();
         options.firstSeed = firstSeed;
         options.budget = budget;
-        // In a night, a known bug must not hide the next one.
-        options.failsFast = OutlinePosition.read(root()) == null;
-        options.isOfTest = true;
-        if (subject.isVirtual()) {
-            options.jobs = Runtime.getRuntime().availableProcessors();
-            options.shrinking = Duration.ZERO;
-        }
+        options.isOfNight = programs.isOfNight;
+        options.precedeTest(subject, request.asked(), request.members().size(), keepsSize());
         SearchResult result;
         try (var console = new SearchConsole(spec.commandLine(), stopped, output)) {
             result = Search.run(subject, options, console);

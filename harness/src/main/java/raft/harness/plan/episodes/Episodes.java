@@ -6,16 +6,40 @@ import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
 
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
-/** The list of all episodes. */
+/**
+ * The list of all episodes. Storms draw some at random, because each of these varies widely. The
+ * others form series, which a search works through in turn.
+ */
 public final class Episodes {
     /**
      * @param weight how often a short run draws it. A busy episode also gets whole runs
      */
     private record Row(Episode episode, int weight) {}
+
+    /**
+     * Variants of one idea.
+     *
+     * @param name its key in a saved {@link OutlinePosition}
+     * @param length one that takes twice as long gets half the turns
+     */
+    record Series(String name, int length, List<Episode> episodes) {
+        /** Returns those that a cluster can play, the most promising first. */
+        List<Episode> on(ClusterCapabilities cluster) {
+            return episodes.stream()
+                    .filter(one -> one.isPossibleOn(cluster))
+                    .sorted(Comparator.comparingInt(one -> one.rank(cluster.members().size())))
+                    .toList();
+        }
+    }
+
+    /** It is in a series too, because a cluster that changes its members draws no episodes. */
+    private static final Episode MEMBER_REMOVAL = new MemberRemoval();
 
     private static final List<Row> ROWS =
             List.of(
@@ -43,34 +67,80 @@ public final class Episodes {
                     new Row(new SnapshotCatchUp(), 3),
                     new Row(new SlowSuccession(), 0),
                     new Row(new CopiedAnswers(), 0),
-                    new Row(new MemberRemoval(), 2));
+                    new Row(MEMBER_REMOVAL, 2));
 
-    public static final List<Episode> ALL = ROWS.stream().map(Row::episode).toList();
+    private static final List<Interruption> INTERRUPTIONS =
+            List.of(
+                    new SplitInterruption(),
+                    new RegroupInterruption(),
+                    new IsolationInterruption(),
+                    new MuteInterruption(),
+                    new CrashInterruption(),
+                    new FailedSyncInterruption(),
+                    new PauseInterruption());
+
+    static final List<Series> SERIES =
+            List.of(
+                    outlines("read", 1, new ReadOperation()),
+                    outlines("repair", 1, new RepairOperation()),
+                    outlines("election", 1, new ElectionOperation()),
+                    outlines("write", 1, new WriteOperation()),
+                    outlines("snapshot", 1, new SnapshotOperation()),
+                    outlines("snapshot_over_tail", 2, new SnapshotOverTailOperation()),
+                    new Series(
+                            "catch_up",
+                            1,
+                            List.of(
+                                    new ThreeLogs(),
+                                    new RelayedCatchUp(false),
+                                    new RelayedCatchUp(true))),
+                    outlines("transfer", 1, new TransferOperation()),
+                    outlines("remove_leader", 1, new LeaderRemovalOperation()),
+                    outlines("remove_follower", 1, new FollowerRemovalOperation()),
+                    outlines("remove_two", 2, new DoubleRemovalOperation()),
+                    outlines("add", 2, new AdditionOperation()),
+                    new Series("plain_removal", 2, List.of(MEMBER_REMOVAL)));
+
+    private static final List<Episode> DRAWN = ROWS.stream().map(Row::episode).toList();
+
+    public static final List<Episode> ALL =
+            Stream.concat(DRAWN.stream(), SERIES.stream().flatMap(one -> one.episodes.stream()))
+                    .distinct()
+                    .toList();
 
     private Episodes() {}
 
-    static List<Episode> possibleOn(ClusterCapabilities cluster) {
-        return ALL.stream().filter(one -> one.needs().areMetBy(cluster)).toList();
+    private static Series outlines(String name, int length, RaftOperation operation) {
+        return new Series(name, length, Outline.allOf(operation, INTERRUPTIONS));
+    }
+
+    public static List<Episode> possibleOn(ClusterCapabilities cluster) {
+        return ALL.stream().filter(one -> one.isPossibleOn(cluster)).toList();
+    }
+
+    static List<Episode> drawnOn(ClusterCapabilities cluster) {
+        return DRAWN.stream().filter(one -> one.isPossibleOn(cluster)).toList();
     }
 
     /** Returns each possible episode as often as its weight says. */
-    static List<Episode> weightedFor(ClusterCapabilities cluster) {
+    public static List<Episode> weightedFor(ClusterCapabilities cluster) {
         return ROWS.stream()
-                .filter(row -> row.episode.needs().areMetBy(cluster))
+                .filter(row -> row.episode.isPossibleOn(cluster))
                 .flatMap(row -> Collections.nCopies(row.weight, row.episode).stream())
                 .toList();
     }
 
-    /** Returns the kinds that a search in real time may use, in episodes or in outlines. */
+    /** Returns the kinds that a search in real time may use. */
     public static Set<FaultKind> faultsInRealTime() {
-        return EnumSet.copyOf(Sets.union(ownFaultsInRealTime(), OutlinePlanner.KINDS));
+        return EnumSet.copyOf(Sets.union(faultsWithFastClocks(), Outline.KINDS));
     }
 
-    /** Episodes make clocks jump and race, which fast clocks cannot do. */
-    static Set<FaultKind> ownFaultsInRealTime() {
-        Set<FaultKind> kinds = EnumSet.of(FaultKind.DISK_SLOW);
+    /** Drawn episodes make clocks jump and race, which fast clocks cannot do. */
+    static Set<FaultKind> faultsWithFastClocks() {
+        // The transfer shows that a store without readable messages may have a bare majority.
+        Set<FaultKind> kinds = EnumSet.of(FaultKind.DISK_SLOW, FaultKind.RAFT_ASK_TRANSFER);
         kinds.addAll(FaultChoice.STORM_KINDS);
-        ALL.forEach(episode -> kinds.addAll(episode.needs().faults()));
+        DRAWN.forEach(episode -> kinds.addAll(episode.needs().faults()));
         kinds.removeIf(kind -> kind.family() == FaultKind.Family.CLOCK);
         return kinds;
     }

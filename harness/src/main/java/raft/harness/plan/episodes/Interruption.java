@@ -2,42 +2,60 @@ package raft.harness.plan.episodes;
 
 import raft.harness.faults.FaultKind;
 
-/** What breaks an operation off. */
-enum Interruption {
-    /** A partition into halves, with the victim in the smaller one. */
-    SPLIT(4, FaultKind.PARTITION_HALVES),
-    /**
-     * The leader is cut off until it has a successor. It then gets the nodes that the successor has
-     * not reached yet, so that it can lead again.
-     */
-    REGROUP(3, FaultKind.PARTITION_HALVES),
-    ISOLATE(2, FaultKind.PARTITION_ONE),
-    /** The leader still gets answers, so it commits what nobody else knows to be committed. */
-    MUTE(2, FaultKind.PARTITION_LEADER_MUTE),
-    /** A power loss if the cluster can have one, and otherwise a kill. */
-    CRASH(1, FaultKind.KILL_ONE),
-    /** One sync fails, and the node is restarted soon after. */
-    FAILED_SYNC(1, FaultKind.DISK_SYNC_FAILS_ONCE),
-    PAUSE(2, FaultKind.PAUSE_ONE);
+import java.util.List;
+import java.util.Set;
 
-    final FaultKind kind;
-    private final int nodesMin;
+/**
+ * What breaks an operation off. It knows only the {@link OutlineFaults} that the operation has
+ * left.
+ *
+ * <p>Two things are at stake in each operation: the leader's quorum, and what its peer has saved.
+ * So each size has cuts that leave the leader just short of a quorum. Those have rank 0, together
+ * with a crash of the peer.
+ */
+abstract class Interruption {
+    static final int LAST_RANK = 3;
 
-    Interruption(int nodesMin, FaultKind kind) {
+    /** What an interruption does to its victim. */
+    enum Effect {
+        /** It keeps running, but no message passes between it and the majority. */
+        CUTS_OFF,
+        /** Its messages are lost, but it still gets those of the others. */
+        LETS_ANSWERS_IN,
+        /** A leader may still take itself for one when its successor has written. */
+        HIDES_SUCCESSOR,
+        /** It makes a difference for a follower too. */
+        DISTURBS_PEER,
+        RESTARTS,
+        /** It forgets at once what it has not saved. */
+        LOSES_MEMORY,
+        FAILS_SYNC
+    }
+
+    final int nodesMin;
+    final Set<Effect> effects;
+    private final FaultKind kind;
+
+    Interruption(int nodesMin, FaultKind kind, Effect... effects) {
         this.nodesMin = nodesMin;
         this.kind = kind;
+        this.effects = Set.of(effects);
     }
 
-    boolean isPossibleOn(ClusterCapabilities cluster) {
-        return cluster.members().size() >= nodesMin
-                && (cluster.faults().contains(kind) || (this == CRASH && cluster.cutsPower()));
+    /** Returns the fault without which it is impossible. */
+    FaultKind kind(ClusterCapabilities cluster) {
+        return kind;
     }
 
-    boolean cutsLinks() {
-        return kind.family() == FaultKind.Family.PARTITION;
+    /** Hits the victim, lets the cluster react, and heals its own faults and the straggler. */
+    abstract void interrupt(OutlineFaults faults);
+
+    abstract int leaderRank(int size);
+
+    int peerRank(RaftOperation operation) {
+        return LAST_RANK;
     }
 
-    boolean restarts() {
-        return this == CRASH || this == FAILED_SYNC;
-    }
+    /** Sorts the phases of an operation, the most promising first. */
+    abstract List<Phase> byPromise(List<Phase> phases);
 }

@@ -1,5 +1,6 @@
 package raft.harness.plan.episodes;
 
+import raft.harness.faults.ClientPattern;
 import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Target;
@@ -7,6 +8,12 @@ import raft.harness.faults.Trigger;
 
 /** The faults and sequences that several episodes share. */
 final class Moves {
+    /** The elections that a probe needs. */
+    static final double MOMENT = 0.3;
+
+    /** The writes that {@link #missWrites} waits for. */
+    static final int MISSED_WRITES = 20;
+
     private static final long FAST_CLOCK_PERCENT = 200;
 
     /** Longer than most election timeouts. */
@@ -128,6 +135,59 @@ final class Moves {
     /** Cuts off the largest minority, until the others have taken a write. */
     static void bareMajority(PlanBuilder plan, Target without) {
         plan.fault(FaultKind.PARTITION_BARE_MAJORITY, without, 0);
+    }
+
+    /** Returns a power loss if the cluster can have one, and otherwise a kill. */
+    static FaultKind worstCrash(ClusterCapabilities cluster) {
+        return cluster.cutsPower() ? FaultKind.DISK_LOST_WRITES : FaultKind.KILL_ONE;
+    }
+
+    /** Lets the next step wait until a new leader has taken a write, and was probed. */
+    static void awaitSuccessor(PlanBuilder plan) {
+        plan.awaitAll(PlanBuilder.ELECTED, PlanBuilder.WRITTEN, plan.lapse(MOMENT));
+    }
+
+    /** Lets the next step wait for a probe, and then for a write. */
+    static void settle(PlanBuilder plan) {
+        plan.awaitAll(plan.lapse(2 * MOMENT), PlanBuilder.WRITTEN);
+    }
+
+    /** Takes a follower away during a burst of writes. The caller ends that fault. */
+    static int missWrites(PlanBuilder plan, boolean prefersKill) {
+        boolean kills = prefersKill && plan.cluster.faults().contains(FaultKind.KILL_ONE);
+        int absence =
+                plan.begin(kills ? FaultKind.KILL_ONE : FaultKind.PARTITION_ONE, Target.NOT_LEADER);
+        plan.setClients(absence, ClientPattern.BURST);
+        plan.await(new Trigger.Writes(MISSED_WRITES));
+        return absence;
+    }
+
+    /**
+     * Takes other followers away, and then the leader. A peer that never catches up stalls the
+     * cluster.
+     *
+     * @param peer the fault that has chosen the peer, or 0
+     */
+    static void relyOn(PlanBuilder plan, int peer) {
+        if (peer != 0) {
+            int followers =
+                    plan.add(
+                            FaultKind.PARTITION_BARE_MAJORITY,
+                            Target.NOT_LEADER,
+                            MOMENT,
+                            Trigger.TIME);
+            plan.unlike(followers, peer);
+            plan.setClients(followers, ClientPattern.PROBE);
+            plan.end(followers);
+        }
+        int cut = plan.add(FaultKind.PARTITION_BARE_MAJORITY, Target.LEADER, 1, Trigger.TIME);
+        if (cut == 0) {
+            cut = plan.begin(FaultKind.PARTITION_ONE, Target.LEADER);
+            awaitSuccessor(plan);
+        }
+        plan.unlike(cut, peer);
+        plan.setClients(cut, ClientPattern.PROBE);
+        plan.end(cut);
     }
 
     /** Perhaps tests the durability and the liveness of a cluster that has not recovered yet. */

@@ -1,15 +1,40 @@
 package raft.harness.plan.episodes;
 
+import com.google.common.collect.Sets;
+import com.google.common.primitives.Ints;
+
+import raft.harness.faults.FaultKind;
+
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 
 /**
  * The shape of most bugs in mature Rafts: an operation begins, and is interrupted at one of its
- * phases. Then another node leads, and the clients probe. {@link OutlinePlanner} has the faults.
+ * phases. Then another node leads, and the clients probe.
  */
-record Outline(RaftOperation operation, Phase phase, Interruption interruption, Victim victim) {
+final class Outline extends Episode {
+    /** All kinds that outlines use. */
+    static final Set<FaultKind> KINDS =
+            Sets.immutableEnumSet(
+                    FaultKind.PARTITION_ONE,
+                    FaultKind.PARTITION_HALVES,
+                    FaultKind.PARTITION_LEADER_MUTE,
+                    FaultKind.PARTITION_BARE_MAJORITY,
+                    FaultKind.PACKETS_LATE_IN,
+                    FaultKind.PACKETS_DELAY_LEADER,
+                    FaultKind.KILL_ONE,
+                    FaultKind.PAUSE_ONE,
+                    FaultKind.CLOCK_DRIFT,
+                    FaultKind.DISK_LOST_WRITES,
+                    FaultKind.DISK_SLOW,
+                    FaultKind.DISK_SLOW_FOLLOWERS,
+                    FaultKind.DISK_SYNC_FAILS_ONCE,
+                    FaultKind.MEMBERSHIP_SHRINK,
+                    FaultKind.MEMBERSHIP_ASK_REMOVE,
+                    FaultKind.MEMBERSHIP_ASK_ADD,
+                    FaultKind.RAFT_ASK_TRANSFER);
+
     /** Who is hit. All other nodes are alike, so they need no outlines of their own. */
     enum Victim {
         LEADER,
@@ -17,96 +42,117 @@ record Outline(RaftOperation operation, Phase phase, Interruption interruption, 
         PEER
     }
 
-    /** Returns the outlines of an operation that a cluster can play, the most promising first. */
-    static List<Outline> of(RaftOperation operation, ClusterCapabilities cluster) {
-        List<Outline> all = new ArrayList<>();
+    final RaftOperation operation;
+    final Phase phase;
+    final Interruption interruption;
+    final Victim victim;
+
+    private Outline(
+            RaftOperation operation, Phase phase, Interruption interruption, Victim victim) {
+        super(operation.goal, needs(operation, phase, interruption, victim));
+        this.operation = operation;
+        this.phase = phase;
+        this.interruption = interruption;
+        this.victim = victim;
+    }
+
+    private static Requirements needs(
+            RaftOperation operation, Phase phase, Interruption interruption, Victim victim) {
+        boolean needsPeer = victim == Victim.PEER || phase.cue != null;
+        int nodesMin =
+                Ints.max(operation.needs.nodesMin(), interruption.nodesMin, needsPeer ? 2 : 1);
+        return new Requirements(
+                nodesMin,
+                operation.needs.leader(),
+                phase.cue != null,
+                operation.needs.faults(),
+                "");
+    }
+
+    /** Returns each distinct way to interrupt an operation. */
+    static List<Episode> allOf(RaftOperation operation, List<Interruption> interruptions) {
+        List<Episode> all = new ArrayList<>();
         for (Victim victim : Victim.values()) {
-            for (Interruption interruption : Interruption.values()) {
+            for (Interruption interruption : interruptions) {
                 for (Phase phase : operation.phases) {
-                    all.add(new Outline(operation, phase, interruption, victim));
+                    Outline outline = new Outline(operation, phase, interruption, victim);
+                    if (outline.isDistinct()) {
+                        all.add(outline);
+                    }
                 }
             }
         }
-        int size = cluster.members().size();
-        return all.stream()
-                .filter(one -> one.isPossibleOn(cluster) && one.isDistinct(size))
-                .sorted(
-                        Comparator.comparingInt(
-                                one -> one.interruptionRank(size) + one.phaseRank()))
-                .toList();
+        return List.copyOf(all);
     }
 
-    private boolean isPossibleOn(ClusterCapabilities cluster) {
-        boolean hasMessages = cluster.hearsRaft() && cluster.members().size() > 1;
-        return operation.isPossibleOn(cluster)
-                && interruption.isPossibleOn(cluster)
-                && (phase.cue == null || hasMessages);
+    private boolean isDistinct() {
+        return phase == Phase.UNSENT
+                ? hitsLeader() && has(Interruption.Effect.CUTS_OFF)
+                : operation.isDistinct(this);
     }
 
-    /** Returns false if it can have no effect, or only that of another outline. */
-    private boolean isDistinct(int size) {
-        if (operation == RaftOperation.READ) {
-            return victim == Victim.LEADER
-                    && !interruption.restarts()
-                    && interruption != Interruption.REGROUP
-                    && (phase == Phase.ANSWERS_HELD) == (interruption == Interruption.MUTE);
-        }
-        if (operation == RaftOperation.CATCH_UP) {
-            return victim == Victim.LEADER
-                    && Set.of(Interruption.SPLIT, Interruption.ISOLATE, Interruption.CRASH)
-                            .contains(interruption);
-        }
-        if (phase == Phase.UNSENT) {
-            return victim == Victim.LEADER
-                    && interruption.cutsLinks()
-                    && interruption != Interruption.MUTE;
-        }
-        if (operation == RaftOperation.REMOVE_LEADER) {
-            return (victim == Victim.PEER) == interruption.restarts();
-        }
-        return victim == Victim.LEADER
-                || (size > 1 && (interruption.restarts() || interruption == Interruption.ISOLATE));
+    boolean hitsLeader() {
+        return victim == Victim.LEADER;
     }
 
-    /**
-     * Two things are at stake in each operation: the leader's quorum, and what its peer has saved.
-     * So each size has cuts that leave the leader just short of a quorum, and those come first,
-     * together with a crash of the peer.
-     */
-    private int interruptionRank(int size) {
-        if (victim == Victim.PEER) {
-            return switch (interruption) {
-                case CRASH -> 0;
-                case FAILED_SYNC -> operation == RaftOperation.WRITE ? 0 : 3;
-                default -> 3;
-            };
-        }
-        return switch (interruption) {
-            case SPLIT -> 0;
-            case REGROUP -> size >= 4 ? 0 : 2;
-            case ISOLATE -> size == 3 ? 0 : 2;
-            case MUTE -> size == 2 ? 0 : 1;
-            case CRASH -> 2;
-            case FAILED_SYNC, PAUSE -> 3;
-        };
+    boolean has(Interruption.Effect effect) {
+        return interruption.effects.contains(effect);
     }
 
-    /**
-     * A restart comes late, when most is promised. A leader alone keeps most to itself if it is hit
-     * early. The other faults come just before the end, when the nodes disagree most.
-     */
-    private int phaseRank() {
-        List<Phase> phases = operation.phases;
-        return switch (interruption) {
-            case CRASH, FAILED_SYNC -> phases.reversed().indexOf(phase);
-            case ISOLATE, REGROUP -> phases.indexOf(phase);
-            case SPLIT, MUTE, PAUSE ->
-                    phase == Phase.DONE
-                            ? phases.size() - 1
-                            : phases.reversed().stream()
-                                    .filter(one -> one != Phase.DONE)
-                                    .toList()
-                                    .indexOf(phase);
-        };
+    @Override
+    public boolean isPossibleOn(ClusterCapabilities cluster) {
+        return super.isPossibleOn(cluster)
+                && (cluster.members().size() == 1 || cluster.knowsLeader())
+                && cluster.faults().contains(interruption.kind(cluster));
+    }
+
+    @Override
+    boolean isDirected() {
+        return true;
+    }
+
+    @Override
+    boolean prefersPowerLoss() {
+        return has(Interruption.Effect.LOSES_MEMORY);
+    }
+
+    @Override
+    int rank(int size) {
+        int ofVictim =
+                hitsLeader() ? interruption.leaderRank(size) : interruption.peerRank(operation);
+        return ofVictim + interruption.byPromise(operation.phases).indexOf(phase);
+    }
+
+    @Override
+    void write(PlanBuilder plan) {
+        write(new OutlineFaults(this, plan));
+    }
+
+    void write(OutlineFaults faults) {
+        if (phase != Phase.UNSENT) {
+            operation.begin(faults);
+            operation.awaitPhase(faults);
+        }
+        interruption.interrupt(faults);
+        PlanBuilder plan = faults.plan;
+        plan.end(faults.slowness);
+        plan.end(faults.slowClock);
+        if (!hitsLeader()
+                && faults.straggler == 0
+                && !needs().changesMembers()
+                && faults.size >= 3) {
+            Moves.relyOn(plan, faults.peer);
+        }
+        faults.changes.reversed().forEach(plan::end);
+    }
+
+    @Override
+    public String toString() {
+        return "%s at %s, %s of the %s"
+                .formatted(
+                        operation.getClass().getSimpleName(),
+                        phase,
+                        interruption.getClass().getSimpleName(),
+                        victim);
     }
 }

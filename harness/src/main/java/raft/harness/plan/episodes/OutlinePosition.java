@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Where a search stands in the lists of an {@link OutlineAgenda}. A night keeps this in the folder
+ * Where a search stands in the lists of a {@link SeriesRotation}. A night keeps this in the folder
  * of its runs, so that each search continues the one before it.
  *
  * @param shard counts from 1

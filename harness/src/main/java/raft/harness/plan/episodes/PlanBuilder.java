@@ -44,6 +44,9 @@ final class PlanBuilder {
      */
     boolean hurries;
 
+    /** How many writes a node must miss to need a snapshot. */
+    int snapshotWrites = SnapshotThreshold.FIRST_GUESS;
+
     private final long electionMillis;
     private final List<PlannedFault> faults = new ArrayList<>();
 
@@ -67,6 +70,10 @@ final class PlanBuilder {
 
     FaultPlan build() {
         return new FaultPlan(faults, true, cluster.electionMillis());
+    }
+
+    long nextId() {
+        return faults.size() + 1L;
     }
 
     long millis(double elections) {
@@ -171,7 +178,7 @@ final class PlanBuilder {
         parameters.replaceAll((_, drawn) -> value == null ? drawn : value);
         faults.add(
                 new PlannedFault(
-                        faults.size() + 1L,
+                        nextId(),
                         kind,
                         cluster.knowsLeader() ? target : Target.ANY,
                         Trigger.after(then, next),

@@ -1,78 +1,67 @@
 package raft.harness.plan.episodes;
 
-import org.jspecify.annotations.Nullable;
-
-import raft.harness.faults.FaultKind;
+import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.Trigger;
 
 import java.util.List;
+import java.util.Objects;
 
 /**
- * What a Raft does in several phases. Most operations have a peer: the node that they are about.
+ * What a Raft does in several phases. Most operations have a peer: the node that they are about. An
+ * operation knows only the {@link Interruption.Effect}s of what breaks it off.
  */
-@SuppressWarnings("ImmutableEnumChecker") // The lists are immutable.
-enum RaftOperation {
-    READ(3, FaultKind.PACKETS_LATE_IN, Phase.ANSWERS_HELD, Phase.DONE),
-    /** An old leader returns, and its stale tail is overwritten. */
-    REPAIR(3, FaultKind.PARTITION_ONE, Phase.REJECTED, Phase.DONE),
-    ELECTION(3, FaultKind.PARTITION_ONE, Phase.CANDIDACY, Phase.VOTED, Phase.ELECTED),
-    WRITE(1, null, Phase.ENTRIES_SENT, Phase.ACKNOWLEDGED, Phase.DONE),
-    SNAPSHOT(3, FaultKind.PARTITION_ONE, Phase.SNAPSHOT_SENT, Phase.SNAPSHOT_ANSWERED, Phase.DONE),
-    /** An old leader with a stale tail gets a snapshot. */
-    SNAPSHOT_OVER_TAIL(3, FaultKind.PARTITION_ONE, Phase.SNAPSHOT_SENT, Phase.DONE),
-    /** Two nodes return that have missed different parts of the log. */
-    CATCH_UP(5, FaultKind.PARTITION_ONE, Phase.DONE),
-    TRANSFER(3, FaultKind.RAFT_ASK_TRANSFER, Phase.UNSENT, Phase.FIRST_ROUND, Phase.SECOND_ROUND),
-    REMOVE_LEADER(
-            2,
-            FaultKind.MEMBERSHIP_ASK_REMOVE,
-            Phase.UNSENT,
-            Phase.FIRST_ROUND,
-            Phase.SECOND_ROUND,
-            Phase.DONE),
-    REMOVE_FOLLOWER(
-            2,
-            FaultKind.MEMBERSHIP_ASK_REMOVE,
-            Phase.UNSENT,
-            Phase.FIRST_ROUND,
-            Phase.SECOND_ROUND,
-            Phase.DONE),
-    /** The second removal is asked for while the first is open. */
-    REMOVE_TWO(3, FaultKind.MEMBERSHIP_ASK_REMOVE, Phase.UNSENT, Phase.FIRST_ROUND),
-    ADD(3, FaultKind.MEMBERSHIP_ASK_ADD, Phase.FIRST_ROUND, Phase.SECOND_ROUND, Phase.DONE);
+abstract class RaftOperation {
+    final CoverageGoal goal;
+    final Requirements needs;
 
     /** In the order in which they happen. */
     final List<Phase> phases;
 
-    private final int nodesMin;
-    private final @Nullable FaultKind cause;
-
-    RaftOperation(int nodesMin, @Nullable FaultKind cause, Phase... phases) {
-        this.nodesMin = nodesMin;
-        this.cause = cause;
+    RaftOperation(CoverageGoal goal, Requirements needs, Phase... phases) {
+        this.goal = goal;
+        this.needs = needs;
         this.phases = List.of(phases);
     }
 
-    boolean isPossibleOn(ClusterCapabilities cluster) {
-        int size = cluster.members().size();
-        return size >= nodesMin
-                && (size == 1 || cluster.knowsLeader())
-                && (cause == null || cluster.faults().contains(cause));
+    abstract void begin(OutlineFaults faults);
+
+    /** Lets the next fault wait for the outline's phase. */
+    final void awaitPhase(OutlineFaults faults) {
+        PlanBuilder plan = faults.plan;
+        switch (faults.outline.phase) {
+            case ANSWERS_HELD -> plan.idle(Moves.MOMENT / 2);
+            case ELECTED -> plan.await(PlanBuilder.ELECTED);
+            case FIRST_ROUND -> plan.idle(OutlineFaults.SLOWNESS * plan.between(0.4, 1));
+            case SECOND_ROUND -> awaitSecondRound(faults);
+            case DONE -> awaitEnd(plan);
+            default -> plan.hear(Objects.requireNonNull(faults.outline.phase.cue));
+        }
     }
 
-    boolean changesMembers() {
-        return cause != null && cause.family() == FaultKind.Family.MEMBERSHIP;
+    /** A write right behind the operation shows when its first round is over. */
+    void awaitSecondRound(OutlineFaults faults) {
+        PlanBuilder plan = faults.plan;
+        plan.awaitAll(
+                plan.lapse(plan.between(0.1, 0.3)),
+                new Trigger.NewWrite(),
+                plan.lapse(faults.travelElections));
     }
 
-    boolean isAdministrative() {
-        return changesMembers() || this == TRANSFER;
+    void awaitEnd(PlanBuilder plan) {
+        if (needs.changesMembers()) {
+            plan.awaitAll(plan.lapse(1), PlanBuilder.WRITTEN);
+        } else {
+            Moves.settle(plan);
+        }
     }
 
-    /** One that needs another operation first takes twice as long, and gets half the turns. */
-    int length() {
-        return this == REMOVE_TWO || this == ADD || this == SNAPSHOT_OVER_TAIL ? 2 : 1;
+    /** Returns false if an outline can have no effect, or only that of another one. */
+    boolean isDistinct(Outline outline) {
+        return outline.hitsLeader() || outline.has(Interruption.Effect.DISTURBS_PEER);
     }
 
-    boolean needsSnapshot() {
-        return this == SNAPSHOT || this == SNAPSHOT_OVER_TAIL;
+    /** Whether the peer's next sync is sure to belong to this operation. */
+    boolean ownsNextSync() {
+        return false;
     }
 }

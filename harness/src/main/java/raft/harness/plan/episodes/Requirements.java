@@ -42,7 +42,11 @@ public record Requirements(
         return !busyWorkload.isEmpty();
     }
 
-    public boolean areMetBy(ClusterCapabilities cluster) {
+    boolean changesMembers() {
+        return faults.stream().anyMatch(kind -> kind.family() == FaultKind.Family.MEMBERSHIP);
+    }
+
+    boolean areMetBy(ClusterCapabilities cluster) {
         return cluster.members().size() >= nodesMin
                 && (cluster.knowsLeader() || !leader)
                 && (cluster.hearsRaft() || !messages)

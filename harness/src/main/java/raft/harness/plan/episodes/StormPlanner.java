@@ -73,7 +73,7 @@ public final class StormPlanner {
         }
         return fill(
                 plan,
-                cluster.isPaced() ? Episodes.possibleOn(cluster) : Episodes.weightedFor(cluster),
+                cluster.isPaced() ? Episodes.drawnOn(cluster) : Episodes.weightedFor(cluster),
                 runMillis,
                 !cluster.isPaced());
     }

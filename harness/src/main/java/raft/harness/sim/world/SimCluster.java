@@ -503,7 +503,7 @@ public final class SimCluster implements Steppable {
         arrive(from, receiver, message, nowNanos + lateNanos + delay);
     }
 
-    private void arrive(SimNode from, SimNode receiver, Message message, long atNanos) {
+    void arrive(SimNode from, SimNode receiver, Message message, long atNanos) {
         record(from, receiver, message, atNanos);
         plan(atNanos, Kind.MESSAGE, receiver, null, message, from.number);
     }

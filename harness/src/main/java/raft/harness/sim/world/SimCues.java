@@ -9,9 +9,13 @@ import raft.harness.faults.Cue;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** Tells a run about the messages that its faults wait for. It changes no event. */
 final class SimCues {
+    /** The nodes that get a snapshot. They answer its last part as they answer an append. */
+    private final Set<Integer> installing = new TreeSet<>();
+
     private @Nullable Set<Cue> awaited;
     private long leaderTerm;
     private long commitIndex;
@@ -24,14 +28,14 @@ final class SimCues {
         if (awaited == null) {
             return;
         }
-        for (Cue cue : cuesOf(message)) {
+        for (Cue cue : cuesOf(from, to, message)) {
             if (cue == Cue.NEW_LEADER || awaited.contains(cue)) {
                 run.add(new Completion.Heard(cue, from.id.name(), to.id.name(), message.term()));
             }
         }
     }
 
-    private List<Cue> cuesOf(Message message) {
+    private List<Cue> cuesOf(SimNode from, SimNode to, Message message) {
         return switch (message) {
             case Message.VoteRequest _ -> List.of(Cue.VOTE_REQUEST);
             case Message.VoteReply vote when vote.granted() -> List.of(Cue.VOTE);
@@ -44,9 +48,17 @@ final class SimCues {
                 yield List.of(Cue.COMMIT, Cue.ENTRIES);
             }
             case Message.AppendEntries _ -> List.of(Cue.ENTRIES);
-            case Message.AppendAccepted _ -> List.of(Cue.ACKNOWLEDGEMENT);
+            case Message.AppendAccepted _ ->
+                    List.of(
+                            installing.remove(from.number)
+                                    ? Cue.SNAPSHOT_ANSWER
+                                    : Cue.ACKNOWLEDGEMENT);
             case Message.AppendRejected _ -> List.of(Cue.REJECTION);
-            case Message.InstallSnapshot _ -> List.of(Cue.SNAPSHOT);
+            case Message.InstallSnapshot _ -> {
+                installing.add(to.number);
+                yield List.of(Cue.SNAPSHOT);
+            }
+            case Message.SnapshotReply _ -> List.of(Cue.SNAPSHOT_ANSWER);
             default -> List.of();
         };
     }

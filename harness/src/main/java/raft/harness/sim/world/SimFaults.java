@@ -11,6 +11,7 @@ import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultOutcome.Status;
 import raft.harness.faults.Link;
 import raft.harness.judge.Rules;
+import raft.harness.links.HeldMessages;
 import raft.harness.links.LinkFaults;
 import raft.harness.links.LinkFaults.Passage;
 import raft.harness.plan.Keyed;
@@ -51,6 +52,7 @@ final class SimFaults {
     private final SimAdministration administration;
 
     private final LinkFaults linkFaults = new LinkFaults();
+    private final HeldMessages<Delivery> holds = new HeldMessages<>(linkFaults, _ -> true);
     private final Set<Long> activeIds = new TreeSet<>();
 
     private long drawCount;
@@ -62,6 +64,8 @@ final class SimFaults {
      * @param step number of the step, from 0, if the fault needs several
      */
     record Change(ActiveFault fault, boolean injected, int step) {}
+
+    private record Delivery(SimNode from, SimNode to, Message message) {}
 
     SimFaults(SimCluster world, List<SimNode> nodes) {
         this.world = world;
@@ -76,6 +80,7 @@ final class SimFaults {
     /** Heals all link, clock and disk faults at once. Reports no results. */
     void clear() {
         linkFaults.healAll();
+        holds.healAll();
         activeIds.clear();
         administration.clear();
         for (SimNode node : nodes) {
@@ -161,6 +166,9 @@ final class SimFaults {
             }
             case FaultAction.Packets packets -> {
                 linkFaults.inject(fault, world.nowNanos());
+                if (packets instanceof FaultAction.PacketHold hold) {
+                    holds.inject(fault, hold, world.nowNanos());
+                }
                 evidence.add("from now on: " + packets);
             }
             case FaultAction.Kill(List<String> names) ->
@@ -252,7 +260,17 @@ final class SimFaults {
                 evidence.add(links.size() + " links work again");
             }
             case FaultAction.Flap _ -> evidence.add(healLinks(fault, "dropped"));
-            case FaultAction.Packets _ -> evidence.add(healLinks(fault, "affected"));
+            case FaultAction.Packets _ -> {
+                holds.heal(fault)
+                        .forEach(
+                                held ->
+                                        world.arrive(
+                                                held.from,
+                                                held.to,
+                                                held.message,
+                                                world.nowNanos()));
+                evidence.add(healLinks(fault, "affected"));
+            }
             case FaultAction.Kill(List<String> names) -> release(names, evidence);
             case FaultAction.Stop(List<String> names) -> release(names, evidence);
             case FaultAction.LostWrites(List<String> names, int keptPercent) ->
@@ -322,10 +340,22 @@ final class SimFaults {
      */
     Passage passage(SimNode from, SimNode to, Message message, long draw) {
         Link link = new Link(from.id.name(), to.id.name());
-        return linkFaults.isCut(link)
-                ? Passage.LOST
-                : linkFaults.passage(
-                        link, bytes(message), draw, world.nowNanos(), key -> corrupt(message, key));
+        Passage passage =
+                linkFaults.isCut(link)
+                        ? Passage.LOST
+                        : linkFaults.passage(
+                                link,
+                                bytes(message),
+                                draw,
+                                world.nowNanos(),
+                                key -> corrupt(message, key));
+        if (passage.isLost() || !holds.isActive()) {
+            return passage;
+        }
+        String type = message.getClass().getSimpleName();
+        return holds.passes(link, new Delivery(from, to, message), type, world.nowNanos())
+                ? passage
+                : Passage.LOST;
     }
 
     private static long bytes(Message message) {

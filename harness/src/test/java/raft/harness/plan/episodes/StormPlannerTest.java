@@ -15,7 +15,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.LongStream;
+import java.util.stream.IntStream;
 
 final class StormPlannerTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
@@ -71,17 +71,14 @@ final class StormPlannerTest {
     }
 
     private static long removals(long reachedCount) {
-        var cluster = new ClusterCapabilities(NODES, ALL, 450, true, true);
-        var generator = new StormGenerator(1, LongStream.range(0, 100).iterator());
-        var counts = GoalCounts.of(Map.of("member-removed", reachedCount));
-        long count = 0;
-        for (var storm = generator.next(cluster); storm != null; storm = generator.next(cluster)) {
-            generator.reached(storm, counts, Set.of());
-            for (FaultPlan plan = storm.next(cluster); plan != null; plan = storm.next(cluster)) {
-                count += plan.faults().getFirst().kind() == FaultKind.MEMBERSHIP_SHRINK ? 1 : 0;
-            }
-        }
-        return count;
+        var possible = Episodes.drawnOn(new ClusterCapabilities(NODES, ALL, 450, true, true));
+        var mixer = new StormMixer(1);
+        mixer.reached(List.of(), GoalCounts.of(Map.of("member-removed", reachedCount)), Set.of());
+        return IntStream.range(0, 100)
+                .boxed()
+                .flatMap(number -> mixer.draw(number, possible).stream())
+                .filter(MemberRemoval.class::isInstance)
+                .count();
     }
 
     @Test

@@ -1,4 +1,4 @@
-package raft.harness.search;
+package raft.harness.plan.episodes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,10 +15,10 @@ import raft.harness.plan.Scenario;
 import raft.harness.plan.ScenarioGenerator;
 import raft.harness.plan.SimOptions;
 import raft.harness.plan.SimulatedFaults;
-import raft.harness.plan.episodes.Episode;
-import raft.harness.plan.episodes.Episodes;
+import raft.harness.search.TestSubjects;
 import raft.harness.sim.NodeCode;
 import raft.harness.sim.SimRun;
+import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
 import raft.testing.NeedsPrograms;
 
@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Runs each episode alone in virtual time, on a correct Raft. */
 @NeedsPrograms({"python3", "node"})
@@ -43,8 +44,23 @@ final class EpisodeGoalsTest {
                 TestSubjects.program(TestSubjects.HOME.resolve("examples/quorum/quorum.js"));
     }
 
+    /** The outlines of one operation share their goal, so one stands for all. */
     static List<Episode> episodes() {
-        return Episodes.ALL;
+        return Stream.concat(
+                        Episodes.ALL.stream().filter(one -> !(one instanceof Outline)),
+                        Episodes.SERIES.stream().map(EpisodeGoalsTest::sample))
+                .distinct()
+                .toList();
+    }
+
+    private static Episode sample(Episodes.Series series) {
+        return series.episodes().stream()
+                .filter(
+                        one ->
+                                !(one instanceof Outline outline)
+                                        || outline.phase == outline.operation.phases.getLast())
+                .findFirst()
+                .orElseThrow();
     }
 
     @ParameterizedTest
@@ -54,9 +70,10 @@ final class EpisodeGoalsTest {
                 episode.goal().needs().contains(CoverageGoal.Need.SNAPSHOTS)
                         ? withSnapshots
                         : small;
-        boolean needsOwnNode = !Search.faults(program).containsAll(episode.needs().faults());
+        Set<FaultKind> ofProgram = ((Programs) program).runs().faults();
+        boolean needsOwnNode = !ofProgram.containsAll(episode.needs().faults());
         NodeCode code = needsOwnNode ? NodeCode.right() : program.code();
-        Set<FaultKind> faults = needsOwnNode ? SimulatedFaults.inStorms() : Search.faults(program);
+        Set<FaultKind> faults = needsOwnNode ? SimulatedFaults.inStorms() : ofProgram;
 
         boolean isReached =
                 IntStream.rangeClosed(1, SEEDS_MAX)
@@ -75,13 +92,17 @@ final class EpisodeGoalsTest {
 
     private static List<CoverageGoal> reached(
             Episode episode, int seed, Set<FaultKind> faults, NodeCode code) {
-        SimOptions calm = SimOptions.defaults(seed, Math.max(3, episode.needs().nodesMin())).calm();
-        SimRun.Result run =
-                SimRun.run(
-                        new ScenarioGenerator(faults, 0, 5_000, Scenario.REGISTER)
-                                .repeating(episode, calm),
-                        code,
-                        null);
+        // Neither half of four nodes can elect a successor.
+        int size = episode.isDirected() ? 5 : Math.max(3, episode.needs().nodesMin());
+        SimOptions calm = SimOptions.defaults(seed, size).calm();
+        var generator =
+                new ScenarioGenerator(
+                        faults, 0, code.program() == null ? 10_000 : 5_000, Scenario.REGISTER);
+        Scenario scenario = generator.repeating(episode, calm);
+        if (episode.isDirected()) {
+            scenario = generator.directed(seed, size, scenario.plan());
+        }
+        SimRun.Result run = SimRun.run(scenario, code, null);
         assertThat(run.judgment()).isEqualTo(Judgment.VALID);
         return run.coverage().goals().reached();
     }

@@ -1,66 +1,63 @@
-package raft.harness.bin;
+package raft.harness.links;
 
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.Link;
-import raft.harness.links.Fate;
-import raft.harness.links.LinkFaults;
-import raft.harness.program.JsonOperations;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Applies each active {@link FaultAction.PacketHold}, and keeps the messages that it holds back.
+ *
+ * @param <M> a message on its way
  */
-final class HeldMessages {
+public final class HeldMessages<M> {
     private final LinkFaults links;
+    private final Predicate<String> mayCopy;
 
     /** The active faults by their IDs, oldest first. */
-    private final Map<Long, Hold> holds = new LinkedHashMap<>();
+    private final Map<Long, Hold<M>> holds = new LinkedHashMap<>();
 
-    private record Hold(
-            ActiveFault fault,
-            FaultAction.PacketHold action,
-            long sinceNanos,
-            List<Event.Delivery> held) {}
+    private record Hold<M>(
+            ActiveFault fault, FaultAction.PacketHold action, long sinceNanos, List<M> held) {}
 
     /**
      * @param links counts the messages that each fault affects
+     * @param mayCopy whether messages of a type may arrive twice
      */
-    HeldMessages(LinkFaults links) {
+    public HeldMessages(LinkFaults links, Predicate<String> mayCopy) {
+        this.mayCopy = mayCopy;
         this.links = links;
     }
 
-    void inject(ActiveFault fault, FaultAction.PacketHold action, long nowNanos) {
-        holds.put(fault.id(), new Hold(fault, action, nowNanos, new ArrayList<>()));
+    public void inject(ActiveFault fault, FaultAction.PacketHold action, long nowNanos) {
+        holds.put(fault.id(), new Hold<>(fault, action, nowNanos, new ArrayList<>()));
     }
 
     /** Heals a fault, and returns the messages that it held back. */
-    List<Event.Delivery> heal(ActiveFault fault) {
-        Hold hold = holds.remove(fault.id());
+    public List<M> heal(ActiveFault fault) {
+        Hold<M> hold = holds.remove(fault.id());
         return hold == null ? List.of() : hold.held;
     }
 
     /** Heals all faults. The messages that they held back are lost. */
-    void healAll() {
+    public void healAll() {
         holds.clear();
     }
 
     /** Shows a message to the faults on its link. Returns whether the message may travel now. */
-    boolean passes(Link link, Event.Delivery delivery, long nowNanos) {
-        String type = delivery.message().type();
-        for (Hold hold : holds.values()) {
+    public boolean passes(Link link, M delivery, String type, long nowNanos) {
+
+        for (Hold<M> hold : holds.values()) {
             if (!hold.action.links().contains(link)) {
                 continue;
             }
             Fate fate = Fate.of(hold.action, nowNanos - hold.sinceNanos, type, link.from());
-            // A copy of a client's request would be a second write, which Raft alone cannot
-            // prevent.
-            if (fate == Fate.HELD
-                    || (fate == Fate.COPIED && !JsonOperations.REQUESTS.contains(type))) {
+            if (fate == Fate.HELD || (fate == Fate.COPIED && mayCopy.test(type))) {
                 hold.held.add(delivery);
             }
             if (fate != Fate.PASSED) {
@@ -71,5 +68,9 @@ final class HeldMessages {
             }
         }
         return true;
+    }
+
+    public boolean isActive() {
+        return !holds.isEmpty();
     }
 }

@@ -1,0 +1,34 @@
+package raft.harness.plan.episodes;
+
+import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.Cue;
+import raft.harness.faults.FaultKind;
+import raft.harness.faults.Target;
+import raft.harness.faults.Trigger;
+
+/** A follower misses so many writes that it needs a snapshot. */
+final class SnapshotOperation extends RaftOperation {
+    SnapshotOperation() {
+        super(
+                CoverageGoal.SNAPSHOT,
+                Requirements.LEADER.with(FaultKind.PARTITION_ONE),
+                Phase.SNAPSHOT_SENT,
+                Phase.SNAPSHOT_ANSWERED,
+                Phase.DONE);
+    }
+
+    @Override
+    void begin(OutlineFaults faults) {
+        PlanBuilder plan = faults.plan;
+        faults.keepAway(Target.NOT_LEADER, plan.lapse(2), new Trigger.Writes(plan.snapshotWrites));
+    }
+
+    @Override
+    void awaitEnd(PlanBuilder plan) {
+        awaitInstallation(plan);
+    }
+
+    static void awaitInstallation(PlanBuilder plan) {
+        plan.awaitAll(new Trigger.Heard(Cue.SNAPSHOT), plan.lapse(plan.between(0.3, 1)));
+    }
+}

@@ -1,0 +1,41 @@
+package raft.harness.plan.episodes;
+
+import raft.harness.faults.ClientPattern;
+import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.FaultKind;
+import raft.harness.faults.Target;
+
+/**
+ * Three nodes whose logs have different lengths must elect a leader.
+ *
+ * <p>Origin: in jgroups-raft 1.0.12, that leader lacked committed entries (docs/track-record.md).
+ */
+final class ThreeLogs extends Episode {
+    ThreeLogs() {
+        super(
+                CoverageGoal.STALE_CANDIDATE,
+                Requirements.LEADER
+                        .nodes(5)
+                        .with(FaultKind.PARTITION_ONE, FaultKind.PARTITION_HALVES));
+    }
+
+    @Override
+    boolean isDirected() {
+        return true;
+    }
+
+    @Override
+    void write(PlanBuilder plan) {
+        int first = Moves.missWrites(plan, true);
+        int second = Moves.missWrites(plan, true);
+        plan.unlike(second, first);
+        Moves.settle(plan);
+        int halves = plan.begin(FaultKind.PARTITION_HALVES, Target.LEADER);
+        plan.unlike(halves, first, second);
+        plan.setClients(halves, ClientPattern.PROBE);
+        plan.end(first);
+        plan.end(second);
+        Moves.awaitSuccessor(plan);
+        plan.end(halves);
+    }
+}
