@@ -8,6 +8,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import raft.harness.report.SavedRun;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.SavedFinding;
 import raft.harness.search.ScenarioFile;
@@ -118,8 +119,8 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
             }
             Path folder = found.toAbsolutePath().resolveSibling("");
             boolean isOfRun =
-                    (found.endsWith("plan.json") || found.endsWith(ScenarioFile.NAME))
-                            && Files.exists(folder.resolve("test.json"));
+                    (found.endsWith(SavedRun.PLAN) || found.endsWith(ScenarioFile.NAME))
+                            && Files.exists(folder.resolve(SavedRun.TEST));
             return isOfRun
                     ? ReplayLine.ofRun(folder, consent)
                     : ReplayLine.ofFile(found, histories.json(), consent);

@@ -8,7 +8,7 @@ import raft.harness.plan.NodeChoice;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.Scenario;
 import raft.harness.report.RepeatCommand;
-import raft.harness.report.RunFiles;
+import raft.harness.report.SavedRun;
 import raft.harness.report.ShortPath;
 import raft.harness.search.ScenarioFile;
 import raft.harness.search.Showed;
@@ -34,7 +34,6 @@ import java.util.Objects;
  * @param seconds how long one try takes; 0 if it is unknown
  */
 record ReplayLine(Mode mode, List<String> options, List<String> programArguments, double seconds) {
-    private static final String PLAN = "plan.json";
 
     enum Mode {
         /** One run in virtual time, which is saved. */
@@ -60,7 +59,7 @@ record ReplayLine(Mode mode, List<String> options, List<String> programArguments
      * @throws UsageException if the run cannot be replayed, or the user does not trust it
      */
     static ReplayLine ofRun(Path folder, Consent consent) throws IOException {
-        RunFiles run = new RunFiles(folder);
+        SavedRun run = new SavedRun(folder);
         if (!RepeatCommand.canReplay(run)) {
             String own = RepeatCommand.of(run);
             throw new UsageException(
@@ -79,14 +78,13 @@ record ReplayLine(Mode mode, List<String> options, List<String> programArguments
         add(
                 options,
                 "--waive",
-                run.texts("waived").isEmpty() ? null : String.join(",", run.texts("waived")));
+                run.results().waived().isEmpty() ? null : String.join(",", run.results().waived()));
         Path scenario = folder.resolve(ScenarioFile.NAME);
         Mode mode = Mode.TRUE_SPEED;
-        if (run.test().at("/source/fromSearch").asBoolean(false)
-                && repeatsFast(folder.resolve(PLAN))) {
+        if (run.parameters().fromSearch() && repeatsFast(folder.resolve(SavedRun.PLAN))) {
             mode = Mode.FAST_CLOCKS;
-            String workload = run.test().path("workload").asString("");
-            add(options, "--plan", ShortPath.of(folder.resolve(PLAN)));
+            String workload = run.parameters().workload();
+            add(options, "--plan", ShortPath.of(folder.resolve(SavedRun.PLAN)));
             // A search chooses the keys of its registers itself.
             add(
                     options,
@@ -100,13 +98,10 @@ record ReplayLine(Mode mode, List<String> options, List<String> programArguments
             addSettings(run, options);
         }
         return new ReplayLine(
-                mode,
-                options,
-                subject.programArguments(),
-                run.results().path("seconds").asDouble(0));
+                mode, options, subject.programArguments(), Math.max(0, run.results().seconds()));
     }
 
-    private static void addSettings(RunFiles run, List<String> options) throws IOException {
+    private static void addSettings(SavedRun run, List<String> options) throws IOException {
         JsonNode test = run.test();
         add(
                 options,
@@ -120,7 +115,7 @@ record ReplayLine(Mode mode, List<String> options, List<String> programArguments
         add(options, "--fault-length", millis(test.path("faultIntervalMillis")));
         // A run whose nodes did not start has drawn no plan.
         boolean lacksPlan =
-                run.results().path("operations").asLong(-1) == 0
+                run.results().operations() == 0
                         && !test.has("planFile")
                         && !test.path("faults").isEmpty();
         if (lacksPlan) {
@@ -131,14 +126,14 @@ record ReplayLine(Mode mode, List<String> options, List<String> programArguments
                             ",",
                             test.path("faults").valueStream().map(JsonNode::asString).toList()));
         } else {
-            add(options, "--plan", ShortPath.of(run.folder().resolve(PLAN)));
+            add(options, "--plan", ShortPath.of(run.folder().resolve(SavedRun.PLAN)));
         }
     }
 
     /** The second try of a fault comes after the time limit that the run began with. */
-    private static @Nullable String timeLimit(RunFiles run) throws IOException {
+    private static @Nullable String timeLimit(SavedRun run) throws IOException {
         JsonNode limit = run.test().path("timeMillis");
-        FaultPlan plan = PlanFile.content(run.folder().resolve(PLAN)).plan();
+        FaultPlan plan = PlanFile.content(run.folder().resolve(SavedRun.PLAN)).plan();
         if (run.test().has("planFile")
                 || plan.isStorm()
                 || plan.isPaced()

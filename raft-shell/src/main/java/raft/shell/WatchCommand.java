@@ -17,8 +17,8 @@ import raft.harness.files.FileTools;
 import raft.harness.follow.FollowedCluster;
 import raft.harness.follow.Playhead;
 import raft.harness.follow.RunningRun;
-import raft.harness.report.RunFiles;
 import raft.harness.report.RunList;
+import raft.harness.report.SavedRun;
 import raft.harness.search.ScenarioFile;
 import raft.harness.search.Showed;
 import raft.shell.command.Consent;
@@ -157,10 +157,9 @@ final class WatchCommand implements Callable<Integer>, InSession {
                             .anyMatch(
                                     one ->
                                             one.nodes().size()
-                                                    < new RunFiles(Path.of(one.record()))
-                                                            .test()
-                                                            .path("nodes")
-                                                            .asInt(0));
+                                                    < new SavedRun(Path.of(one.record()))
+                                                            .parameters()
+                                                            .nodes());
             if (!starting) {
                 return;
             }
@@ -187,24 +186,24 @@ final class WatchCommand implements Callable<Integer>, InSession {
     /** Opens a run that had real time. Returns false for a simulated run, which 'load' can open. */
     private static boolean play(Session own, String run) throws IOException {
         Path folder = Path.of(run);
-        if (!Files.exists(folder.resolve("test.json"))
+        if (!Files.exists(folder.resolve(SavedRun.TEST))
                 || Files.exists(folder.resolve(Session.JOURNEY))) {
             return false;
         }
         Path scenario = folder.resolve(ScenarioFile.NAME);
-        String kind = new RunFiles(folder).test().path("cluster").asString("");
+        String kind = new SavedRun(folder).parameters().cluster();
         if (Files.exists(scenario)
                 && !ScenarioFile.showed(scenario).simulation().equals(Showed.REAL_TIME)) {
             return false;
         }
         List<String> nodes = RunningRun.nodesOf(folder);
-        if (nodes.isEmpty() || !Files.exists(folder.resolve("history.jsonl"))) {
+        if (nodes.isEmpty() || !Files.exists(folder.resolve(SavedRun.HISTORY))) {
             throw new UsageException(
                     run
                             + " has not recorded the states of its nodes, so it cannot be played;"
                             + " try 'history show'");
         }
-        HistoryIndex history = HistoryIndex.open(folder.resolve("history.jsonl"), Reading.PLAIN);
+        HistoryIndex history = HistoryIndex.open(folder.resolve(SavedRun.HISTORY), Reading.PLAIN);
         Playhead playhead =
                 new Playhead(
                         history.size() == 0

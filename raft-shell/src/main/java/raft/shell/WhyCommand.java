@@ -21,8 +21,8 @@ import raft.harness.report.Counterexample;
 import raft.harness.report.Explained;
 import raft.harness.report.FirstWords;
 import raft.harness.report.RepeatCommand;
-import raft.harness.report.RunFiles;
 import raft.harness.report.RunSummary;
+import raft.harness.report.SavedRun;
 import raft.harness.report.ShortPath;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.SavedFinding;
@@ -188,7 +188,7 @@ public final class WhyCommand implements Callable<Integer> {
             }
         }
         Path found = histories.find(name);
-        RunFiles files = new RunFiles(Files.isDirectory(found) ? found : found.resolveSibling("-"));
+        SavedRun files = new SavedRun(Files.isDirectory(found) ? found : found.resolveSibling("-"));
         if (!Files.exists(files.history()) && hasReasons(files)) {
             return printReasons(files);
         }
@@ -270,30 +270,31 @@ public final class WhyCommand implements Callable<Integer> {
     }
 
     private static boolean isNewer(CampaignFolder.Found searched, RunSummary recorded) {
-        return RunFiles.started(searched.folder()).compareTo(recorded.started()) > 0;
+        return SavedRun.started(searched.folder()).compareTo(recorded.started()) > 0;
     }
 
     /** Returns whether the run's verdict has other reasons than the answers in its history. */
-    private static boolean hasReasons(RunFiles files) {
+    private static boolean hasReasons(SavedRun files) {
         if (!files.isFinished()) {
             return false;
         }
         return switch (verdict(files)) {
             case ERROR, INSUFFICIENT_EVIDENCE -> true;
-            case VIOLATION -> files.explanation() == null && !files.texts("reasons").isEmpty();
+            case VIOLATION ->
+                    files.results().explanation() == null && !files.results().reasons().isEmpty();
             case VALID, UNKNOWN -> false;
         };
     }
 
-    private static Outcome verdict(RunFiles files) {
-        return Outcome.of(files.results().path("verdict").asString(""));
+    private static Outcome verdict(SavedRun files) {
+        return Outcome.of(files.results().verdict());
     }
 
-    private int printReasons(RunFiles files) throws IOException {
+    private int printReasons(SavedRun files) throws IOException {
         Outcome verdict = verdict(files);
-        List<String> reasons = new ArrayList<>(files.whyNotValid());
-        reasons.addAll(files.texts("stuckNodes"));
-        reasons.addAll(files.texts("selfTest"));
+        List<String> reasons = new ArrayList<>(files.results().whyNotValid());
+        reasons.addAll(files.results().stuckNodes());
+        reasons.addAll(files.results().selfTest());
         if (histories.json()) {
             histories
                     .out()
@@ -361,7 +362,7 @@ public final class WhyCommand implements Callable<Integer> {
         return outcome.exitStatus();
     }
 
-    private void printJson(Explained explained, RunFiles files) throws IOException {
+    private void printJson(Explained explained, SavedRun files) throws IOException {
         List<Failure> failures = explained.failures();
         Counterexample why = explained.example();
         Map<String, Object> object = new LinkedHashMap<>();
@@ -370,7 +371,7 @@ public final class WhyCommand implements Callable<Integer> {
         List<String> names = failures.stream().map(one -> one.rule().name()).toList();
         String digest = showed(files).digest();
         // The failure of a search in virtual time has the same fields with and without its run.
-        boolean isOfSeed = digest != null && files.test().at("/source/fromSearch").asBoolean(false);
+        boolean isOfSeed = digest != null && files.parameters().fromSearch();
         object.put("rules", isOfSeed ? names : failures.stream().map(Failure::rule).toList());
         object.put("ruleNames", names);
         object.put("repeat", RepeatCommand.of(files));
@@ -388,13 +389,13 @@ public final class WhyCommand implements Callable<Integer> {
             object.put("anomaly", why.anomaly());
         }
         object.put("answers", why == null ? List.of() : why.answers());
-        object.put("reasons", files.texts("reasons"));
+        object.put("reasons", files.results().reasons());
         object.put("situation", explained.diagnosis().situation());
         object.put(
                 "surroundings",
                 Stream.concat(
                                 explained.diagnosis().surroundings().stream(),
-                                files.texts("stuckNodes").stream())
+                                files.results().stuckNodes().stream())
                         .toList());
         object.put("diagnosis", explained.diagnosis());
         histories.out().println(JsonMapper.shared().writeValueAsString(object));
@@ -403,10 +404,12 @@ public final class WhyCommand implements Callable<Integer> {
     /**
      * @param notes the assumptions of a check that has just run
      */
-    private void print(Explained explained, RunFiles files, List<String> notes) {
+    private void print(Explained explained, SavedRun files, List<String> notes) {
         // Most warnings are about exceptions, and count only if the nodes' output is gone.
         List<String> warnings =
-                explained.diagnosis().exceptions().isEmpty() ? files.texts("warnings") : List.of();
+                explained.diagnosis().exceptions().isEmpty()
+                        ? files.results().warnings()
+                        : List.of();
         List<String> untold =
                 Stream.concat(notes.stream(), warnings.stream())
                         .distinct()
@@ -417,7 +420,7 @@ public final class WhyCommand implements Callable<Integer> {
                         .toList();
         ExplanationView.lines(explained, true, untold, histories.width())
                 .forEach(histories.out()::println);
-        List<String> more = new ArrayList<>(files.texts("stuckNodes"));
+        List<String> more = new ArrayList<>(files.results().stuckNodes());
         more.addAll(explained.otherFindings());
         if (!more.isEmpty()) {
             histories.out().println();
@@ -433,7 +436,7 @@ public final class WhyCommand implements Callable<Integer> {
         TextLines.wrap("", sentence, histories.width()).forEach(histories.out()::println);
     }
 
-    private void printRepeat(RunFiles files) throws IOException {
+    private void printRepeat(SavedRun files) throws IOException {
         String repeat = RepeatCommand.of(files);
 
         if (!repeat.isEmpty()) {
@@ -454,7 +457,7 @@ public final class WhyCommand implements Callable<Integer> {
         }
     }
 
-    private static Showed showed(RunFiles files) throws IOException {
+    private static Showed showed(SavedRun files) throws IOException {
         Path scenario = files.folder().resolve(ScenarioFile.NAME);
         return Files.exists(scenario) ? ScenarioFile.showed(scenario) : Showed.NOTHING;
     }
@@ -462,7 +465,7 @@ public final class WhyCommand implements Callable<Integer> {
     private static void keep(
             Counterexample why,
             Diagnosis diagnosis,
-            RunFiles files,
+            SavedRun files,
             HistoryHeader header,
             String prefix)
             throws IOException {
@@ -481,14 +484,13 @@ public final class WhyCommand implements Callable<Integer> {
         diagnosis.surroundings().forEach(line -> words.append("* ").append(line).append('\n'));
         if (files.test().has("seed")) {
             words.append("\n## Origin\n\n");
-            words.append("* cluster: ").append(files.test().path("cluster").asString("?"));
-            words.append("\n* seed: ").append(files.test().path("seed").asLong(0));
-            if (files.test().path("plantedBug").isString()) {
-                words.append("\n* planted bug: ")
-                        .append(files.test().path("plantedBug").asString());
+            words.append("* cluster: ").append(files.parameters().cluster());
+            words.append("\n* seed: ").append(files.parameters().seed());
+            if (files.parameters().plantedBug() != null) {
+                words.append("\n* planted bug: ").append(files.parameters().plantedBug());
             }
             words.append("\n* operations in the whole history: ")
-                    .append(files.results().path("operations").asLong(0));
+                    .append(files.results().operations());
             words.append("\n* to run it again: `").append(RepeatCommand.of(files)).append("`\n");
         }
         Files.writeString(Path.of(prefix + ".md"), words);

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 
 import raft.harness.docker.engine.Engine;
 import raft.harness.docker.engine.EngineException;
-import raft.harness.report.RunFiles;
+import raft.harness.report.SavedRun;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -75,7 +75,7 @@ final class CommandRun {
 
     /** Returns the options from which a replay of this run takes its nodes. */
     static String savedOptions(JsonNode results) {
-        JsonNode test = new RunFiles(Path.of(results.get("run").asString())).test();
+        JsonNode test = new SavedRun(Path.of(results.get("run").asString())).test();
         return String.join(
                 " ", test.at("/source/arguments").valueStream().map(JsonNode::asString).toList());
     }

@@ -15,7 +15,7 @@ import raft.checker.history.History;
 import raft.checker.history.HistoryFormat;
 import raft.checker.history.HistoryReader;
 import raft.checker.model.Models;
-import raft.harness.report.RunFiles;
+import raft.harness.report.SavedRun;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -116,7 +116,7 @@ final class HistoryCommandsTest {
         String words = "test --cluster sim --nodes 3 --time-limit 2s --output json --plan " + plan;
         assertThat(execute(words.split(" "))).as(err).isIn(0, 2);
         JsonNode test =
-                new RunFiles(Path.of(JsonMapper.shared().readTree(out).path("run").asString()))
+                new SavedRun(Path.of(JsonMapper.shared().readTree(out).path("run").asString()))
                         .test();
         assertThat(test.path("repeat").asString())
                 .contains("--plan " + plan)

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryReader;
 import raft.harness.plan.Scenario;
-import raft.harness.report.RunFiles;
+import raft.harness.report.SavedRun;
 import raft.harness.search.ScenarioFile;
 import raft.testing.NeedsPrograms;
 
@@ -96,7 +96,7 @@ final class MaelstromOptionsTest {
                 .isSorted();
         JsonNode results = JsonMapper.shared().readTree(ended.out());
         assertThat(results.path("faults").size()).isGreaterThanOrEqualTo(3);
-        assertThat(new RunFiles(run).test().path("repeat").asString())
+        assertThat(new SavedRun(run).test().path("repeat").asString())
                 .contains("--nodes oak,elm,ash", "--nemesis-interval 1.5", "keys=1,writes=3");
 
         assertThat(members(run.resolve(ScenarioFile.NAME))).containsExactly("oak", "elm", "ash");

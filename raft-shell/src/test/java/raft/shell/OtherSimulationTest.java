@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import raft.harness.plan.Simulation;
-import raft.harness.report.RunFiles;
+import raft.harness.report.SavedRun;
 import raft.harness.search.CampaignFolder;
 import raft.shell.live.Session;
 import raft.testing.NeedsPrograms;
@@ -87,7 +87,7 @@ final class OtherSimulationTest {
                         + folder);
         JsonNode results = JsonMapper.shared().readTree(out.toString().lines().toList().getLast());
         String repeat =
-                new RunFiles(Path.of(results.path("run").asString()))
+                new SavedRun(Path.of(results.path("run").asString()))
                                 .test()
                                 .path("repeat")
                                 .asString()

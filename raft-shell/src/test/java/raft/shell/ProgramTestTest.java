@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import raft.harness.faults.FaultPlan;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.SimOptions;
-import raft.harness.report.RunFiles;
+import raft.harness.report.SavedRun;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.ScenarioFile;
 import raft.harness.search.Showed;
@@ -390,7 +390,7 @@ class Raft(Raft):
                         "--no-shrink");
         assertThat(search.out()).as(search.err()).contains("on 2 nodes");
         assertThat(commands.run("replay").status()).isOne();
-        assertThat(new RunFiles(folder.resolve("latest")).test().path("nodes").asInt())
+        assertThat(new SavedRun(folder.resolve("latest")).test().path("nodes").asInt())
                 .isEqualTo(2);
 
         String load =

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import raft.harness.netns.Namespaces;
-import raft.harness.report.RunFiles;
+import raft.harness.report.SavedRun;
 import raft.testing.NeedsPrograms;
 
 import java.io.IOException;
@@ -47,8 +47,8 @@ final class ReplayOfRealNodesTest {
         return command.out();
     }
 
-    private RunFiles latest() {
-        return new RunFiles(project.resolve("histories/latest"));
+    private SavedRun latest() {
+        return new SavedRun(project.resolve("histories/latest"));
     }
 
     @Test
@@ -61,13 +61,13 @@ final class ReplayOfRealNodesTest {
                                         .split(" ")));
         List<String> repeat = PrintedCommands.repeats(found).getFirst();
         assertThat(repeat).hasSize(2);
-        var finding = latest().signatures();
+        var finding = latest().results().signatures();
 
         Files.writeString(
                 project.resolve("raft.options"), OPTIONS.formatted("--stale-reads --edited"));
         run(1, repeat);
 
-        assertThat(latest().signatures()).isEqualTo(finding);
+        assertThat(latest().results().signatures()).isEqualTo(finding);
         assertThat(latest().test().path("source").toString()).contains("--edited", "DB_PASSWORD");
     }
 

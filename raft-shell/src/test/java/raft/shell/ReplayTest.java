@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import raft.harness.files.ShellWords;
 import raft.harness.judge.FindingSignature;
-import raft.harness.report.RunFiles;
+import raft.harness.report.SavedRun;
 import raft.harness.search.SearchPage;
 import raft.testing.NeedsPrograms;
 
@@ -56,10 +56,10 @@ final class ReplayTest {
             Commands.Ended replay = run(ShellWords.line(words) + " --output json");
             assertThat(replay.status()).as("%s", replay).isEqualTo(1);
             JsonNode again = JsonMapper.shared().readTree(replay.out());
-            RunFiles original = new RunFiles(Path.of(words.getLast()));
+            SavedRun original = new SavedRun(Path.of(words.getLast()));
             assertThat(FindingSignature.read(again.at("/signatures/0")))
-                    .isEqualTo(original.signatures().getFirst());
-            assertThat(again.get("operations")).isEqualTo(original.results().get("operations"));
+                    .isEqualTo(original.results().signatures().getFirst());
+            assertThat(again.get("operations")).isEqualTo(original.resultsJson().get("operations"));
         }
     }
 

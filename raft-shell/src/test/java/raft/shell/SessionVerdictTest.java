@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import raft.harness.report.RunFiles;
+import raft.harness.report.SavedRun;
 import raft.shell.live.News;
 import raft.shell.live.Session;
 import raft.testing.NeedsPrograms;
@@ -54,27 +54,27 @@ final class SessionVerdictTest {
     }
 
     /** Types a line, leaves the shell, and returns the files of its cluster. */
-    private RunFiles after(String line) {
+    private SavedRun after(String line) {
         type(line);
         Path run = session.cluster().folder();
         session.close();
-        return new RunFiles(run);
+        return new SavedRun(run);
     }
 
-    private static String verdict(RunFiles run) {
-        return run.results().path("verdict").asString();
+    private static String verdict(SavedRun run) {
+        return run.resultsJson().path("verdict").asString();
     }
 
     @Test
     void aSessionEndsWithItsVerdictItsFaultsAndAReport() {
-        RunFiles run = after("up sim --seed 7; put x 1; kill n1; start n1; partition leader");
+        SavedRun run = after("up sim --seed 7; put x 1; kill n1; start n1; partition leader");
 
         assertThat(verdict(run)).isEqualTo("valid");
-        JsonNode faults = run.results().path("faults");
+        JsonNode faults = run.resultsJson().path("faults");
         assertThat(faults.findValuesAsString("kind")).containsExactly("kill", "partition");
         assertThat(faults.findValuesAsString("injected")).containsOnly("installed");
         assertThat(faults.findValuesAsString("healed")).containsExactly("installed", "never");
-        assertThat(run.results().path("leaders").findValuesAsString("leader")).contains("n4");
+        assertThat(run.resultsJson().path("leaders").findValuesAsString("leader")).contains("n4");
         assertThat(run.folder().resolve("report.html")).content().contains("not healed");
         assertThat(run.folder().resolve("raft.jsonl")).content().contains("leader");
         assertThat(new Commands(folder).run("history", "list").out())
@@ -93,7 +93,7 @@ final class SessionVerdictTest {
 
     @Test
     void whatTheUserDoesOnPurposeAccusesNoNode() {
-        RunFiles run =
+        SavedRun run =
                 after(
                         "up sim --seed 7; put x 1; get x --read stale; get; transfer n2; disk n1"
                                 + " log-missing; workload register; wait 200ms; kill n1,n2,n3; wait"
@@ -101,30 +101,30 @@ final class SessionVerdictTest {
 
         assertThat(verdict(run)).isEqualTo("valid");
         // A request to Raft does not stay active.
-        assertThat(run.results().at("/faults/0/healed").asString()).isEqualTo("installed");
+        assertThat(run.resultsJson().at("/faults/0/healed").asString()).isEqualTo("installed");
     }
 
     @Test
     void timeInWhichTheUserSendsNothingIsNoOutage() {
-        RunFiles run = after("up sim --seed 7; put x 1; wait 5s; put x 2; wait 5s");
+        SavedRun run = after("up sim --seed 7; put x 1; wait 5s; put x 2; wait 5s");
 
-        assertThat(run.results().at("/availability/longestUnavailableMillis").asLong())
+        assertThat(run.resultsJson().at("/availability/longestUnavailableMillis").asLong())
                 .isLessThan(1_000);
     }
 
     @Test
     void whatTheUserWentBackFromIsNotInTheResults() {
-        RunFiles run =
+        SavedRun run =
                 after("up sim --seed 7; put x 1; branch a; step; kill n1; put x 2; branch a");
 
-        assertThat(run.results().path("operations").asLong()).isOne();
+        assertThat(run.resultsJson().path("operations").asLong()).isOne();
         assertThat(run.test().path("faults")).isEmpty();
     }
 
     @Test
     @Tag("slow")
     void aViolationCountsEvenIfTheUserWentBackAndChangedThePast() {
-        RunFiles run =
+        SavedRun run =
                 after(
                         "up sim --seed 4 --bug L1; put x old; partition leader; wait term>=2; wait"
                                 + " 150ms; put x new --node n1; get x --node n4; goto 1; get y");
@@ -138,20 +138,26 @@ final class SessionVerdictTest {
     @Test
     @Tag("slow")
     void theBeginningOfARunThatFailsIsNotValid() {
-        RunFiles run = after("load 1 --bug L1 --time-limit 10s --workload register; goto 1s");
+        SavedRun run = after("load 1 --bug L1 --time-limit 10s --workload register; goto 1s");
 
-        assertThat(run.whyNotValid()).singleElement().asString().contains("the loaded run fails");
+        assertThat(run.results().whyNotValid())
+                .singleElement()
+                .asString()
+                .contains("the loaded run fails");
     }
 
     @Test
     @Tag("slow")
     @NeedsPrograms("python3")
     void aProgramThatSavesNothingIsNotBlamedForWhatARestartLost() {
-        RunFiles run =
+        SavedRun run =
                 after("up --bin ../examples/store.py --nodes 1; put 1 1; kill n1; start n1; get 1");
 
         assertThat(verdict(run)).isEqualTo("insufficient-evidence");
-        assertThat(run.whyNotValid()).singleElement().asString().contains("fault 1 restarted");
+        assertThat(run.results().whyNotValid())
+                .singleElement()
+                .asString()
+                .contains("fault 1 restarted");
     }
 
     @ParameterizedTest
@@ -171,10 +177,11 @@ final class SessionVerdictTest {
 
     @Test
     void theScriptHasTheWholeLineThatStartedTheCluster() {
-        RunFiles run = after("up sim --seed 7; put x 'a b'; kill n1");
+        SavedRun run = after("up sim --seed 7; put x 'a b'; kill n1");
 
         Path script = run.folder().resolve("session.raft");
-        assertThat(run.results().path("repeat").asString()).endsWith("raft replay " + run.folder());
+        assertThat(run.resultsJson().path("repeat").asString())
+                .endsWith("raft replay " + run.folder());
         assertThat(script).content().endsWith("--seed 7\nput x 'a b'\nkill n1\n");
     }
 

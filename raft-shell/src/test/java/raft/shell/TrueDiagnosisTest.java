@@ -11,7 +11,7 @@ import raft.checker.history.HistoryIndex;
 import raft.harness.judge.Rules;
 import raft.harness.netns.Namespaces;
 import raft.harness.report.Explained;
-import raft.harness.report.RunFiles;
+import raft.harness.report.SavedRun;
 import raft.harness.why.Diagnosis;
 import raft.harness.why.Facts;
 import raft.harness.why.Failure;
@@ -109,7 +109,7 @@ final class TrueDiagnosisTest {
 
     /** Accuses each node of a wrong commit, so that the lab tells its state and its last entry. */
     private void checkEveryMoment(NodeJournals truth) throws IOException {
-        RunFiles run = new RunFiles(folder.resolve("runs/latest"));
+        SavedRun run = new SavedRun(folder.resolve("runs/latest"));
         try (HistoryIndex history = HistoryIndex.open(run.history())) {
             long endNanos = history.timeNanos(history.size() - 1);
             for (int moment = 1; moment <= MOMENTS; moment++) {

@@ -101,7 +101,7 @@ public final class Chronicle {
                 HistoryEvent.NEMESIS,
                 type,
                 inject ? "inject" : "heal",
-                Value.of(fault.kind() + " #" + fault.id()),
+                Value.of(ActiveFault.name(fault.kind(), fault.id())),
                 new Value.Seq(words.stream().map(Value::of).toList()),
                 null,
                 error,

@@ -181,12 +181,12 @@ public interface Cluster extends AutoCloseable {
      * Returns one sentence for each crash of a node that no injected fault explains. The list is
      * complete after {@link #healAll}.
      */
-    default List<String> crashes() {
+    default List<NodeCrash> crashes() {
         return List.of();
     }
 
     /** Like {@link #crashes}, for the nodes that end whenever they are started again. */
-    default List<String> failedRestarts() {
+    default List<NodeCrash> failedRestarts() {
         return List.of();
     }
 

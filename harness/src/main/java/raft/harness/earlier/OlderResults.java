@@ -3,12 +3,21 @@ package raft.harness.earlier;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rules;
 
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Converts an older results.json, which has some facts only in its sentences. */
 public final class OlderResults {
@@ -21,16 +30,41 @@ public final class OlderResults {
 
     private OlderResults() {}
 
-    /** Adds the fields that are missing. */
-    public static void upgrade(ObjectNode results) {
+    /**
+     * Adds the fields that are missing.
+     *
+     * @param history its header names the nodes
+     */
+    public static void upgrade(ObjectNode results, Path history) {
         addBrokenRules(results);
         for (JsonNode broken : results.path("brokenRules")) {
             if (broken instanceof ObjectNode rule && !rule.has("finding")) {
                 rule.put("finding", finding(rule));
             }
+            if (broken instanceof ObjectNode rule && !rule.has("nodes")) {
+                String node = rule.path("node").asString("");
+                List<String> nodes =
+                        node.isEmpty()
+                                ? named(rule.path("finding").asString(""), history)
+                                : List.of(node);
+                nodes.forEach(rule.putArray("nodes")::add);
+            }
         }
         if (results.has("counterexample") && !results.has("counterexampleEvents")) {
             addEvents(results);
+        }
+    }
+
+    /** Returns the nodes that a sentence names. */
+    private static List<String> named(String words, Path history) {
+        try (BufferedReader lines = Files.newBufferedReader(history)) {
+            JsonNode header =
+                    JsonMapper.shared().readTree(Objects.requireNonNullElse(lines.readLine(), ""));
+            List<String> members =
+                    header.path("nodes").valueStream().map(node -> node.asString("")).toList();
+            return Stream.of(words.split("[^\\w-]+")).filter(members::contains).distinct().toList();
+        } catch (IOException | JacksonException e) {
+            return List.of(); // Such a run cannot be explained anyway.
         }
     }
 

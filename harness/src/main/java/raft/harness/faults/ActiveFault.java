@@ -14,4 +14,9 @@ public record ActiveFault(long id, String kind, FaultAction action) {
     public boolean isPermanent() {
         return kind.equals(MEMBERSHIP_CHANGE);
     }
+
+    /** Returns the key of a fault in a history, for example "kill-leader #3". */
+    public static String name(String kind, long id) {
+        return kind + " #" + id;
+    }
 }

@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
  * of links and resembles no other line stays as it is.
  */
 public final class EvidenceLines {
+    private static final Pattern LINK = Pattern.compile("(\\w+)->(\\w+)");
     private static final Pattern LINKS = Pattern.compile("\\[?\\w+->\\w+(?:, \\w+->\\w+)+\\]?");
 
     /** The parts in which similar lines may differ: nodes, links and numbers. */
@@ -40,6 +41,11 @@ public final class EvidenceLines {
     }
 
     private static String grouped(String list) {
-        return Matcher.quoteReplacement(FaultWords.links(RecordedAction.links(list)));
+        List<Link> links =
+                LINK.matcher(list)
+                        .results()
+                        .map(link -> new Link(link.group(1), link.group(2)))
+                        .toList();
+        return Matcher.quoteReplacement(FaultWords.links(links));
     }
 }

@@ -1,5 +1,7 @@
 package raft.harness.faults;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 
 /**
@@ -8,8 +10,23 @@ import java.util.List;
  * @param action the {@link FaultAction} in words
  * @param links the links that the fault affects
  * @param nodes the nodes that the fault ends or pauses
+ * @param disks the nodes whose disks it affects, unless it cuts their power
+ * @param removal null unless it removes a member
  */
-public record FaultEffect(String action, Sort sort, List<Link> links, List<String> nodes) {
+public record FaultEffect(
+        String action,
+        Sort sort,
+        List<Link> links,
+        List<String> nodes,
+        List<String> disks,
+        @Nullable Removal removal) {
+    /**
+     * A request to remove a member.
+     *
+     * @param via the node that was asked, or "" if the action leaves that open
+     */
+    public record Removal(String via, String node) {}
+
     /** The effects that explain why a node hears nothing. All other effects are OTHER. */
     public enum Sort {
         CUT,
@@ -22,7 +39,7 @@ public record FaultEffect(String action, Sort sort, List<Link> links, List<Strin
         OTHER
     }
 
-    /** Returns the effect of an action. {@link RecordedAction} finds it in a history. */
+    /** Returns the effect of an action. */
     public static FaultEffect of(FaultAction action) {
         String words = action.toString();
         return switch (action) {
@@ -34,16 +51,30 @@ public record FaultEffect(String action, Sort sort, List<Link> links, List<Strin
             case FaultAction.Pause pause -> onNodes(words, Sort.PAUSE, pause.nodes());
             case FaultAction.LostWrites loss -> onNodes(words, Sort.POWER_LOSS, loss.nodes());
             case FaultAction.RollingRestart roll -> onNodes(words, Sort.RESTART, roll.nodes());
+            case FaultAction.Disk disk -> onDisks(words, disk.nodes());
+            case FaultAction.RemoveVoter(String node) -> removing(words, "", node);
+            case FaultAction.ReplaceVoter(String node) -> removing(words, "", node);
+            case FaultAction.AdminRequest request when request.mayChangeMembers() ->
+                    removing(words, request.via(), request.node());
             default -> onNodes(words, Sort.OTHER, List.of());
         };
     }
 
-    static FaultEffect onLinks(String action, Sort sort, List<Link> links) {
-        return new FaultEffect(action, sort, links, List.of());
+    public static FaultEffect onLinks(String action, Sort sort, List<Link> links) {
+        return new FaultEffect(action, sort, links, List.of(), List.of(), null);
     }
 
-    static FaultEffect onNodes(String action, Sort sort, List<String> nodes) {
-        return new FaultEffect(action, sort, List.of(), nodes);
+    public static FaultEffect onNodes(String action, Sort sort, List<String> nodes) {
+        return new FaultEffect(action, sort, List.of(), nodes, List.of(), null);
+    }
+
+    public static FaultEffect onDisks(String action, List<String> nodes) {
+        return new FaultEffect(action, Sort.OTHER, List.of(), List.of(), nodes, null);
+    }
+
+    public static FaultEffect removing(String action, String via, String node) {
+        return new FaultEffect(
+                action, Sort.OTHER, List.of(), List.of(), List.of(), new Removal(via, node));
     }
 
     /** Whether the fault drops all messages from one node to another. */

@@ -32,6 +32,7 @@ public enum FileFormat {
     TRANSITION_LINES(1),
     MESSAGE_LINES(1),
     ANSWER_LINES(1),
+    FAULT_LINES(1),
     NIGHT(2),
     NIGHT_SUMMARY(1),
     NIGHT_LINES(1),

@@ -20,16 +20,17 @@ public final class Scrubber {
     private static final int CHUNK_BYTES = 1 << 20;
     private static final int OVERLAP_BYTES = 64 << 10;
 
-    /** A check or a replay reads these. Their texts were masked when they came in. */
-    private static final Set<String> EXACT =
-            Set.of("history.jsonl", "test.json", "plan.json", "session.raft");
-
     private Scrubber() {}
 
-    /** Call it when the nodes have ended, and before a report is made from the files. */
-    public static void scrub(Path runFolder, Secrets secrets, Consumer<String> warnings) {
+    /**
+     * Call it when the nodes have ended, and before a report is made from the files.
+     *
+     * @param spared the names of the files that stay as they are
+     */
+    public static void scrub(
+            Path runFolder, Set<String> spared, Secrets secrets, Consumer<String> warnings) {
         if (!secrets.isEmpty()) {
-            List<Path> exact = EXACT.stream().map(runFolder::resolve).toList();
+            List<Path> exact = spared.stream().map(runFolder::resolve).toList();
             scrubTree(runFolder, exact, secrets, warnings);
         }
     }

@@ -3,12 +3,10 @@ package raft.harness.follow;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Guest;
-import raft.harness.report.RunFiles;
+import raft.harness.report.Parameters;
 import raft.harness.report.RunList;
-import raft.harness.run.Parameters;
+import raft.harness.report.SavedRun;
 import raft.harness.run.RunFolder;
-
-import tools.jackson.databind.JsonNode;
 
 import java.io.File;
 import java.io.IOException;
@@ -38,12 +36,12 @@ public record RunningRun(Guest.Host host, String kind, List<String> nodes) {
 
     /** Returns the run in this folder, or null if no other process is writing it. */
     public static @Nullable RunningRun at(Path folder) {
-        JsonNode test = new RunFiles(folder).test();
-        JsonNode source = test.path("source");
-        long pid = source.path("pid").asLong(0);
-        if (pid == ProcessHandle.current().pid()
+        Parameters test = new SavedRun(folder).parameters();
+        Parameters.Source source = test.source();
+        if (source == null
+                || source.pid() == ProcessHandle.current().pid()
                 || !Files.exists(folder.resolve(RunFolder.RUNNING))
-                || !Parameters.Source.isAlive(pid, source.path("processStart").asLong(0))) {
+                || !Parameters.Source.isAlive(source.pid(), source.processStart())) {
             return null;
         }
         List<String> nodes = nodesOf(folder);
@@ -51,10 +49,8 @@ public record RunningRun(Guest.Host host, String kind, List<String> nodes) {
                 ? null
                 : new RunningRun(
                         new Guest.Host(
-                                test.path("run").asString(""),
-                                pid,
-                                folder.toAbsolutePath().toString()),
-                        test.path("cluster").asString(""),
+                                test.run(), source.pid(), folder.toAbsolutePath().toString()),
+                        test.cluster(),
                         nodes);
     }
 

@@ -8,6 +8,7 @@ import raft.harness.cluster.Completion;
 import raft.harness.cluster.Exit;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.MessageProgress;
+import raft.harness.cluster.NodeCrash;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.SlowStep;
 import raft.harness.faults.ActiveFault;
@@ -459,12 +460,12 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
     }
 
     @Override
-    public List<String> crashes() {
+    public List<NodeCrash> crashes() {
         return injector.crashes();
     }
 
     @Override
-    public List<String> failedRestarts() {
+    public List<NodeCrash> failedRestarts() {
         return injector.failedRestarts();
     }
 

@@ -5,6 +5,7 @@ import com.google.common.base.Suppliers;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Exit;
+import raft.harness.cluster.NodeCrash;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.DamagedLogs;
 import raft.harness.faults.FaultAction;
@@ -89,8 +90,8 @@ final class Injector implements AutoCloseable {
     private final Set<Danger> dangers = ConcurrentHashMap.newKeySet();
 
     private final UnaryOperator<String> lastWords;
-    private final List<String> crashes = new CopyOnWriteArrayList<>();
-    private final List<String> failedRestarts = new CopyOnWriteArrayList<>();
+    private final List<NodeCrash> crashes = new CopyOnWriteArrayList<>();
+    private final List<NodeCrash> failedRestarts = new CopyOnWriteArrayList<>();
 
     /** Faults that switch on and off repeatedly, by fault ID. */
     private final Map<Long, Alternation> alternations = new ConcurrentHashMap<>();
@@ -357,11 +358,11 @@ final class Injector implements AutoCloseable {
         };
     }
 
-    public List<String> crashes() {
+    public List<NodeCrash> crashes() {
         return List.copyOf(crashes);
     }
 
-    List<String> failedRestarts() {
+    List<NodeCrash> failedRestarts() {
         return List.copyOf(failedRestarts);
     }
 
@@ -753,7 +754,7 @@ final class Injector implements AutoCloseable {
     private FaultOutcome recover(Node node) {
         String ended = isEndangered(node.host.node()) ? "" : node.process.endedByItself();
         if (!ended.isEmpty()) {
-            crashes.add(ended);
+            crashes.add(new NodeCrash(node.host.node(), ended));
         }
         if (smallVolumes) {
             node.disks.removeFiller();
@@ -768,10 +769,12 @@ final class Injector implements AutoCloseable {
         FaultOutcome recovered = node.process.recover();
         if (hasFailedOnce && node.process.endsAtStart()) {
             failedRestarts.add(
-                    name
-                            + " cannot start again: it ended in two tries, although no fault had"
-                            + " damaged its files"
-                            + lastWords.apply(name));
+                    new NodeCrash(
+                            name,
+                            name
+                                    + " cannot start again: it ended in two tries, although no"
+                                    + " fault had damaged its files"
+                                    + lastWords.apply(name)));
         }
         return Findings.all(List.of(quotas, recovered));
     }

@@ -69,13 +69,18 @@ public final class FinalStates {
             State state = entry.getValue();
             String node = first.putIfAbsent(state.appliedIndex, entry.getKey());
             State other = node == null ? null : states.get(node);
-            if (other != null && !other.hash.equals(state.hash)) {
+            if (node != null && other != null && !other.hash.equals(state.hash)) {
                 return Judgment.violation(
-                        Rules.STATE_MACHINE_SAFETY,
-                        String.format(
-                                "%s and %s have applied the log up to index %d and hold different"
-                                        + " states (hashes %s and %s)",
-                                node, entry.getKey(), state.appliedIndex, other.hash, state.hash));
+                                Rules.STATE_MACHINE_SAFETY,
+                                String.format(
+                                        "%s and %s have applied the log up to index %d and hold"
+                                                + " different states (hashes %s and %s)",
+                                        node,
+                                        entry.getKey(),
+                                        state.appliedIndex,
+                                        other.hash,
+                                        state.hash))
+                        .about(List.of(node, entry.getKey()));
             }
         }
         return Judgment.VALID;

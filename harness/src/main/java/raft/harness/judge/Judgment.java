@@ -3,6 +3,7 @@ package raft.harness.judge;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.Verdict;
+import raft.harness.cluster.NodeCrash;
 import raft.harness.cluster.Transition;
 
 import java.util.Comparator;
@@ -18,6 +19,8 @@ import java.util.List;
  * @param checked the checker's own verdict, if the checker is the judge
  * @param finding the words without their heading, which names the rule and perhaps the time
  * @param node the node that broke the rule; "" if the judge does not say
+ * @param nodes the nodes that it is about, with or without blame; an explanation begins at the
+ *     first
  * @param proof the messages that show it, by their {@link raft.harness.cluster.Gist#number}
  * @param trace what a node printed when it crashed, from the start of its stack trace; otherwise ""
  */
@@ -29,6 +32,7 @@ public record Judgment(
         @Nullable Verdict checked,
         String finding,
         String node,
+        List<String> nodes,
         List<Long> proof,
         String trace) {
     public static final Judgment VALID = new Judgment(Outcome.VALID, Rules.NONE, "");
@@ -38,7 +42,7 @@ public record Judgment(
     }
 
     private Judgment(Outcome outcome, Rule rule, String words, @Nullable Verdict checked) {
-        this(outcome, rule, words, -1, checked, words, "", List.of(), "");
+        this(outcome, rule, words, -1, checked, words, "", List.of(), List.of(), "");
     }
 
     public static Judgment violation(Rule rule, String words) {
@@ -47,22 +51,41 @@ public record Judgment(
 
     /** Returns a copy of this judgment with {@link #millis} set. */
     public Judgment at(long newMillis) {
-        return new Judgment(outcome, rule, words, newMillis, checked, finding, node, proof, trace);
+        return new Judgment(
+                outcome, rule, words, newMillis, checked, finding, node, nodes, proof, trace);
     }
 
     /** Returns a copy of this judgment with {@link #node} set. */
     public Judgment by(String culprit) {
-        return new Judgment(outcome, rule, words, millis, checked, finding, culprit, proof, trace);
+        return new Judgment(
+                outcome,
+                rule,
+                words,
+                millis,
+                checked,
+                finding,
+                culprit,
+                culprit.isEmpty() ? nodes : List.of(culprit),
+                proof,
+                trace);
+    }
+
+    /** Returns a copy of this judgment with {@link #nodes} set. */
+    public Judgment about(List<String> involved) {
+        return new Judgment(
+                outcome, rule, words, millis, checked, finding, node, involved, proof, trace);
     }
 
     /** Returns a copy of this judgment with {@link #proof} set. */
     public Judgment shownBy(List<Long> messages) {
-        return new Judgment(outcome, rule, words, millis, checked, finding, node, messages, trace);
+        return new Judgment(
+                outcome, rule, words, millis, checked, finding, node, nodes, messages, trace);
     }
 
     /** Returns a copy of this judgment with {@link #trace} set. */
     public Judgment withTrace(String printed) {
-        return new Judgment(outcome, rule, words, millis, checked, finding, node, proof, printed);
+        return new Judgment(
+                outcome, rule, words, millis, checked, finding, node, nodes, proof, printed);
     }
 
     /** Returns a copy of this judgment whose words begin with the name of the rule. */
@@ -80,6 +103,7 @@ public record Judgment(
                 checked,
                 finding,
                 node,
+                nodes,
                 proof,
                 trace);
     }
@@ -88,13 +112,26 @@ public record Judgment(
     Judgment excused() {
         return isViolation()
                 ? new Judgment(
-                        Outcome.ERROR, rule, words, millis, checked, finding, node, proof, trace)
+                        Outcome.ERROR,
+                        rule,
+                        words,
+                        millis,
+                        checked,
+                        finding,
+                        node,
+                        nodes,
+                        proof,
+                        trace)
                 : this;
     }
 
     /** Reports that the harness or its environment failed. */
     public static Judgment error(String words) {
         return new Judgment(Outcome.ERROR, Rules.HARNESS, words);
+    }
+
+    public static Judgment of(NodeCrash crash) {
+        return violation(Rules.CRASH, crash.words()).by(crash.node());
     }
 
     /** Translates the checker's verdict on the history. */

@@ -136,6 +136,7 @@ public final class NodeLogs {
                         line ->
                                 matches.add(
                                         Judgment.violation(Rules.LOG_LINE, node + " " + line)
+                                                .by(node)
                                                 .withTrace(line)));
         uncaught.end();
     }
@@ -187,6 +188,7 @@ public final class NodeLogs {
             if (crashes.size() < LINES_MAX) {
                 crashes.add(
                         Judgment.violation(Rules.CRASH, node + " " + trace.words())
+                                .by(node)
                                 .withTrace(text(log, trace.offset(), Long.MAX_VALUE)));
             }
         }

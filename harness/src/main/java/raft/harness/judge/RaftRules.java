@@ -114,9 +114,17 @@ public final class RaftRules {
         add(judge.apply(rule, words).by(node));
     }
 
+    /** Records a rule that either of two nodes may have broken. */
+    private void disagree(Rule rule, String one, String other, String words) {
+        add(judge.apply(rule, words).about(List.of(one, other)));
+    }
+
     /** Records an exception that has ended a node. */
-    public void crashed(String words, Throwable cause) {
-        add(judge.apply(Rules.CRASH, words).withTrace(Throwables.getStackTraceAsString(cause)));
+    public void crashed(String node, String words, Throwable cause) {
+        add(
+                judge.apply(Rules.CRASH, words)
+                        .by(node)
+                        .withTrace(Throwables.getStackTraceAsString(cause)));
     }
 
     private void add(Judgment violation) {
@@ -187,6 +195,7 @@ public final class RaftRules {
                 if (index < node.commitIndex) {
                     broken(
                             Rules.COMMIT_INDEX,
+                            name,
                             name
                                     + "'s commit index went back from "
                                     + node.commitIndex
@@ -246,7 +255,11 @@ public final class RaftRules {
     public void leads(String node, long term) {
         String other = leaderOfTerm.putIfAbsent(term, node);
         if (other != null && !other.equals(node)) {
-            broken(Rules.ONE_LEADER, other + " and " + node + " both led term " + term);
+            disagree(
+                    Rules.ONE_LEADER,
+                    other,
+                    node,
+                    other + " and " + node + " both led term " + term);
         }
     }
 
@@ -357,8 +370,10 @@ public final class RaftRules {
         for (Held other = newest; other != null; other = other.next) {
             if (other.term == term) {
                 if (other.termBefore != termBefore) {
-                    broken(
+                    disagree(
                             Rules.LOG_MATCHING,
+                            node,
+                            other.node,
                             node
                                     + " and "
                                     + other.node
@@ -366,8 +381,10 @@ public final class RaftRules {
                                     + index
                                     + ", but different ones before it");
                 } else if (!other.content.equals(content)) {
-                    broken(
+                    disagree(
                             Rules.LOG_MATCHING,
+                            node,
+                            other.node,
                             node
                                     + " and "
                                     + other.node

@@ -603,6 +603,7 @@ public final class RunRecord {
                                                 + " cut off")
                                 + ", it "
                                 + progress())
+                .about(stuckWithout)
                 .named();
     }
 

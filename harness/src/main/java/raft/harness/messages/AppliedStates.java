@@ -175,12 +175,12 @@ final class AppliedStates {
 
     /** Names a write among the newly applied entries that the log already had, or returns "". */
     private static String repetition(Report now, long before) {
-        Map<String, Long> seen = new HashMap<>();
+        Map<LogLine.Command, Long> seen = new HashMap<>();
         for (LogLine line : now.node.state.knownEntries()) {
-            if (line.index() > now.index || !line.summary().matches("(write|cas) .*")) {
+            if (line.index() > now.index || !line.writes()) {
                 continue;
             }
-            Long earlier = seen.put(line.summary(), line.index());
+            Long earlier = seen.put(line.command(), line.index());
             if (earlier != null && line.index() > Math.max(before, now.origin.index)) {
                 return ". The entries "
                         + earlier

@@ -126,7 +126,7 @@ public final class NodeState {
                 - 1
                 + log.lines().stream()
                         .filter(line -> line.index() <= commit && line.kind().equals("command"))
-                        .filter(line -> !line.summary().startsWith("read"))
+                        .filter(line -> !line.onlyReads())
                         .count();
     }
 

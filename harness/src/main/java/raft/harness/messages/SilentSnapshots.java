@@ -176,7 +176,7 @@ final class SilentSnapshots {
                             + " when its log ended at "
                             + lastIndex
                             + ", and got the missing entries only now";
-            postponed.add(() -> rules.broken(Rules.COMMIT_INDEX, words));
+            postponed.add(() -> rules.broken(Rules.COMMIT_INDEX, node, words));
         }
     }
 

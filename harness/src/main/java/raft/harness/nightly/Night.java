@@ -2,6 +2,7 @@ package raft.harness.nightly;
 
 import raft.harness.files.ShellWords;
 import raft.harness.report.Durations;
+import raft.harness.report.SavedRun;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -306,7 +307,10 @@ public final class Night {
             Finished ended =
                     launcher.launch(
                             all, log, Duration.ofMillis(Math.min(allowedMillis, hangsMillis)));
-            printed = objects(ended.output()).stream().filter(node -> node.has("verdict")).toList();
+            printed =
+                    objects(ended.output()).stream()
+                            .filter(node -> !SavedRun.results(node).verdict().isEmpty())
+                            .toList();
             wasOverBudget =
                     ended.exitStatus() < 0 && allowedMillis < hangsMillis && leftMillis() <= 0;
             problem =

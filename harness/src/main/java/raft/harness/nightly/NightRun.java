@@ -9,7 +9,7 @@ import raft.harness.judge.FaultTotals;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.report.RepeatCommand;
-import raft.harness.report.RunFiles;
+import raft.harness.report.SavedRun;
 import raft.harness.report.ShortPath;
 
 import java.nio.file.Path;
@@ -133,7 +133,7 @@ public record NightRun(
     /** Returns a copy of this record that points to the test's new folder, or to none. */
     NightRun movedTo(String folder, Path log) {
         boolean canReplay =
-                !folder.isEmpty() && RepeatCommand.canReplay(new RunFiles(Path.of(folder)));
+                !folder.isEmpty() && RepeatCommand.canReplay(new SavedRun(Path.of(folder)));
         return with(
                 folder,
                 canReplay ? RepeatCommand.of(Path.of(folder)) : repeat,

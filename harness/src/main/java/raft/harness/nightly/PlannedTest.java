@@ -3,14 +3,12 @@ package raft.harness.nightly;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.files.ShellWords;
-import raft.harness.judge.CoverageTotals;
-import raft.harness.judge.FaultTotals;
-import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
-import raft.harness.report.RunFiles;
+import raft.harness.report.Parameters;
+import raft.harness.report.Results;
+import raft.harness.report.SavedRun;
 
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.nio.file.Path;
@@ -18,7 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.Optional;
 
 /**
  * A nightly test that is about to run. This record builds the test's command line, and turns the
@@ -90,78 +88,60 @@ record PlannedTest(
      * @param log the test's standard error
      * @param repeat the command that repeats the test; used only if the results contain none
      */
-    NightRun judged(JsonNode results, Path log, double wallSeconds, String repeat) {
-        long succeeded = 0;
-        for (JsonNode byOutcome : results.path("counts")) {
-            succeeded += byOutcome.path("ok").asLong(0);
-        }
-        double seconds = results.path("seconds").asDouble(0);
-        String verdict = results.path("verdict").asString("");
-        String run = results.path("run").asString("");
+    NightRun judged(JsonNode printed, Path log, double wallSeconds, String repeat) {
+        Results results = SavedRun.results(printed);
+        SearchFields search = SearchFields.of(printed);
+        double seconds = Math.max(0, results.seconds());
         // The run of a finding is a part of its search, which has chosen its settings.
-        boolean isOfSearch = results.has("signature");
-        JsonNode saved =
-                run.isEmpty() ? MissingNode.getInstance() : new RunFiles(Path.of(run)).test();
-        JsonNode messages = results.path(CoverageTotals.FIELD);
-        FaultTotals searchedFaults = FaultTotals.read(results.path("searchedFaults"));
+        boolean isOfSearch = search.signature() != null;
+        Optional<Parameters> saved =
+                Optional.of(results.run())
+                        .filter(run -> !run.isEmpty())
+                        .map(run -> new SavedRun(Path.of(run)).parameters())
+                        .filter(test -> test.nodes() > 0);
+        List<String> families = saved.map(Parameters::faults).orElse(List.of());
+        Map<String, Long> situations = new LinkedHashMap<>(search.searchedSituations());
+        // The search has counted its own runs, but the simulation records a finding in a further
+        // one.
+        if (!isOfSearch || cell.isSimulated()) {
+            results.situations().forEach((goal, count) -> situations.merge(goal, count, Long::sum));
+        }
         return new NightRun(
-                verdict,
-                results.path("operations").asLong(0),
+                results.verdict(),
+                Math.max(0, results.operations()),
                 seconds,
-                run,
+                results.run(),
                 name,
-                saved.path("workload").asString(cell.workload()),
-                isOfSearch ? faults(saved) : cell.faults(),
+                saved.map(Parameters::workload).orElse(cell.workload()),
+                !isOfSearch
+                        ? cell.faults()
+                        : families.isEmpty() ? "none" : String.join("+", families),
                 cell.cluster(),
-                saved.path("nodes").asInt(cell.nodes()),
+                saved.map(Parameters::nodes).orElse(cell.nodes()),
                 round,
-                saved.path("seed").asLong(seed),
+                saved.map(Parameters::seed).orElse(seed),
                 plantedBug,
                 wallSeconds,
-                seconds > 0 ? succeeded / seconds : 0,
-                results.path("availability").path("longestUnavailableMillis").asLong(-1),
-                results.path("explanation").stringValue(null),
-                RunFiles.objections(results),
+                seconds > 0 ? results.succeeded() / seconds : 0,
+                results.availability().longestUnavailableMillis(),
+                results.explanation(),
+                results.objections(),
                 false,
-                results.path("repeat").asString(repeat),
-                NightRun.explain(run, log),
-                results.path("searchedSeeds").asLong(0),
-                messages.isObject()
-                        ? NightFolder.JSON.treeToValue(messages, CoverageTotals.class)
-                        : null,
-                results.path("finding").stringValue(null),
-                situations(results, isOfSearch && !cell.isSimulated()),
-                FindingSignature.read(
-                        isOfSearch ? results.path("signature") : results.at("/signatures/0")),
-                results.path("preconditions").valueStream().map(one -> one.asString("")).toList(),
-                results.path("count").asLong(verdict.equals(Outcome.VIOLATION.label()) ? 1 : 0),
+                results.repeat().isEmpty() ? repeat : results.repeat(),
+                NightRun.explain(results.run(), log),
+                search.searchedSeeds(),
+                search.messageTotals(),
+                search.finding(),
+                situations,
                 isOfSearch
-                        ? searchedFaults
-                        : searchedFaults.plus(FaultTotals.read(results.path("provenFaults"))));
-    }
-
-    private static String faults(JsonNode saved) {
-        String families =
-                saved.path("faults")
-                        .valueStream()
-                        .map(one -> one.asString(""))
-                        .collect(Collectors.joining("+"));
-        return families.isEmpty() ? "none" : families;
-    }
-
-    /**
-     * @param isCounted whether the search has counted the run. The simulation records a finding in
-     *     a further run
-     */
-    private static Map<String, Long> situations(JsonNode results, boolean isCounted) {
-        Map<String, Long> counts = new LinkedHashMap<>();
-        for (String field :
-                isCounted
-                        ? List.of("searchedSituations")
-                        : List.of("searchedSituations", "situations")) {
-            results.path(field)
-                    .forEachEntry((goal, count) -> counts.merge(goal, count.asLong(0), Long::sum));
-        }
-        return counts;
+                        ? search.signature()
+                        : results.signatures().stream().findFirst().orElse(null),
+                search.preconditions(),
+                Math.max(
+                        search.count(),
+                        results.verdict().equals(Outcome.VIOLATION.label()) ? 1 : 0),
+                isOfSearch
+                        ? search.searchedFaults()
+                        : search.searchedFaults().plus(results.provenFaults()));
     }
 }

@@ -1,7 +1,7 @@
 package raft.harness.nightly;
 
 import raft.harness.files.FileTools;
-import raft.harness.report.RunFiles;
+import raft.harness.report.SavedRun;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +23,8 @@ import java.util.stream.Stream;
 public final class Retention {
     private static final List<String> THIN =
             List.of(
-                    "history.jsonl",
+                    SavedRun.HISTORY,
+                    SavedRun.FAULTS,
                     "history.jsonl.index",
                     "messages.jsonl",
                     "raft.jsonl",
@@ -118,7 +119,7 @@ public final class Retention {
         }
         FileTools.deleteTree(folder.resolve("nodes"));
         Files.writeString(
-                folder.resolve(RunFiles.THINNED),
+                folder.resolve(SavedRun.THINNED),
                 "This run was valid. Its history and logs were removed; the command in test.json"
                         + " repeats it.\n");
     }

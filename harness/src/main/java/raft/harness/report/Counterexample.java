@@ -11,13 +11,12 @@ import raft.checker.history.Value;
 import raft.checker.txn.Anomaly;
 import raft.harness.why.Failure;
 
-import tools.jackson.databind.JsonNode;
-
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -53,42 +52,25 @@ public record Counterexample(
     }
 
     /** Reads the counterexample from a run's results; null if they contain no explanation. */
-    public static @Nullable Counterexample of(RunFiles run, HistoryIndex history) {
-        String explanation = run.explanation();
+    public static @Nullable Counterexample of(SavedRun run, HistoryIndex history) {
+        String explanation = run.results().explanation();
         if (explanation == null) {
             return null;
         }
         BitSet numbers = new BitSet();
-        for (JsonNode index : run.results().path("counterexampleEvents")) {
-            add(numbers, history, index.asLong(-1));
+        for (long index :
+                Objects.requireNonNullElse(run.results().counterexampleEvents(), List.<Long>of())) {
+            add(numbers, history, index);
         }
-        JsonNode wrong = run.results().path("wrongAnswer");
-        int position = wrong.isNumber() ? history.positionOf(wrong.asLong()) : -1;
+        Long wrong = run.results().wrongAnswer();
+        int position = wrong == null ? -1 : history.positionOf(wrong);
         return of(
                 explanation,
                 numbers,
                 history,
                 position < 0 ? null : history.event(position),
-                anomaly(run.results().path("anomaly")),
+                run.results().anomaly(),
                 RawAnswers.kept(run.folder()));
-    }
-
-    private static Results.@Nullable AnomalyResult anomaly(JsonNode saved) {
-        if (!saved.isObject()) {
-            return null;
-        }
-        return new Results.AnomalyResult(
-                saved.path("name").asString(""),
-                saved.path("cycle")
-                        .valueStream()
-                        .map(
-                                step ->
-                                        new Results.CycleStep(
-                                                step.path("from").asString(""),
-                                                step.path("to").asString(""),
-                                                step.path("dependency").asString(""),
-                                                step.path("why").asString("")))
-                        .toList());
     }
 
     /** Returns the counterexample of a violation that was just found in the history. */

@@ -11,6 +11,7 @@ import raft.checker.history.HistoryIndex;
 import raft.checker.model.Models;
 import raft.harness.cluster.MessageProgress;
 import raft.harness.cluster.ThreadDumps;
+import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultKind;
 import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
@@ -19,13 +20,10 @@ import raft.harness.why.Change;
 import raft.harness.why.Diagnosis;
 import raft.harness.why.Facts;
 import raft.harness.why.Failure;
-import raft.harness.why.FaultSpan;
 import raft.harness.why.Inquiry;
 import raft.harness.why.Project;
 import raft.harness.why.Role;
 import raft.harness.why.Sent;
-
-import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -37,7 +35,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * A failed run with its diagnosis. This class reads the run's files for the {@link Inquiry}.
@@ -54,7 +51,7 @@ public record Explained(
      * Explains a run as it was judged. Returns null if it has no failure or no readable history.
      */
     public static @Nullable Explained of(Path runFolder) {
-        RunFiles run = new RunFiles(runFolder);
+        SavedRun run = new SavedRun(runFolder);
         try (HistoryIndex history = HistoryIndex.open(run.history())) {
             return of(run, history, history.header(), Counterexample.of(run, history));
         } catch (IOException e) {
@@ -69,7 +66,7 @@ public record Explained(
      * @param example what the checker found, or null
      */
     public static @Nullable Explained of(
-            RunFiles run,
+            SavedRun run,
             HistoryIndex history,
             HistoryHeader header,
             @Nullable Counterexample example) {
@@ -120,7 +117,7 @@ public record Explained(
 
     /** Returns what the judges of a run have found. */
     public static List<Failure> failures(
-            RunFiles run, HistoryIndex history, @Nullable Counterexample example) {
+            SavedRun run, HistoryIndex history, @Nullable Counterexample example) {
         List<Failure> found = new ArrayList<>();
         // A broken rule without a recorded time is placed at the end of the history.
         long endNanos = history.size() == 0 ? 0 : history.timeNanos(history.size() - 1);
@@ -134,34 +131,24 @@ public record Explained(
                             example.toNanos(),
                             List.of()));
         }
-        for (JsonNode broken : run.results().path("brokenRules")) {
-            Rule rule = Rules.named(broken.path("rule").asString(""));
-            String finding = broken.path("finding").asString("");
-            String node = broken.path("node").asString("");
-            long millis = broken.path("millis").asLong(-1);
-            long nanos = millis == -1 ? endNanos : millis * 1_000_000;
+        for (Results.BrokenRule broken : run.results().brokenRules()) {
+            Rule rule = Rules.named(broken.rule());
+            long nanos = broken.millis() == -1 ? endNanos : broken.millis() * 1_000_000;
             found.add(
                     new Failure(
                             rule,
-                            finding,
-                            node.isEmpty() ? firstNamed(history.header().nodes(), finding) : node,
+                            broken.finding(),
+                            broken.nodes().isEmpty() ? "" : broken.nodes().getFirst(),
                             rule.equals(Rules.AVAILABILITY) ? 0 : nanos,
                             nanos,
-                            broken.path("proof")
-                                    .valueStream()
-                                    .map(number -> number.asLong(0))
-                                    .toList()));
+                            broken.proof()));
         }
         return found;
     }
 
-    private static String firstNamed(List<String> nodes, String words) {
-        return Stream.of(words.split("[^\\w-]+")).filter(nodes::contains).findFirst().orElse("");
-    }
-
     /** Reads all that a run has recorded. */
     public static Facts facts(
-            RunFiles run,
+            SavedRun run,
             HistoryIndex history,
             HistoryHeader header,
             @Nullable Counterexample example,
@@ -194,7 +181,7 @@ public record Explained(
                         new NearFailure<>(failureMicros, countMax),
                         _ -> {});
         List<Sent> sent = List.copyOf(messages.items());
-        boolean isProgram = run.test().path("cluster").asString("").equals("bin");
+        boolean isProgram = run.parameters().cluster().equals("bin");
         // Logs that a client has sampled are late and have gaps.
         boolean prefersMessages =
                 !isProgram
@@ -207,7 +194,7 @@ public record Explained(
                 events,
                 example == null ? List.of() : wrongAnswers(events, header),
                 example == null ? null : example.wrongAnswer(),
-                FaultSpan.of(history),
+                run.faults(history),
                 withoutLeader(run),
                 roles,
                 sent,
@@ -228,7 +215,7 @@ public record Explained(
                 ThreadDumps.read(run.folder(), roles.keySet()),
                 new Facts.Coverage(
                         !messages.startsLate() && lastNanos > failureMicros * 1000 - 1_000_000_000,
-                        isProgram && !changes.isEmpty() && !run.results().has("messages"),
+                        isProgram && !changes.isEmpty() && run.results().messages() == null,
                         !lanes.isEmpty(),
                         roles.keySet().stream()
                                 .anyMatch(
@@ -240,7 +227,7 @@ public record Explained(
                         messages.endsEarly()
                                 || run.folder().resolve(NodeMessages.FILE).toFile().length()
                                         > MessageProgress.RECORDED_CHARS_MAX),
-                project(run.test().path("source")));
+                project(run.parameters().source()));
     }
 
     private static List<WrongAnswer> wrongAnswers(List<HistoryEvent> events, HistoryHeader header) {
@@ -255,10 +242,12 @@ public record Explained(
     }
 
     /** Returns null unless the nodes are a program of the user. */
-    static @Nullable Project project(JsonNode source) {
-        List<String> arguments =
-                source.path("arguments").valueStream().map(word -> word.asString("")).toList();
-        Path folder = Path.of(source.path("folder").asString("").replace("\0", ""));
+    static @Nullable Project project(Parameters.@Nullable Source source) {
+        if (source == null) {
+            return null;
+        }
+        List<String> arguments = source.arguments();
+        Path folder = Path.of(source.folder().replace("\0", ""));
         if (arguments.contains("--bin")) {
             return Project.ofProgram(folder, value(arguments, "--bin"));
         }
@@ -283,14 +272,14 @@ public record Explained(
     }
 
     /** Returns the faults that were meant for the leader, but began while no leader was known. */
-    private static Set<String> withoutLeader(RunFiles run) {
+    private static Set<String> withoutLeader(SavedRun run) {
         Set<String> names = new HashSet<>();
-        for (JsonNode fault : run.results().path("faults")) {
-            String kind = fault.path("kind").asString("");
+        for (Results.FaultResult fault : run.results().faults()) {
+            String kind = fault.kind();
             boolean forLeader =
                     FaultKind.forLeader().stream().anyMatch(one -> one.label().equals(kind));
-            if (forLeader && fault.path("leaderBefore").isNull()) {
-                names.add(kind + " #" + fault.path("id").asLong(0));
+            if (forLeader && fault.leaderBefore() == null) {
+                names.add(ActiveFault.name(kind, fault.id()));
             }
         }
         return names;

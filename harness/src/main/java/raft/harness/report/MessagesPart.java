@@ -2,9 +2,8 @@ package raft.harness.report;
 
 import raft.harness.faults.CoverageGoal;
 
-import tools.jackson.databind.JsonNode;
-
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -21,16 +20,16 @@ public final class MessagesPart {
     }
 
     /** Returns the HTML for {@link Results#situations}, or "" if there are none. */
-    static String ofGoals(JsonNode counts) {
+    static String ofGoals(Map<String, Long> counts) {
         String items =
                 Stream.of(CoverageGoal.values())
-                        .filter(goal -> counts.has(goal.label()))
+                        .filter(goal -> counts.containsKey(goal.label()))
                         .map(
                                 goal ->
                                         "<li>"
                                                 + goal.words()
                                                 + ": "
-                                                + counts.path(goal.label()).asLong(0)
+                                                + counts.get(goal.label())
                                                 + "</li>")
                         .collect(Collectors.joining());
         return items.isEmpty()

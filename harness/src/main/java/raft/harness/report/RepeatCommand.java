@@ -23,17 +23,20 @@ public final class RepeatCommand {
      * Returns the command for a run of any release. An imported history, a session on real nodes,
      * and an old run that does not say what it has tested have their own command, or "".
      */
-    public static String of(RunFiles run) {
-        return canReplay(run)
-                ? of(run.folder())
-                : run.results().path("repeat").asString(run.test().path("repeat").asString(""));
+    public static String of(SavedRun run) {
+        if (canReplay(run)) {
+            return of(run.folder());
+        }
+        return run.results().repeat().isEmpty()
+                ? run.parameters().repeat()
+                : run.results().repeat();
     }
 
-    public static boolean canReplay(RunFiles run) {
+    public static boolean canReplay(SavedRun run) {
         Path folder = run.folder();
         boolean knowsNodes =
-                run.test().has("source") || Files.exists(folder.resolve("scenario.json"));
-        return (knowsNodes && Files.exists(folder.resolve("plan.json")))
+                run.parameters().source() != null || Files.exists(folder.resolve("scenario.json"));
+        return (knowsNodes && Files.exists(folder.resolve(SavedRun.PLAN)))
                 || Files.exists(folder.resolve(JOURNEY));
     }
 

@@ -26,6 +26,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -57,7 +58,7 @@ public final class ReportPage {
 
     private static final int MESSAGES_MAX = 30_000;
 
-    private final RunFiles run;
+    private final SavedRun run;
     private final HistoryIndex history;
     private final Set<String> problems = new LinkedHashSet<>();
     private final @Nullable Counterexample why;
@@ -67,7 +68,7 @@ public final class ReportPage {
     private final List<Failure> failures;
     private final List<NodeLane> nodes;
 
-    private ReportPage(RunFiles run, HistoryIndex history) {
+    private ReportPage(SavedRun run, HistoryIndex history) {
         this.run = run;
         this.history = history;
         problems.addAll(run.problems());
@@ -111,7 +112,7 @@ public final class ReportPage {
      */
     public static String html(Path runFolder, long fromNanos, long toNanos, String home)
             throws IOException {
-        RunFiles run = new RunFiles(runFolder);
+        SavedRun run = new SavedRun(runFolder);
         List<String> lost = new ArrayList<>();
         try (HistoryIndex history = openOrEmpty(run.history(), lost)) {
             ReportPage page = new ReportPage(run, history);
@@ -128,7 +129,7 @@ public final class ReportPage {
         try {
             return HistoryIndex.open(file);
         } catch (NoSuchFileException e) {
-            // RunFiles has already reported this.
+            // SavedRun has already reported this.
         } catch (IOException e) {
             lost.add("the history cannot be read: " + e.getMessage());
         }
@@ -238,9 +239,7 @@ public final class ReportPage {
     }
 
     private String verdictLabel() {
-        return run.isFinished()
-                ? run.results().path("verdict").asString("")
-                : RunSummary.UNFINISHED;
+        return run.isFinished() ? run.results().verdict() : RunSummary.UNFINISHED;
     }
 
     private String plainVerdict() {
@@ -253,7 +252,7 @@ public final class ReportPage {
         JsonNode test = run.test();
         StringBuilder out = new StringBuilder();
         out.append("<h1>").append(Html.text(name())).append("</h1><ul class=\"facts\">");
-        fact(out, "", RunFiles.started(run.folder()) + " UTC");
+        fact(out, "", SavedRun.started(run.folder()) + " UTC");
         fact(out, "workload", text(test, "workload"));
         fact(
                 out,
@@ -269,7 +268,7 @@ public final class ReportPage {
         fact(out, "seed", text(test, "seed"));
         fact(out, "planted bug", text(test, "plantedBug"));
         fact(out, "image", text(test, "image"));
-        fact(out, "system", text(run.results(), "system"));
+        fact(out, "system", Objects.requireNonNullElse(run.results().system(), ""));
         return out.append("</ul></div><div style=\"flex:0 0 auto\">")
                 .append(Html.verdict(verdictLabel(), false))
                 .toString();
@@ -312,19 +311,19 @@ public final class ReportPage {
         }
         List<String> more =
                 new ArrayList<>(explained == null ? List.of() : explained.otherFindings());
-        more.addAll(run.otherReasons());
-        more.addAll(run.texts("stuckNodes"));
-        more.addAll(run.texts("selfTest"));
-        run.texts("warnings").forEach(warning -> more.add("Warning: " + warning));
+        more.addAll(run.results().otherReasons());
+        more.addAll(run.results().stuckNodes());
+        more.addAll(run.results().selfTest());
+        run.results().warnings().forEach(warning -> more.add("Warning: " + warning));
         if (explained != null && !more.isEmpty()) {
             out.append("<h3 class=\"part\">Other findings</h3>");
         }
         list(out, more);
-        Overheard.Reading messages = RunFiles.messages(run.results());
-        if (messages != null && run.results().path("operations").asLong(0) > 0) {
+        Overheard.Reading messages = run.results().messages();
+        if (messages != null && run.results().operations() > 0) {
             out.append(MessagesPart.of(messages.lines()));
         }
-        out.append(MessagesPart.ofGoals(run.results().path("situations")));
+        out.append(MessagesPart.ofGoals(run.results().situations()));
         return out.toString();
     }
 
@@ -352,27 +351,25 @@ public final class ReportPage {
     }
 
     private String headline() {
-        JsonNode results = run.results();
+        Results results = run.results();
         return switch (verdictLabel()) {
             case "valid" ->
                     String.format(
                             Locale.ROOT,
                             "All %,d operations are %s%s%s",
-                            results.path("operations").asLong(0),
-                            run.promise(),
-                            Summary.scope(run.texts("untested")),
-                            (run.texts("untestedFaults").isEmpty()
+                            Math.max(0, results.operations()),
+                            results.promise(),
+                            Summary.scope(results.untested()),
+                            (results.untestedFaults().isEmpty()
                                             ? ""
-                                            : ". "
-                                                    + Summary.neverTested(
-                                                            run.texts("untestedFaults")))
-                                    + (run.texts("waived").isEmpty()
+                                            : ". " + Summary.neverTested(results.untestedFaults()))
+                                    + (results.waived().isEmpty()
                                             ? ""
-                                            : ". " + Summary.waived(run.texts("waived"))));
+                                            : ". " + Summary.waived(results.waived())));
             case "violation" ->
                     failures.isEmpty()
                             ? "The system under test is wrong"
-                            : failures.getFirst().headline(run.promise());
+                            : failures.getFirst().headline(results.promise());
             case "unknown" -> "The check ended without a verdict";
             case "insufficient-evidence" -> "Nothing wrong was found, but too little was tested";
             case "error" -> "The lab or its environment failed; no verdict on the system";
@@ -456,22 +453,22 @@ public final class ReportPage {
     }
 
     private void gates(StringBuilder out) {
-        JsonNode gates = run.results().path("gates");
-        if (!gates.isArray() || gates.isEmpty()) {
+        List<Results.GateResult> gates = run.results().gates();
+        if (gates.isEmpty()) {
             return;
         }
         long failed = 0;
         StringBuilder rows = new StringBuilder();
-        for (JsonNode gate : gates) {
-            boolean passed = gate.path("passed").asBoolean(false);
+        for (Results.GateResult gate : gates) {
+            boolean passed = gate.passed();
             failed += passed ? 0 : 1;
             rows.append("<tr><td>")
                     .append(
                             passed
                                     ? "<span class=\"yes\">✓ yes</span>"
                                     : "<span class=\"no\">✗ no</span>");
-            cell(rows, text(gate, "name").replace('-', ' '));
-            cell(rows, text(gate, "words"));
+            cell(rows, gate.name().replace('-', ' '));
+            cell(rows, gate.words());
             rows.append("</td></tr>");
         }
         out.append("<details").append(failed > 0 ? " open" : "").append("><summary>");
@@ -600,24 +597,28 @@ public final class ReportPage {
             out.append("</td></tr>");
         }
         out.append("</tbody></table></div>");
-        long recovery = run.results().path("availability").path("recoveryMillis").asLong(-1);
+        Results.Availability availability = run.results().availability();
+        long recovery = availability.recoveryMillis();
         if (recovery >= 0) {
             out.append("<p class=\"small muted\">The first success came ");
             out.append(String.format(Locale.ROOT, "%.2f s", recovery / 1e3));
             out.append(" after the last fault was healed.</p>");
         }
-        for (String kind : List.of("writes", "reads")) {
-            JsonNode outage = run.results().path("availability").path(kind);
-            if (outage.isObject()) {
-                out.append("<p class=\"small muted\">");
-                out.append(
-                        Summary.outage(
-                                kind,
-                                outage.path("longestUnavailableMillis").asLong(-1),
-                                outage.path("recoveryMillis").asLong(-1),
-                                recovery >= 0));
-                out.append("</p>");
-            }
+        outage(out, "writes", availability.writes(), recovery >= 0);
+        outage(out, "reads", availability.reads(), recovery >= 0);
+    }
+
+    private static void outage(
+            StringBuilder out, String kind, Results.@Nullable Outage outage, boolean hasRecovered) {
+        if (outage != null) {
+            out.append("<p class=\"small muted\">");
+            out.append(
+                    Summary.outage(
+                            kind,
+                            outage.longestUnavailableMillis(),
+                            outage.recoveryMillis(),
+                            hasRecovered));
+            out.append("</p>");
         }
     }
 

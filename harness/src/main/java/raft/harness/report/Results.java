@@ -16,6 +16,7 @@ import raft.harness.judge.Overheard;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The content of results.json. The name of each time field gives its unit. Points in time count
@@ -114,8 +115,36 @@ public record Results(
     }
 
     /** Returns what a valid history is: "linearizable", "serializable", … */
-    String promise() {
+    public String promise() {
         return Isolation.promiseOf(String.valueOf(isolation));
+    }
+
+    /** Returns how many operations ended with ok. */
+    public long succeeded() {
+        return counts.values().stream().mapToLong(byType -> byType.getOrDefault("ok", 0L)).sum();
+    }
+
+    /** Returns the reasons, and then the failed gates. */
+    public List<String> objections() {
+        return Stream.concat(
+                        reasons.stream(),
+                        gates.stream().filter(gate -> !gate.passed).map(GateResult::words))
+                .toList();
+    }
+
+    /**
+     * Returns why the run is not valid, apart from the {@link #explanation}. A violation needs no
+     * evidence, so its failed gates do not count.
+     */
+    public List<String> whyNotValid() {
+        return verdict.equals(Outcome.VIOLATION.label()) ? reasons : objections();
+    }
+
+    /** Returns the reasons that are no broken rules, such as errors of the lab. */
+    List<String> otherReasons() {
+        return reasons.stream()
+                .filter(reason -> brokenRules.stream().noneMatch(one -> reason.endsWith(one.words)))
+                .toList();
     }
 
     /**
@@ -125,10 +154,17 @@ public record Results(
      * @param words what happened, with the names of the nodes
      * @param finding the words without their heading, which names the rule and perhaps the time
      * @param node the node that broke the rule; "" if the check does not say
+     * @param nodes see {@link Judgment#nodes}
      * @param proof the numbers of the messages that show it
      */
     public record BrokenRule(
-            String rule, long millis, String words, String finding, String node, List<Long> proof) {
+            String rule,
+            long millis,
+            String words,
+            String finding,
+            String node,
+            List<String> nodes,
+            List<Long> proof) {
         /** Returns what a judgment says, with the time since the start of the workload. */
         public static BrokenRule of(Judgment broken, long millis) {
             return new BrokenRule(
@@ -137,6 +173,7 @@ public record Results(
                     broken.words(),
                     broken.finding(),
                     broken.node(),
+                    broken.nodes(),
                     broken.proof());
         }
     }

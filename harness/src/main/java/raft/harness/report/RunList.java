@@ -102,7 +102,7 @@ public final class RunList {
         boolean changed = false;
         for (Found run : found.subList(0, Math.min(count, found.size()))) {
             Path folder = root.resolve(run.name());
-            String stamp = RunFiles.stamp(folder);
+            String stamp = SavedRun.stamp(folder);
             Line line = kept.get(run.name());
             if (line != null && line.stamp().equals(stamp)) {
                 runs.add(line.run());
@@ -110,7 +110,7 @@ public final class RunList {
                 RunSummary summary =
                         SearchSummary.isSearch(folder)
                                 ? SearchSummary.of(folder, run.name(), stamp)
-                                : new RunFiles(folder).summary(run.name(), stamp);
+                                : new SavedRun(folder).summary(run.name(), stamp);
                 kept.put(run.name(), Line.of(summary));
                 runs.add(summary);
                 changed = true;
@@ -144,7 +144,7 @@ public final class RunList {
                 if (known.contains(name)
                         || ((isRun(entry) || SearchSummary.isSearch(entry))
                                 && !Files.isSymbolicLink(entry))) {
-                    found.add(new Found(RunFiles.started(entry), name));
+                    found.add(new Found(SavedRun.started(entry), name));
                 } else if (depth < DEPTH_MAX) {
                     below.add(entry);
                 }
@@ -171,9 +171,8 @@ public final class RunList {
     /** Returns whether a folder belongs to a run, even to one that has only just started. */
     private static boolean isRun(Path folder) {
         File file = folder.toFile();
-        return new File(file, "test.json").exists()
-                || new File(file, "history.jsonl").exists()
-                || (RunFiles.isDated(file.getName()) && new File(file, "nodes").exists());
+        return SavedRun.isOne(folder)
+                || (SavedRun.isDated(file.getName()) && new File(file, "nodes").exists());
     }
 
     private Map<String, Line> load() {

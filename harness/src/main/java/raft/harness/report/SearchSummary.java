@@ -30,7 +30,7 @@ public final class SearchSummary {
         Path whole = folder.toAbsolutePath().normalize();
         return Files.exists(whole.resolve(FILE))
                 || (whole.resolveSibling("").endsWith(FOLDER)
-                        && RunFiles.isDated(whole.getFileName().toString())
+                        && SavedRun.isDated(whole.getFileName().toString())
                         && Files.isDirectory(whole));
     }
 
@@ -68,7 +68,7 @@ public final class SearchSummary {
                 name,
                 stamp,
                 verdict,
-                RunFiles.started(folder),
+                SavedRun.started(folder),
                 search.path("cluster").asString(""),
                 0,
                 RunSummary.SEARCH,

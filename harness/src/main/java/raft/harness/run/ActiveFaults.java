@@ -104,6 +104,7 @@ final class ActiveFaults {
                         && run.state.leader() == null
                         && run.cluster.nodes().size() > 1,
                 run.now());
+        run.injects(resolved);
         ask(fault, true);
     }
 

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.history.HistoryEvent;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
@@ -64,6 +65,9 @@ public final class Interpreter {
     public interface EventLog {
         /** Returns after the event has been recorded. */
         void append(HistoryEvent event) throws IOException;
+
+        /** Takes a fault just before the event of its injection. */
+        default void injects(ActiveFault fault) throws IOException {}
     }
 
     /** Receives the status of the nodes after each observation. */

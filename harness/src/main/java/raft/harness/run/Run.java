@@ -6,6 +6,7 @@ import raft.checker.history.HistoryEvent;
 import raft.harness.cluster.Chronicle;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Completion;
+import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Trigger;
 import raft.harness.judge.RunRecord;
@@ -101,5 +102,13 @@ final class Run {
             throw new Interpreter.RecordingFailedException(e);
         }
         return event;
+    }
+
+    void injects(ActiveFault fault) {
+        try {
+            history.injects(fault);
+        } catch (IOException e) {
+            throw new Interpreter.RecordingFailedException(e);
+        }
     }
 }

@@ -3,6 +3,7 @@ package raft.harness.run;
 import raft.harness.files.FileFormat;
 import raft.harness.files.FileTools;
 import raft.harness.os.SudoFiles;
+import raft.harness.report.SavedRun;
 
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.SerializationFeature;
@@ -99,6 +100,6 @@ public final class RunFolder {
     }
 
     public Path historyFile() {
-        return path.resolve("history.jsonl");
+        return path.resolve(SavedRun.HISTORY);
     }
 }

@@ -12,10 +12,11 @@ import raft.harness.judge.Judgment;
 import raft.harness.judge.NodeLogs;
 import raft.harness.plan.Policy;
 import raft.harness.plan.Policy.Trait;
+import raft.harness.report.Parameters;
 import raft.harness.report.RepeatCommand;
 import raft.harness.report.ReportPage;
 import raft.harness.report.Results;
-import raft.harness.report.RunFiles;
+import raft.harness.report.SavedRun;
 
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -61,7 +62,7 @@ public final class SessionResults {
             SessionWaivers waivers) {
         // A mask could hide a crash, so the output is read first.
         NodeLogs logs = policy == null ? null : nodeLogs(session, policy);
-        Scrubber.scrub(folder.path(), secrets, warnings);
+        Scrubber.scrub(folder.path(), SavedRun.EXACT, secrets, warnings);
 
         long startNanos = System.nanoTime();
         var evidence =
@@ -79,7 +80,7 @@ public final class SessionResults {
                                 new RunResults.Facts(
                                         folder.path(),
                                         tested(session),
-                                        RepeatCommand.of(new RunFiles(folder.path())),
+                                        RepeatCommand.of(new SavedRun(folder.path())),
                                         history == null ? "" : history.header().model(),
                                         List.of(),
                                         judges.gates(),
@@ -145,8 +146,8 @@ public final class SessionResults {
                 .distinct()
                 .forEach(kinds::add);
         try {
-            folder.save("test.json", FileFormat.TEST, test);
-            folder.save("results.json", FileFormat.RESULTS, results);
+            folder.save(SavedRun.TEST, FileFormat.TEST, test);
+            folder.save(SavedRun.RESULTS, FileFormat.RESULTS, results);
             ReportPage.write(folder.path());
         } catch (IOException | RuntimeException e) {
             warnings.accept("the results of this session cannot be saved: " + e.getMessage());

@@ -22,6 +22,7 @@ import raft.harness.cluster.Offer;
 import raft.harness.cluster.SlowStep;
 import raft.harness.cluster.ThreadDumps;
 import raft.harness.cluster.UnservedException;
+import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.GoalCounts;
@@ -51,11 +52,14 @@ import raft.harness.plan.Policy;
 import raft.harness.plan.Policy.Trait;
 import raft.harness.plan.Settings;
 import raft.harness.report.Counterexample;
+import raft.harness.report.FaultFile;
 import raft.harness.report.FirstWords;
+import raft.harness.report.Parameters;
 import raft.harness.report.RawAnswers;
 import raft.harness.report.RepeatCommand;
 import raft.harness.report.ReportPage;
 import raft.harness.report.Results;
+import raft.harness.report.SavedRun;
 import raft.harness.report.ShortPath;
 import raft.harness.workload.DataType;
 import raft.harness.workload.Workload;
@@ -246,14 +250,14 @@ public final class TestRun {
                 new TestRun(
                         control.steering != null
                                 ? settings.withPlanFile(
-                                        Path.of(ShortPath.of(folder.path().resolve("plan.json"))))
+                                        Path.of(ShortPath.of(folder.path().resolve(SavedRun.PLAN))))
                                 : settings,
                         policy,
                         origin,
                         folder,
                         control);
-        folder.save("test.json", FileFormat.TEST, run.parameters());
-        folder.save("plan.json", FileFormat.PLAN, PlanFile.document(run.plan, null));
+        folder.save(SavedRun.TEST, FileFormat.TEST, run.parameters());
+        folder.save(SavedRun.PLAN, FileFormat.PLAN, PlanFile.document(run.plan, null));
         folder.setRunning(true);
         NodeLogs logs;
         try {
@@ -263,6 +267,7 @@ public final class TestRun {
         } finally {
             Scrubber.scrub(
                     folder.path(),
+                    SavedRun.EXACT,
                     run.secrets,
                     line -> control.progress.accept("warning: " + line));
             folder.setRunning(false);
@@ -334,7 +339,7 @@ public final class TestRun {
     }
 
     private void savePlan(@Nullable FindingSignature finding) throws IOException {
-        folder.save("plan.json", FileFormat.PLAN, PlanFile.document(plan, record, finding));
+        folder.save(SavedRun.PLAN, FileFormat.PLAN, PlanFile.document(plan, record, finding));
     }
 
     /** Fits the workload to a client program. Returns false if that is impossible. */
@@ -384,7 +389,7 @@ public final class TestRun {
             }
             work = new Work(adapted);
             var _ = clientServesWorkload(cluster);
-            folder.save("test.json", FileFormat.TEST, parameters());
+            folder.save(SavedRun.TEST, FileFormat.TEST, parameters());
         }
     }
 
@@ -424,7 +429,7 @@ public final class TestRun {
                 new Planner(work.settings, policy, cluster, progress).draw(electionMillis);
         plan = drawn.plan();
         choice = drawn.choice();
-        folder.save("plan.json", FileFormat.PLAN, PlanFile.document(plan, null));
+        folder.save(SavedRun.PLAN, FileFormat.PLAN, PlanFile.document(plan, null));
     }
 
     private boolean waives(Promise promise) {
@@ -566,12 +571,20 @@ public final class TestRun {
         var reads = new StaleReads();
         boolean hasClientProgram = cluster.clientSide().offer() != null;
         Interpreter.EventLog judged =
-                received -> {
-                    HistoryEvent event = hasClientProgram ? masked(received) : received;
-                    saveRawAnswer(event, cluster.clientSide(), answers);
-                    appendAll(
-                            waives(Promise.FRESH_READS) ? reads.next(event) : List.of(event),
-                            history);
+                new Interpreter.EventLog() {
+                    @Override
+                    public void injects(ActiveFault fault) throws IOException {
+                        FaultFile.append(folder.path(), fault);
+                    }
+
+                    @Override
+                    public void append(HistoryEvent received) throws IOException {
+                        HistoryEvent event = hasClientProgram ? masked(received) : received;
+                        saveRawAnswer(event, cluster.clientSide(), answers);
+                        appendAll(
+                                waives(Promise.FRESH_READS) ? reads.next(event) : List.of(event),
+                                history);
+                    }
                 };
         EpisodeSequence episodes =
                 steering == null
@@ -624,8 +637,7 @@ public final class TestRun {
             plan = interpreter.plan();
             judgments.addAll(nodes.findings(record));
             if (plan.isPaced() && !drawsPlan) {
-                cluster.failedRestarts()
-                        .forEach(line -> judgments.add(Judgment.violation(Rules.CRASH, line)));
+                cluster.failedRestarts().stream().map(Judgment::of).forEach(judgments::add);
             }
             mustProgress &= !cluster.mayRightlyStall() && ExcusedNodes.leaveMajority(record);
             goals = ReachedGoals.of(record, cluster);
@@ -646,7 +658,7 @@ public final class TestRun {
         work = new Work(episodes.played(), work.workload);
         plan = Objects.requireNonNull(work.settings.plan());
         choice = work.settings.faults().choice();
-        folder.save("test.json", FileFormat.TEST, parameters());
+        folder.save(SavedRun.TEST, FileFormat.TEST, parameters());
         if (episodes.steering.hadFastClocks()) {
             warnings = Stream.concat(warnings.stream(), Stream.of(FAST_CLOCKS)).toList();
             if (!cluster.whyNotFast().isEmpty()) {
@@ -740,7 +752,7 @@ public final class TestRun {
             keepFinding(results.signatures().getFirst());
         }
         try {
-            folder.save("results.json", FileFormat.RESULTS, results);
+            folder.save(SavedRun.RESULTS, FileFormat.RESULTS, results);
         } catch (IOException e) {
             progress.accept("results.json could not be written: " + e.getMessage());
         }

@@ -102,7 +102,7 @@ public final class Witness implements AutoCloseable {
 
         cluster.hindrances()
                 .forEach(line -> found.addFirst(new Judgment(Outcome.ERROR, Rules.ROOM, line)));
-        cluster.crashes().forEach(line -> found.add(Judgment.violation(Rules.CRASH, line)));
+        cluster.crashes().stream().map(Judgment::of).forEach(found::add);
         return found;
     }
 

@@ -20,6 +20,7 @@ import raft.harness.plan.NodeChoice;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Seed;
 import raft.harness.plan.episodes.EpisodeCoverage;
+import raft.harness.report.SavedRun;
 import raft.harness.report.SearchSummary;
 import raft.harness.shards.Shard;
 import raft.harness.shards.ShardFolders;
@@ -319,7 +320,7 @@ public final class CampaignFolder {
             Path copy =
                     first.hasRun() ? root.resolve(inStore) : path.resolve(inStore.getFileName());
             // The file of a shard may name any folder of this machine.
-            if (Files.exists(first.evidence().resolve("results.json"))) {
+            if (Files.exists(first.evidence().resolve(SavedRun.RESULTS))) {
                 FileTools.copyTree(first.evidence(), copy);
             }
             findings().add(first.with(count, copy), seconds);

@@ -6,6 +6,7 @@ import raft.harness.files.Git;
 import raft.harness.files.UserJson;
 import raft.harness.program.Program;
 import raft.harness.program.ProgramFiles;
+import raft.harness.report.SavedRun;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -104,7 +105,7 @@ final class ProgramChange {
             return showed.nodes().bin();
         }
         boolean isOfRun = scenario.endsWith(ScenarioFile.NAME);
-        Path record = scenario.resolveSibling(isOfRun ? "test.json" : "campaign.json");
+        Path record = scenario.resolveSibling(isOfRun ? SavedRun.TEST : "campaign.json");
         return UserJson.read(record, "a record of a run")
                 .tree()
                 .path(isOfRun ? "bin" : "program")

@@ -10,6 +10,7 @@ import raft.harness.plan.episodes.EpisodeCoverage;
 import raft.harness.plan.episodes.OutlinePosition;
 import raft.harness.report.FirstWords;
 import raft.harness.report.RepeatCommand;
+import raft.harness.report.SavedRun;
 import raft.harness.run.RunFolder;
 import raft.harness.subject.Subject;
 
@@ -197,7 +198,7 @@ final class RealLoop implements SearchLoop {
             while (Files.exists(folder.plan(seed))) {
                 seed += options.shard.of();
             }
-            Files.copy(finding.run().folder().resolve("plan.json"), folder.plan(seed));
+            Files.copy(finding.run().folder().resolve(SavedRun.PLAN), folder.plan(seed));
             saveWhole(finding, seed);
             folder.failed(
                     new CampaignFolder.Failure(

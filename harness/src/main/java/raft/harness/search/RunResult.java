@@ -6,6 +6,7 @@ import raft.harness.faults.Promise;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.Scenario;
 import raft.harness.report.Results;
+import raft.harness.report.SavedRun;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -51,7 +52,7 @@ public record RunResult(
     }
 
     List<HistoryEvent> events() throws IOException {
-        Path file = folder().resolve("history.jsonl");
+        Path file = folder().resolve(SavedRun.HISTORY);
         return results.operations() == 0 ? List.of() : HistoryReader.read(file).events();
     }
 

@@ -14,6 +14,7 @@ import raft.harness.plan.NodeChoice;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.SimOptions;
+import raft.harness.report.SavedRun;
 import raft.kv.KeyValueStore;
 
 import tools.jackson.core.JacksonException;
@@ -192,15 +193,11 @@ public final class ScenarioFile {
                     showed.path("program").stringValue(null),
                     FindingSignature.read(showed.path("signature")));
         }
-        Path results = file.resolveSibling("results.json");
-        String verdict = Outcome.VIOLATION.label();
-        if (file.endsWith(NAME) && Files.exists(results)) {
-            verdict =
-                    UserJson.read(results, "a run's results")
-                            .tree()
-                            .path("verdict")
-                            .asString(verdict);
-        }
+        SavedRun run = file.endsWith(NAME) ? new SavedRun(file.resolveSibling("")) : null;
+        String verdict =
+                run != null && run.isFinished()
+                        ? run.results().verdict()
+                        : Outcome.VIOLATION.label();
         return new Showed("", verdict, "", null, null, null, null);
     }
 

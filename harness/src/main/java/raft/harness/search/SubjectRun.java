@@ -19,17 +19,15 @@ import raft.harness.plan.Settings;
 import raft.harness.plan.SimOptions;
 import raft.harness.plan.Simulation;
 import raft.harness.program.ProgramFiles;
+import raft.harness.report.Parameters;
 import raft.harness.report.Results;
-import raft.harness.report.RunFiles;
-import raft.harness.run.Parameters;
+import raft.harness.report.SavedRun;
 import raft.harness.run.TestRun;
 import raft.harness.sim.SimulatedCluster;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Setup;
 import raft.harness.subject.Subject;
-
-import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -144,17 +142,18 @@ public final class SubjectRun {
      */
     public Scenario played(Results results) throws IOException {
         Path folder = Path.of(results.run());
-        JsonNode saved = new RunFiles(folder).test();
+        Parameters saved = new SavedRun(folder).parameters();
         Load load =
                 new Load(
-                        saved.path("workload").asString(),
-                        saved.path("rate").asDouble(),
+                        saved.workload(),
+                        saved.rate(),
                         settings.load().clients(),
-                        Duration.ofMillis(saved.path("operationTimeoutMillis").asLong()));
+                        Duration.ofMillis(saved.operationTimeoutMillis()));
         return settings.scenario(
-                        simulation, PlanFile.read(folder.resolve("plan.json"), settings.members()))
+                        simulation,
+                        PlanFile.read(folder.resolve(SavedRun.PLAN), settings.members()))
                 .with(load)
-                .lasting(saved.path("timeMillis").asLong() * 1_000_000);
+                .lasting(saved.timeMillis() * 1_000_000);
     }
 
     private Setup setup(Policy policy, Path folder, Consumer<String> progress, Secrets secrets) {

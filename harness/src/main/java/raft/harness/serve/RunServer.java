@@ -10,6 +10,7 @@ import raft.harness.report.Page;
 import raft.harness.report.ReportPage;
 import raft.harness.report.RunList;
 import raft.harness.report.RunsPage;
+import raft.harness.report.SavedRun;
 import raft.harness.report.SearchSummary;
 import raft.harness.search.SearchPage;
 
@@ -155,8 +156,7 @@ public final class RunServer implements AutoCloseable {
             // incorrectly.
             exchange.getResponseHeaders().set("Location", raw + "/");
             message(exchange, 301, "See " + raw + "/");
-        } else if (Files.exists(folder.resolve("test.json"))
-                || Files.exists(folder.resolve("history.jsonl"))) {
+        } else if (SavedRun.isOne(folder)) {
             page(exchange, ReportPage.html(folder, 0, Long.MAX_VALUE, "/"));
         } else if (SearchSummary.isSearch(folder)) {
             page(exchange, SearchPage.html(folder, folder, "<a href=\"/\">← All runs</a>"));

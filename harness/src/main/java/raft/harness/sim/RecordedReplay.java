@@ -10,8 +10,9 @@ import raft.harness.files.FileTools;
 import raft.harness.judge.Judgment;
 import raft.harness.program.ProgramFiles;
 import raft.harness.report.Explained;
+import raft.harness.report.Parameters;
 import raft.harness.report.Results;
-import raft.harness.run.Parameters;
+import raft.harness.report.SavedRun;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -48,21 +49,21 @@ public final class RecordedReplay implements Closeable {
         if (!judgment.isViolation()) {
             return null;
         }
-        HistoryWriter.write(folder.resolve("history.jsonl"), history);
+        HistoryWriter.write(folder.resolve(SavedRun.HISTORY), history);
         ProgramFiles program = original.program();
         List<String> arguments =
                 program == null
                         ? List.of()
                         : List.of("--bin", String.join(" ", program.program().command()));
         save(
-                "test.json",
+                SavedRun.TEST,
                 FileFormat.TEST,
                 Map.of(
                         "cluster",
                         program == null ? "sim" : "bin",
                         "source",
                         Parameters.Source.here(arguments)));
-        save("results.json", FileFormat.RESULTS, results(judgment));
+        save(SavedRun.RESULTS, FileFormat.RESULTS, results(judgment));
         return Explained.of(folder);
     }
 

@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Gist.Kind;
 import raft.harness.faults.FaultKind;
-import raft.harness.faults.RecordedAction;
 import raft.harness.judge.Rules;
 
 import java.util.stream.Collectors;
@@ -99,8 +98,7 @@ final class Background {
                 .filter(
                         fault ->
                                 !fault.kind().startsWith(FaultKind.DISK_SLOW.label())
-                                        && RecordedAction.nodes(fault.action())
-                                                .contains(failure.node()))
+                                        && fault.effect().disks().contains(failure.node()))
                 .findFirst()
                 .map(
                         fault ->

@@ -1,13 +1,15 @@
 package raft.harness.why;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
+
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.HistoryIndex;
 import raft.checker.history.Value;
+import raft.harness.earlier.OlderActions;
 import raft.harness.faults.FaultEffect;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultOutcome;
-import raft.harness.faults.RecordedAction;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -29,6 +31,7 @@ import java.util.stream.Stream;
  * @param healEvidence proof that the fault is gone
  * @param missedLeader whether the fault had an effect, but is not proven because it was meant for
  *     the leader and none was known
+ * @param effect what it does to nodes and links
  */
 public record FaultSpan(
         String name,
@@ -41,7 +44,8 @@ public record FaultSpan(
         List<String> evidence,
         boolean healed,
         List<String> healEvidence,
-        boolean missedLeader) {
+        boolean missedLeader,
+        @JsonIgnore FaultEffect effect) {
     /** A node may still act for this long after a fault was asked to end it. */
     private static final long LAG_NANOS = 100_000_000;
 
@@ -50,18 +54,12 @@ public record FaultSpan(
         healEvidence = List.copyOf(healEvidence);
     }
 
-    /** Returns what the fault does to nodes and links. */
-    FaultEffect effect() {
-        return RecordedAction.effect(action);
-    }
-
     boolean isPowerLoss() {
         return effect().sort() == FaultEffect.Sort.POWER_LOSS;
     }
 
     /** Returns whether this fault ended a node that was alive at two moments, between these. */
     boolean restarts(String node, long fromNanos, long toNanos) {
-        FaultEffect effect = effect();
         if (!tookEffect(toNanos) || !effect.nodes().contains(node)) {
             return false;
         }
@@ -99,13 +97,11 @@ public record FaultSpan(
 
     /** Returns whether the fault lets no request and answer pass between two nodes. */
     boolean separates(String one, String other) {
-        FaultEffect effect = effect();
         return effect.cuts(one, other) || effect.cuts(other, one);
     }
 
     /** Says how a fault that {@link #restarts} nodes ended them. */
     String words() {
-        FaultEffect effect = effect();
         String verb =
                 switch (effect.sort()) {
                     case POWER_LOSS -> "cut the power of";
@@ -162,6 +158,13 @@ public record FaultSpan(
 
     /** Returns the faults of a history, in the order in which they were requested. */
     public static List<FaultSpan> of(HistoryIndex history) {
+        return of(history, Map.of());
+    }
+
+    /**
+     * @param effects what the run has recorded, by the names of the faults
+     */
+    public static List<FaultSpan> of(HistoryIndex history, Map<String, FaultEffect> effects) {
         Map<String, FaultSpan> spans = new LinkedHashMap<>();
         HistoryIndex.Filter nemesis =
                 new HistoryIndex.Filter(
@@ -177,13 +180,14 @@ public record FaultSpan(
         history.find(
                 nemesis,
                 number -> {
-                    add(spans, history.event(number));
+                    add(spans, history.event(number), effects);
                     return true;
                 });
         return List.copyOf(spans.values());
     }
 
-    private static void add(Map<String, FaultSpan> spans, HistoryEvent event) {
+    private static void add(
+            Map<String, FaultSpan> spans, HistoryEvent event, Map<String, FaultEffect> effects) {
         long at = event.timeNanos();
         List<String> words = words(event.value());
         boolean inject = event.f().equals("inject");
@@ -194,13 +198,24 @@ public record FaultSpan(
             spans.put(
                     name,
                     new FaultSpan(
-                            name, event.f(), "asked", at, -1, -1, at, words, false, List.of(),
-                            false));
+                            name,
+                            event.f(),
+                            "asked",
+                            at,
+                            -1,
+                            -1,
+                            at,
+                            words,
+                            false,
+                            List.of(),
+                            false,
+                            OlderActions.effect(name, event.f())));
             return;
         }
         String name = Value.plain(event.key());
         FaultSpan old = spans.get(name);
         if (inject && event.type() == Type.INVOKE) {
+            FaultEffect effect = effectOf(event, effects);
             spans.put(
                     name,
                     new FaultSpan(
@@ -214,10 +229,20 @@ public record FaultSpan(
                             List.of(),
                             false,
                             List.of(),
-                            false));
+                            false,
+                            effect));
         } else if (old != null) {
             spans.put(name, changed(old, event, inject, at, words));
         }
+    }
+
+    /** Returns the effect of the fault that this event injects. */
+    public static FaultEffect effectOf(HistoryEvent injection, Map<String, FaultEffect> recorded) {
+        String name = Value.plain(injection.key());
+        FaultEffect effect = recorded.get(name);
+        return effect != null
+                ? effect
+                : OlderActions.effect(name, String.join(", ", words(injection.value())));
     }
 
     private static FaultSpan changed(
@@ -240,7 +265,8 @@ public record FaultSpan(
                     words,
                     false,
                     List.of(),
-                    FaultOutcome.NO_LEADER.equals(event.error()));
+                    FaultOutcome.NO_LEADER.equals(event.error()),
+                    old.effect);
         }
         boolean asked = event.type() == Type.INVOKE;
         return new FaultSpan(
@@ -255,7 +281,8 @@ public record FaultSpan(
                 old.evidence,
                 event.type() == Type.OK,
                 asked ? old.healEvidence : words,
-                old.missedLeader);
+                old.missedLeader,
+                old.effect);
     }
 
     private static List<String> words(Value value) {

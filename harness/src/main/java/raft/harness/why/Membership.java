@@ -3,8 +3,7 @@ package raft.harness.why;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Gist.Kind;
-import raft.harness.faults.RecordedAction;
-import raft.harness.faults.RecordedAction.Removal;
+import raft.harness.faults.FaultEffect.Removal;
 import raft.harness.judge.Rules;
 import raft.harness.why.Diagnosis.Line;
 
@@ -32,7 +31,7 @@ final class Membership {
     Membership(Evidence evidence, long fromNanos, long toNanos) {
         this.evidence = evidence;
         for (FaultSpan fault : evidence.facts().faults()) {
-            Removal removal = RecordedAction.removal(fault.action());
+            Removal removal = fault.effect().removal();
             boolean lasts =
                     fault.mayBeActive(fromNanos, toNanos)
                             || (!fault.healed() && fault.mayBeActive(fault.askedNanos(), toNanos));

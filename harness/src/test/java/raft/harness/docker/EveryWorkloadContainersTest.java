@@ -14,6 +14,7 @@ import raft.checker.history.Value;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
+import raft.harness.cluster.NodeCrash;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
@@ -184,7 +185,7 @@ final class EveryWorkloadContainersTest {
         }
 
         @Override
-        public List<String> crashes() {
+        public List<NodeCrash> crashes() {
             return cluster.crashes();
         }
 

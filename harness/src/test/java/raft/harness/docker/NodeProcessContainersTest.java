@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
+import raft.harness.cluster.NodeCrash;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.docker.StandInCluster.Injected;
 import raft.harness.docker.engine.DockerOptions;
@@ -178,6 +179,7 @@ final class NodeProcessContainersTest {
         }
         cluster.cluster().healAll();
         assertThat(cluster.cluster().crashes())
+                .map(NodeCrash::words)
                 .containsExactly("n2 ended by itself with exit code 143");
     }
 

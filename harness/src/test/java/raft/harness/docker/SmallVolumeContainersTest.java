@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import raft.harness.cluster.NodeCrash;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.docker.StandInCluster.Injected;
 import raft.harness.docker.engine.Engine;
@@ -56,7 +57,9 @@ final class SmallVolumeContainersTest {
                 engine.commands().killContainerCmd(nodes.pod("n1").nodeContainer()).exec();
             }
             nodes.healAll();
-            assertThat(nodes.crashes()).containsExactly("n1 ended by itself with exit code 137");
+            assertThat(nodes.crashes())
+                    .map(NodeCrash::words)
+                    .containsExactly("n1 ended by itself with exit code 137");
         }
     }
 

@@ -8,10 +8,12 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
+import java.nio.file.Path;
+
 final class OlderResultsTest {
     private static JsonNode upgraded(String json) {
         ObjectNode results = JsonMapper.shared().readValue(json, ObjectNode.class);
-        OlderResults.upgrade(results);
+        OlderResults.upgrade(results, Path.of("no-history"));
         return results;
     }
 
@@ -45,7 +47,7 @@ final class OlderResultsTest {
         String today =
                 """
                 {"counterexample": ["7 read"], "counterexampleEvents": [3],
-                 "brokenRules": [{"rule": "log", "words": "log: one", "finding": "another"}]}
+                 "brokenRules": [{"rule": "log", "words": "log: one", "finding": "another", "nodes": []}]}
                 """;
 
         assertThat(upgraded(today)).isEqualTo(JsonMapper.shared().readTree(today));

@@ -6,6 +6,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import raft.harness.earlier.OlderActions;
+
 import java.util.List;
 
 final class FaultWordsTest {
@@ -26,7 +28,7 @@ final class FaultWordsTest {
                     start-partition | start-partition
                     """)
     void linksAreShownAsGroups(String recorded, String words) {
-        assertThat(FaultWords.action(RecordedAction.effect(recorded))).isEqualTo(words);
+        assertThat(FaultWords.action(OlderActions.effect("", recorded))).isEqualTo(words);
     }
 
     @Test
@@ -48,7 +50,8 @@ final class FaultWordsTest {
                         new FaultAction.Stop(nodes),
                         new FaultAction.Pause(nodes),
                         new FaultAction.RollingRestart(nodes))) {
-            assertThat(RecordedAction.effect(action.toString())).isEqualTo(FaultEffect.of(action));
+            assertThat(OlderActions.effect("", action.toString()))
+                    .isEqualTo(FaultEffect.of(action));
         }
     }
 

@@ -8,6 +8,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import raft.harness.report.SavedRun;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,7 +62,7 @@ final class SecretsTest {
         Files.createSymbolicLink(node.resolve("link"), own);
         List.of("Bearer s3cr3t-t0ken", "87654321", "").forEach(secrets::add);
 
-        Scrubber.scrub(run, secrets, Assertions::fail);
+        Scrubber.scrub(run, SavedRun.EXACT, secrets, Assertions::fail);
 
         assertThat(log).hasContent(start + "************ Bearer 11111111");
         assertThat(history).hasContent("87654321");

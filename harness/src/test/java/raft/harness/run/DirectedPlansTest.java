@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import raft.checker.Budget;
 import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.Value;
+import raft.harness.cluster.NodeCrash;
 import raft.harness.faults.ActiveFault;
 import raft.harness.plan.PlanFile;
 import raft.harness.report.Results;
@@ -178,7 +179,7 @@ final class DirectedPlansTest {
 
     @Test
     void aNodeThatCannotStartAgainIsAViolation() throws Exception {
-        cluster.failedRestarts = List.of("n1 cannot start again");
+        cluster.failedRestarts = List.of(new NodeCrash("n1", "n1 cannot start again"));
 
         assertThat(run("'kind':'kill-one'").brokenRules())
                 .map(Results.BrokenRule::rule)

@@ -9,6 +9,7 @@ import raft.harness.cluster.ClientSide;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
+import raft.harness.cluster.NodeCrash;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultKind;
@@ -78,8 +79,8 @@ final class FakeCluster implements Cluster {
 
     long longestRestartMillis;
 
-    List<String> crashes = List.of();
-    List<String> failedRestarts = List.of();
+    List<NodeCrash> crashes = List.of();
+    List<NodeCrash> failedRestarts = List.of();
     Function<ActiveFault, FaultOutcome> onHeal = fault -> PROVEN;
 
     /** Until this time, all nodes but the leader report that they are candidates. */
@@ -280,12 +281,12 @@ final class FakeCluster implements Cluster {
     }
 
     @Override
-    public List<String> crashes() {
+    public List<NodeCrash> crashes() {
         return crashes;
     }
 
     @Override
-    public List<String> failedRestarts() {
+    public List<NodeCrash> failedRestarts() {
         return failedRestarts;
     }
 

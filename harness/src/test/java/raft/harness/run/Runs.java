@@ -8,6 +8,7 @@ import raft.harness.plan.Asked;
 import raft.harness.plan.Load;
 import raft.harness.plan.Policy;
 import raft.harness.plan.Settings;
+import raft.harness.report.Parameters;
 import raft.harness.report.Results;
 
 import java.io.IOException;

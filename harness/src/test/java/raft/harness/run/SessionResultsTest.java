@@ -18,6 +18,7 @@ import raft.harness.faults.FaultAction;
 import raft.harness.faults.Promise;
 import raft.harness.files.Secrets;
 import raft.harness.plan.Policy;
+import raft.harness.report.Parameters;
 import raft.harness.report.Results;
 
 import java.io.IOException;

@@ -18,6 +18,7 @@ import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.HistoryReader;
 import raft.checker.history.Value;
 import raft.harness.cluster.Completion;
+import raft.harness.cluster.NodeCrash;
 import raft.harness.docker.engine.ProjectFolder;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultChoice;
@@ -912,7 +913,7 @@ final class TestRunTest {
 
     @Test
     void nodeThatEndedByItselfIsAViolation() throws Exception {
-        cluster.crashes = List.of("n2 ended by itself with exit code 134");
+        cluster.crashes = List.of(new NodeCrash("n2", "n2 ended by itself with exit code 134"));
         Results results = run();
         assertThat(results.verdict()).isEqualTo("violation");
         assertThat(results.reasons()).containsExactly("n2 ended by itself with exit code 134");

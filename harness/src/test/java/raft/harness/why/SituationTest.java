@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+import raft.harness.earlier.OlderActions;
+
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,7 +34,8 @@ final class SituationTest {
                 List.of(),
                 true,
                 List.of(),
-                false);
+                false,
+                OlderActions.effect("", action));
     }
 
     private static String at(double seconds, String node, FaultSpan... faults) {
@@ -84,7 +87,8 @@ final class SituationTest {
                         List.of(),
                         false,
                         List.of(),
-                        false);
+                        false,
+                        OlderActions.effect("", "kill [n1]"));
         assertThat(at(3.4, "n1", skipped))
                 .isEqualTo("n2 had replaced n1 as leader 400 ms earlier.");
     }
@@ -103,7 +107,8 @@ final class SituationTest {
                         List.of(),
                         false,
                         List.of(),
-                        false);
+                        false,
+                        OlderActions.effect("", "cut [n2->n1]"));
         assertThat(at(3.4, "n1", slow)).isEqualTo("n2 had replaced n1 as leader 400 ms earlier.");
     }
 

@@ -28,7 +28,7 @@ import raft.harness.plan.SimOptions;
 import raft.harness.program.Abilities;
 import raft.harness.report.Explained;
 import raft.harness.report.Results;
-import raft.harness.report.RunFiles;
+import raft.harness.report.SavedRun;
 import raft.harness.run.Runs;
 import raft.harness.sim.NodeCode;
 import raft.harness.sim.NodeLogFiles;
@@ -280,7 +280,7 @@ final class TrueClaimsTest {
     }
 
     private static void checkEveryMoment(Results results, TrueRecord truth) throws IOException {
-        var run = new RunFiles(Path.of(results.run()));
+        var run = new SavedRun(Path.of(results.run()));
         HistoryIndex history = HistoryIndex.open(run.history());
         Facts facts = Explained.facts(run, history, history.header(), null, List.of());
         // A wrong answer can only come from a node that answers.

@@ -5,7 +5,8 @@ import raft.harness.files.Git;
 import raft.harness.files.ShellWords;
 import raft.harness.plan.NodeChoice;
 import raft.harness.program.Program;
-import raft.harness.report.RunFiles;
+import raft.harness.report.Parameters;
+import raft.harness.report.SavedRun;
 import raft.harness.run.PlantedBug;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Subject;
@@ -132,12 +133,8 @@ public record OwnPrograms(Path notes, Path project, Trust trust) {
     }
 
     private boolean wasRecordedElsewhere(Path saved) {
-        String folder =
-                new RunFiles(saved.resolveSibling(""))
-                        .test()
-                        .path("source")
-                        .path("folder")
-                        .asString("");
+        Parameters.Source source = new SavedRun(saved.resolveSibling("")).parameters().source();
+        String folder = source == null ? "" : source.folder();
         return !folder.isEmpty() && !Path.of(folder).startsWith(project);
     }
 
@@ -169,7 +166,7 @@ public record OwnPrograms(Path notes, Path project, Trust trust) {
             return false;
         }
         boolean isInsideRun =
-                Files.exists(top.resolve("test.json"))
+                Files.exists(top.resolve(SavedRun.TEST))
                         || Files.exists(top.resolve("failures.jsonl"));
         return !isInsideRun && !saved.startsWith(top.resolve(top.relativize(file).getName(0)));
     }

@@ -18,7 +18,7 @@ import raft.harness.docker.engine.EngineException;
 import raft.harness.docker.engine.RunningCluster;
 import raft.harness.follow.FollowedCluster;
 import raft.harness.follow.RunningRun;
-import raft.harness.report.RunFiles;
+import raft.harness.report.SavedRun;
 import raft.harness.run.PlantedBug;
 import raft.harness.subject.Subject;
 import raft.harness.why.FaultSpan;
@@ -206,10 +206,10 @@ public final class ClusterCommand {
                 Path record = Path.of(other.record());
                 Subject subject =
                         SubjectOptions.read(
-                                new RunFiles(record).test(),
+                                new SavedRun(record).parameters(),
                                 options ->
                                         consent.requireToJoin(
-                                                options, record.resolve("test.json")));
+                                                options, record.resolve(SavedRun.TEST)));
                 return subject == null ? new GuestCluster(other) : subject.attach(other, folder);
             } catch (UsageException e) {
                 err().println("you can only look at this cluster: " + e.getMessage());
@@ -266,7 +266,7 @@ public final class ClusterCommand {
 
     /** Returns the faults that the cluster's history does not show as healed. */
     private static List<String> activeFaults(String folder) {
-        Path record = Path.of(folder, "history.jsonl");
+        Path record = Path.of(folder, SavedRun.HISTORY);
         if (folder.isEmpty() || !Files.exists(record)) {
             return List.of();
         }

@@ -327,7 +327,7 @@ public final class UpCommand extends Verb implements ProjectFile.User {
         Cluster started =
                 subject.start(
                         new Setup(
-                                raft.harness.run.Parameters.newRunId(),
+                                raft.harness.report.Parameters.newRunId(),
                                 names,
                                 spareCount,
                                 usual.withNetwork(SimOptions.Network.PERFECT),

@@ -180,13 +180,7 @@ final class LookVerbs {
 
         private String half(String node, @Nullable LogLine line) {
             int half = Math.max(20, (width() - 9) / 2);
-            String entry =
-                    line == null
-                            ? "nothing"
-                            : "term "
-                                    + line.term()
-                                    + " "
-                                    + (line.summary().isEmpty() ? line.kind() : line.summary());
+            String entry = line == null ? "nothing" : "term " + line.term() + " " + line.words();
             String fitted = TextLines.fit(node + ": " + entry, half);
             return fitted + " ".repeat(Math.max(0, half - fitted.length()));
         }

@@ -7,7 +7,7 @@ import picocli.CommandLine.Parameters;
 import raft.checker.EventLine;
 import raft.checker.history.HistoryIndex;
 import raft.harness.report.HistoryDiff;
-import raft.harness.report.RunFiles;
+import raft.harness.report.SavedRun;
 import raft.harness.report.Statistics;
 
 import tools.jackson.databind.JsonNode;
@@ -42,8 +42,8 @@ final class DiffCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        RunFiles leftFiles = new RunFiles(histories.find(left));
-        RunFiles rightFiles = new RunFiles(histories.find(right));
+        SavedRun leftFiles = new SavedRun(histories.find(left));
+        SavedRun rightFiles = new SavedRun(histories.find(right));
         try (HistoryIndex a = histories.open(left);
                 HistoryIndex b = histories.open(right)) {
             HistoryDiff diff = HistoryDiff.of(a, b);
@@ -74,7 +74,7 @@ final class DiffCommand implements Callable<Integer> {
         return 0;
     }
 
-    private static Map<String, List<String>> parameters(RunFiles left, RunFiles right) {
+    private static Map<String, List<String>> parameters(SavedRun left, SavedRun right) {
         TreeSet<String> names = new TreeSet<>(left.test().propertyNames());
         names.addAll(right.test().propertyNames());
         Map<String, List<String>> differing = new LinkedHashMap<>();
@@ -88,8 +88,8 @@ final class DiffCommand implements Callable<Integer> {
         differing.put(
                 "verdict",
                 List.of(
-                        left.results().path("verdict").asString("-"),
-                        right.results().path("verdict").asString("-")));
+                        left.isFinished() ? left.results().verdict() : "-",
+                        right.isFinished() ? right.results().verdict() : "-"));
         return differing;
     }
 

@@ -13,8 +13,8 @@ import raft.checker.history.HistoryIndex;
 import raft.checker.history.Reading;
 import raft.checker.model.Models;
 import raft.harness.report.NodeLogLines;
-import raft.harness.report.RunFiles;
 import raft.harness.report.RunList;
+import raft.harness.report.SavedRun;
 import raft.shell.command.Home;
 import raft.shell.command.InSession;
 import raft.shell.command.OutputForm;
@@ -120,7 +120,7 @@ public final class Histories implements InSession {
         try {
             Path found = runs().find(word);
             if (Files.isDirectory(found)) {
-                new RunFiles(found).requireKnownFormat();
+                new SavedRun(found).requireKnownFormat();
             }
             return found;
         } catch (IOException e) {
@@ -160,7 +160,7 @@ public final class Histories implements InSession {
      * not a folder.
      */
     public static Path file(Path found) {
-        return Files.isDirectory(found) ? found.resolve("history.jsonl") : found;
+        return Files.isDirectory(found) ? found.resolve(SavedRun.HISTORY) : found;
     }
 
     /**
@@ -184,7 +184,7 @@ public final class Histories implements InSession {
             throw usage(
                     file
                             + " does not exist: "
-                            + (folder == null ? "" : RunFiles.whyNoHistory(folder)));
+                            + (folder == null ? "" : SavedRun.whyNoHistory(folder)));
         } catch (IOException e) {
             throw usage(named(file, String.valueOf(e.getMessage())));
         }

@@ -1,6 +1,7 @@
 package raft.shell.history;
 
 import raft.checker.history.EtcdReport;
+import raft.harness.report.SavedRun;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +19,7 @@ public final class HistoryFiles {
 
     /** The names under which the lab and Jepsen save a run's history, the most exact first. */
     private static final List<String> OF_A_RUN =
-            List.of("history.jsonl", "history.edn", "history.edn.gz");
+            List.of(SavedRun.HISTORY, "history.edn", "history.edn.gz");
 
     private HistoryFiles() {}
 

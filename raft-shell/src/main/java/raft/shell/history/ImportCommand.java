@@ -18,6 +18,7 @@ import raft.harness.files.ShellWords;
 import raft.harness.judge.FaultTotals;
 import raft.harness.judge.Outcome;
 import raft.harness.report.Results;
+import raft.harness.report.SavedRun;
 import raft.harness.report.Statistics;
 import raft.harness.run.RunFolder;
 import raft.harness.why.FaultSpan;
@@ -113,10 +114,10 @@ final class ImportCommand implements Callable<Integer> {
             source.copyTo(folder.historyFile(), read -> header(read, checked), warning -> {});
         }
         try (HistoryIndex index = HistoryIndex.open(folder.historyFile())) {
-            folder.save("test.json", FileFormat.TEST, parameters(index.header(), command));
+            folder.save(SavedRun.TEST, FileFormat.TEST, parameters(index.header(), command));
             results = results(checked, index, folder, command);
         }
-        folder.save("results.json", FileFormat.RESULTS, results);
+        folder.save(SavedRun.RESULTS, FileFormat.RESULTS, results);
         if (histories.json()) {
             histories.out().println(JsonMapper.shared().writeValueAsString(results));
         } else {

@@ -13,6 +13,7 @@ import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.Findings;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.SelfChecking;
+import raft.harness.report.SavedRun;
 import raft.harness.sim.travel.Decision;
 import raft.harness.sim.travel.Moment;
 import raft.harness.sim.travel.Travel;
@@ -66,7 +67,7 @@ final class Driver implements OwnerThread.Job {
         this.workloads = new WorkloadRunner(firstProcess);
         this.recorder =
                 new Recorder(
-                        folder.resolve("history.jsonl"),
+                        folder.resolve(SavedRun.HISTORY),
                         header,
                         problem -> announce.accept(News.warning(problem)));
         // A simulated cluster calls its listener while it starts, which needs the fields above.

@@ -12,10 +12,13 @@ import raft.harness.cluster.Invocation;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.Findings;
+import raft.harness.report.FaultFile;
+import raft.harness.report.SavedRun;
 import raft.harness.run.SessionRecord;
 import raft.harness.sim.travel.Moment;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -59,6 +62,7 @@ final class Recorder {
         record = new SessionRecord(header.nodes());
         chronicle = new Chronicle();
         try {
+            Files.deleteIfExists(file.resolveSibling(SavedRun.FAULTS));
             writer = new HistoryWriter(file, header);
         } catch (IOException e) {
             writer = null;
@@ -84,6 +88,13 @@ final class Recorder {
      * @param isTyped false for a fault from the plan of a loaded run
      */
     void injectionAsked(ActiveFault fault, boolean isTyped, long nowNanos) {
+        if (writer != null) {
+            try {
+                FaultFile.append(file.resolveSibling(""), fault);
+            } catch (IOException e) {
+                giveUp(e);
+            }
+        }
         write(chronicle.faultAsked(fault, true, nowNanos));
         record.injectionAsked(fault, isTyped, nowNanos);
     }
@@ -126,11 +137,15 @@ final class Recorder {
             try {
                 out.append(event);
             } catch (IOException e) {
-                complain.accept("the history can no longer be recorded: " + e.getMessage());
-                close();
+                giveUp(e);
             }
         }
         return event;
+    }
+
+    private void giveUp(IOException cause) {
+        complain.accept("the history can no longer be recorded: " + cause.getMessage());
+        close();
     }
 
     Path file() {

@@ -8,8 +8,9 @@ import raft.harness.files.Secrets;
 import raft.harness.files.ShellWords;
 import raft.harness.judge.Judgment;
 import raft.harness.plan.Policy;
+import raft.harness.report.Parameters;
 import raft.harness.report.Results;
-import raft.harness.run.Parameters;
+import raft.harness.report.SavedRun;
 import raft.harness.run.RunFolder;
 import raft.harness.run.SessionRecord;
 import raft.harness.run.SessionResults;
@@ -57,7 +58,7 @@ final class SessionFolder {
         this.parameters = Parameters.ofSession(described(version, kind), nodeCount, seed);
         this.secrets = subject == null ? new Secrets() : subject.choice().nodes().newSecrets();
         this.warnings = warnings;
-        folder.save("test.json", FileFormat.TEST, parameters);
+        folder.save(SavedRun.TEST, FileFormat.TEST, parameters);
     }
 
     private Parameters.Origin described(String version, String kind) {

@@ -7,13 +7,12 @@ import picocli.CommandLine.Option;
 import raft.harness.bin.ProgramRuns;
 import raft.harness.plan.NodeChoice;
 import raft.harness.plan.Scenario;
-import raft.harness.report.RunFiles;
+import raft.harness.report.Parameters;
+import raft.harness.report.SavedRun;
 import raft.harness.search.CampaignFolder;
 import raft.harness.subject.Programs;
 import raft.shell.command.Consent;
 import raft.shell.live.UsageException;
-
-import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -125,12 +124,9 @@ public final class ProgramOptions {
             return bug;
         }
         Path folder = file.resolveSibling("");
-        JsonNode test = new RunFiles(folder).test();
-        NodeChoice nodes =
-                new NodeChoice(
-                        test.path("bin").stringValue(null),
-                        test.path("plantedBug").stringValue(null));
-        consent.require(nodes, folder.resolve("test.json"));
+        Parameters test = new SavedRun(folder).parameters();
+        NodeChoice nodes = new NodeChoice(test.bin(), test.plantedBug());
+        consent.require(nodes, folder.resolve(SavedRun.TEST));
         if (nodes.bin() != null) {
             setDefault(nodes.bin());
         }

@@ -6,7 +6,8 @@ import picocli.CommandLine.ParameterException;
 
 import raft.harness.files.ShellWords;
 import raft.harness.plan.NodeChoice;
-import raft.harness.report.RunFiles;
+import raft.harness.report.Parameters;
+import raft.harness.report.SavedRun;
 import raft.harness.report.ShortPath;
 import raft.harness.subject.Choice;
 import raft.shell.command.Consent;
@@ -14,12 +15,11 @@ import raft.shell.command.Home;
 import raft.shell.command.OwnPrograms;
 import raft.shell.live.UsageException;
 
-import tools.jackson.databind.JsonNode;
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * What a saved run has tested, as options for a replay.
@@ -51,17 +51,16 @@ public record SavedSubject(List<String> options, List<String> programArguments) 
     /**
      * @throws UsageException if the run may not start its nodes, or its files are damaged
      */
-    public static SavedSubject of(RunFiles run, Consent consent) {
-        Path saved = run.folder().resolve("test.json");
-        JsonNode source = run.test().path("source");
-        List<String> arguments = texts(source.path("programArguments"));
+    public static SavedSubject of(SavedRun run, Consent consent) {
+        Path saved = run.folder().resolve(SavedRun.TEST);
+        Parameters.Source source = run.parameters().source();
+        List<String> arguments = source == null ? List.of() : source.programArguments();
         Path project = projectOf(run);
         if (project != null && arguments.isEmpty()) {
             return new SavedSubject(requireNodes(project), arguments);
         }
-        Path folder = Path.of(source.path("folder").asString(""));
-        List<String> words =
-                source.isObject() ? texts(source.path("arguments")) : olderWords(run.test());
+        Path folder = Path.of(source == null ? "" : source.folder());
+        List<String> words = source == null ? olderWords(run.parameters()) : source.arguments();
         // A run from another machine may still fit the working folder.
         List<String> options =
                 new ArrayList<>(
@@ -85,9 +84,7 @@ public record SavedSubject(List<String> options, List<String> programArguments) 
             options.addAll(
                     List.of(
                             "--cluster",
-                            run.test().path("cluster").asString("").equals("sim")
-                                    ? "sim"
-                                    : "docker"));
+                            run.parameters().cluster().equals("sim") ? "sim" : "docker"));
         }
         return new SavedSubject(options, arguments);
     }
@@ -102,8 +99,10 @@ public record SavedSubject(List<String> options, List<String> programArguments) 
      * Returns the file of the project in the working folder, unless the run belongs to another
      * project.
      */
-    private static @Nullable Path projectOf(RunFiles run) {
-        String recorded = run.test().at("/source/optionsFile").asString("");
+    private static @Nullable Path projectOf(SavedRun run) {
+        Parameters.Source source = run.parameters().source();
+        String recorded =
+                source == null ? "" : Objects.requireNonNullElse(source.optionsFile(), "");
         Path here = Home.trustedProjectFile();
         if (recorded.isEmpty() || here == null) {
             return null;
@@ -139,14 +138,10 @@ public record SavedSubject(List<String> options, List<String> programArguments) 
     }
 
     /** The first releases saved scenarios only for these two kinds of nodes. */
-    private static List<String> olderWords(JsonNode test) {
+    private static List<String> olderWords(Parameters test) {
         List<String> words = new ArrayList<>();
-        ShellWords.add(words, "--bin", test.path("bin").stringValue(null));
-        ShellWords.add(words, "--bug", test.path("plantedBug").stringValue(null));
+        ShellWords.add(words, "--bin", test.bin());
+        ShellWords.add(words, "--bug", test.plantedBug());
         return words;
-    }
-
-    private static List<String> texts(JsonNode array) {
-        return array.valueStream().map(word -> word.asString("")).toList();
     }
 }

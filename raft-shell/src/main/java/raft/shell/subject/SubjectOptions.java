@@ -6,14 +6,13 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
 import raft.harness.files.ShellWords;
+import raft.harness.report.Parameters;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Subject;
 import raft.harness.subject.Subjects;
 import raft.shell.command.Candidates;
 import raft.shell.command.ClusterKind;
 import raft.shell.live.UsageException;
-
-import tools.jackson.databind.JsonNode;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -162,15 +161,13 @@ public class SubjectOptions extends RunOptions {
      * @param consent is shown the options if they name a program, and may throw
      * @throws UsageException if the subject's files are gone
      */
-    public static @Nullable Subject read(JsonNode test, Consumer<String> consent) {
-        JsonNode source = test.path("source");
-        if (!source.isObject()) {
+    public static @Nullable Subject read(Parameters test, Consumer<String> consent) {
+        Parameters.Source source = test.source();
+        if (source == null) {
             return null;
         }
-        List<String> words =
-                source.path("arguments").valueStream().map(word -> word.asString("")).toList();
-        All options =
-                parse(RelativePaths.rebased(words, Path.of(source.path("folder").asString(""))));
+        List<String> words = source.arguments();
+        All options = parse(RelativePaths.rebased(words, Path.of(source.folder())));
 
         // A guest starts no nodes, so it does not need their secrets.
         options.environment.values().removeIf(INHERITED::equals);

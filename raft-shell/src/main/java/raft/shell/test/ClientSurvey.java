@@ -8,7 +8,7 @@ import raft.harness.cluster.ScaledClock;
 import raft.harness.faults.Needs;
 import raft.harness.files.FileTools;
 import raft.harness.plan.SimOptions;
-import raft.harness.run.Parameters;
+import raft.harness.report.Parameters;
 import raft.harness.subject.Setup;
 import raft.harness.subject.Subject;
 import raft.shell.command.ExitStatus;

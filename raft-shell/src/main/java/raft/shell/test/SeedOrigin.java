@@ -3,7 +3,7 @@ package raft.shell.test;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.plan.Seed;
-import raft.harness.report.RunFiles;
+import raft.harness.report.SavedRun;
 import raft.harness.search.ScenarioFile;
 
 import tools.jackson.databind.JsonNode;
@@ -38,7 +38,7 @@ final class SeedOrigin {
      * @return null if the store has no such run
      */
     static @Nullable Path scenario(Path run, Seed seed) throws IOException {
-        JsonNode test = new RunFiles(run).test();
+        JsonNode test = new SavedRun(run).test();
         List<Path> sameSeed;
         try (Stream<Path> all = Files.list(run.resolveSibling(""))) {
             sameSeed =
@@ -48,7 +48,7 @@ final class SeedOrigin {
         }
         for (Path other : sameSeed) {
             Path file = other.resolve(ScenarioFile.NAME);
-            JsonNode earlier = new RunFiles(other).test();
+            JsonNode earlier = new SavedRun(other).test();
             if (ScenarioFile.isOne(file)
                     && OPTIONS.stream().allMatch(name -> test.path(name).equals(earlier.path(name)))
                     && hasNoOtherFaults(test, earlier)) {

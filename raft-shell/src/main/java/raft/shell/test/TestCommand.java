@@ -21,6 +21,7 @@ import raft.harness.plan.Seed;
 import raft.harness.plan.Settings;
 import raft.harness.report.Comparison;
 import raft.harness.report.Results;
+import raft.harness.report.SavedRun;
 import raft.harness.search.SavedFinding;
 import raft.harness.search.ScenarioFile;
 import raft.harness.search.Search;
@@ -440,7 +441,7 @@ public final class TestCommand
         TestRequest again =
                 test.request
                         .with(SubjectOptions.subject(choice.against(other)))
-                        .withPlanFile(Path.of(first.run()).resolve("plan.json"));
+                        .withPlanFile(Path.of(first.run()).resolve(SavedRun.PLAN));
         Results second = run(plan(again, test.settings.seed()), stop);
         status = ExitStatus.of(Comparison.worse(first, second).verdict());
         printer()

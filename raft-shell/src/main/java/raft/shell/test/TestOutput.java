@@ -18,7 +18,7 @@ import raft.harness.report.Comparison;
 import raft.harness.report.Explained;
 import raft.harness.report.RepeatCommand;
 import raft.harness.report.Results;
-import raft.harness.report.RunFiles;
+import raft.harness.report.SavedRun;
 import raft.harness.report.Summary;
 import raft.harness.search.CoverageAdvisor;
 import raft.harness.search.SavedFinding;
@@ -230,12 +230,13 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
         ObjectNode json =
                 JsonMapper.shared().createObjectNode().put("verdict", Outcome.VIOLATION.label());
         if (finding.hasRun()) {
-            new RunFiles(finding.evidence()).results().forEachEntry(json::set);
+            new SavedRun(finding.evidence()).resultsJson().forEachEntry(json::set);
             json.remove(FileFormat.FIELD);
             addDiagnosis(json, explained(finding.evidence(), err));
         }
         // A merge has moved the run.
-        if (!Files.exists(Path.of(json.path("run").asString("-")))) {
+        String run = SavedRun.results(json).run();
+        if (run.isEmpty() || !Files.exists(Path.of(run))) {
             json.put("run", finding.hasRun() ? finding.evidence().toString() : "");
         }
         return json.put("finding", finding.title())

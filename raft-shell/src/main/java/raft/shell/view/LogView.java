@@ -168,7 +168,7 @@ public final class LogView {
         if (entry == null) {
             return null;
         }
-        return entry.summary().isEmpty() ? entry.kind() : entry.summary();
+        return entry.words();
     }
 
     private static String pad(String text, int width) {

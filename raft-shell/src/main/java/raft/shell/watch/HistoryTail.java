@@ -6,8 +6,10 @@ import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.HistoryReader;
 import raft.checker.history.Value;
-import raft.harness.faults.RecordedAction;
+import raft.harness.faults.FaultEffect;
 import raft.harness.follow.GrowingFile;
+import raft.harness.report.FaultFile;
+import raft.harness.why.FaultSpan;
 import raft.shell.watch.Snapshot.Fault;
 
 import java.io.IOException;
@@ -19,6 +21,7 @@ import java.util.Map;
 
 /** Reads the requests and faults from a history that another process is still writing. */
 final class HistoryTail {
+    private final Path folder;
     private final GrowingFile file;
 
     /** Events that were read, but lie after the moment that is shown. */
@@ -27,10 +30,12 @@ final class HistoryTail {
     private final ArrayDeque<HistoryEvent> recent = new ArrayDeque<>();
     private final Map<String, Fault> faults = new LinkedHashMap<>();
 
+    private Map<String, FaultEffect> effects = Map.of();
     private long lineCount;
     private long newestAtNanos;
 
     HistoryTail(Path file) {
+        this.folder = file.resolveSibling("");
         this.file = new GrowingFile(file);
     }
 
@@ -68,11 +73,10 @@ final class HistoryTail {
         String name = text(event.key());
         boolean inject = event.f().equals("inject");
         if (inject && event.type() == Type.INVOKE) {
-            String action =
-                    event.value() instanceof Value.Seq(List<Value> words) && !words.isEmpty()
-                            ? text(words.getFirst())
-                            : "";
-            faults.put(name, new Fault(name, RecordedAction.effect(action)));
+            if (!effects.containsKey(name)) {
+                effects = FaultFile.read(folder);
+            }
+            faults.put(name, new Fault(name, FaultSpan.effectOf(event, effects)));
         } else if (inject ? event.type() == Type.FAIL : event.type() == Type.OK) {
             faults.remove(name);
         }

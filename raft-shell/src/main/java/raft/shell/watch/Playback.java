@@ -8,7 +8,7 @@ import raft.harness.follow.FollowedCluster;
 import raft.harness.follow.Playhead;
 import raft.harness.report.Counterexample;
 import raft.harness.report.Explained;
-import raft.harness.report.RunFiles;
+import raft.harness.report.SavedRun;
 import raft.harness.why.Failure;
 import raft.shell.live.LiveCluster;
 import raft.shell.view.TextLines;
@@ -83,9 +83,9 @@ final class Playback {
 
     private void explain(boolean goesThere) {
         try {
-            RunFiles run = new RunFiles(folder);
+            SavedRun run = new SavedRun(folder);
             HistoryIndex history =
-                    HistoryIndex.open(folder.resolve("history.jsonl"), Reading.PLAIN);
+                    HistoryIndex.open(folder.resolve(SavedRun.HISTORY), Reading.PLAIN);
             List<Failure> failures =
                     Explained.failures(run, history, Counterexample.of(run, history));
             if (failures.isEmpty()) {
@@ -97,7 +97,7 @@ final class Playback {
                 answer =
                         TextLines.wrap(
                                 "",
-                                failures.getFirst().headline(run.promise())
+                                failures.getFirst().headline(run.results().promise())
                                         + ". "
                                         + failures.getFirst().words(),
                                 76);

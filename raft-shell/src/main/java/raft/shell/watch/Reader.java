@@ -10,6 +10,7 @@ import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultEffect;
 import raft.harness.follow.FollowedCluster;
 import raft.harness.follow.Playhead;
+import raft.harness.report.SavedRun;
 import raft.harness.sim.Steppable;
 import raft.harness.sim.Steppable.NodeView;
 import raft.harness.sim.Steppable.Occurrence;
@@ -80,7 +81,7 @@ final class Reader {
         test =
                 host == null || host.record().isEmpty()
                         ? null
-                        : new HistoryTail(Path.of(host.record(), "history.jsonl"));
+                        : new HistoryTail(Path.of(host.record(), SavedRun.HISTORY));
         last.clear();
         events.clear();
         lastFaults = List.of();

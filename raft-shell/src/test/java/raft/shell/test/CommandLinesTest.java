@@ -9,7 +9,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
 import raft.harness.files.ShellWords;
-import raft.harness.run.Parameters;
+import raft.harness.report.Parameters;
 import raft.shell.GoldenFile;
 import raft.shell.live.UsageException;
 import raft.testing.InstalledPrograms;

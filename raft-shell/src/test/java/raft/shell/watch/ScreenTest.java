@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import raft.harness.cluster.LogLine;
 import raft.harness.cluster.LogWindow;
-import raft.harness.faults.RecordedAction;
+import raft.harness.earlier.OlderActions;
 import raft.shell.GoldenFile;
 import raft.shell.view.Paint;
 import raft.shell.watch.Snapshot.Event;
@@ -78,7 +78,7 @@ final class ScreenTest {
     }
 
     private static Fault fault(String name, String action) {
-        return new Fault(name, RecordedAction.effect(action));
+        return new Fault(name, OlderActions.effect(name, action));
     }
 
     private static Snapshot longNames() {

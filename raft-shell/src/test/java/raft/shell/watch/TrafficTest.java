@@ -10,7 +10,7 @@ import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryWriter;
 import raft.checker.history.Value;
-import raft.harness.faults.RecordedAction;
+import raft.harness.earlier.OlderActions;
 import raft.shell.watch.Snapshot.Fault;
 
 import java.io.IOException;
@@ -76,7 +76,8 @@ final class TrafficTest {
         Files.writeString(file, healed.substring(0, 30), StandardOpenOption.APPEND);
         tail.read(Long.MAX_VALUE);
         assertThat(tail.faults())
-                .containsExactly(new Fault("kill-leader #1", RecordedAction.effect("kill [n1]")));
+                .containsExactly(
+                        new Fault("kill-leader #1", OlderActions.effect("kill", "kill [n1]")));
         assertThat(tail.faults().getFirst().state("n1")).isEqualTo(Snapshot.State.DEAD);
         assertThat(tail.traffic()).isNotNull();
         Files.writeString(file, healed.substring(30) + "\n", StandardOpenOption.APPEND);

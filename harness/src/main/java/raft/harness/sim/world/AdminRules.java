@@ -306,7 +306,7 @@ final class AdminRules {
 
     private void require(boolean holds, SimNode node, String what) {
         if (!holds) {
-            world.watch.broken(Rules.ADMINISTRATION, node.id + " " + what);
+            world.watch.broken(Rules.ADMINISTRATION, node, what);
         }
     }
 }

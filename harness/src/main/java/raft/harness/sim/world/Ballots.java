@@ -124,8 +124,8 @@ final class Ballots {
         if (standsWithoutVote) {
             watch.broken(
                     Rules.ELECTION_OF_VOTERS,
-                    node.id
-                            + " starts an election, but is not a voter: the members are "
+                    node,
+                    "starts an election, but is not a voter: the members are "
                             + node.shadow.members());
         }
         // A node that hears from a leader must neither vote nor adopt the candidate's term.
@@ -136,8 +136,8 @@ final class Ballots {
                         || !Objects.equals(memory.votedFor, votedForBefore))) {
             watch.broken(
                     Rules.NO_DISRUPTION,
-                    node.id
-                            + " voted or changed its term (term "
+                    node,
+                    "voted or changed its term (term "
                             + termBefore
                             + " before, "
                             + memory.term
@@ -156,11 +156,8 @@ final class Ballots {
             if (message.term() > raft.term() && !mayBeRefused(message)) {
                 watch.broken(
                         Rules.TERMS,
-                        node.id
-                                + " stays in term "
-                                + raft.term()
-                                + " although it received "
-                                + message);
+                        node,
+                        "stays in term " + raft.term() + " although it received " + message);
             }
         }
     }
@@ -204,8 +201,8 @@ final class Ballots {
                 && !LogEnd.of(request).equals(LogEnd.of(memory))) {
             watch.broken(
                     Rules.UP_TO_DATE,
-                    candidate.id
-                            + " claims in a vote request that its log ends at index "
+                    candidate,
+                    "claims in a vote request that its log ends at index "
                             + LogEnd.of(request)
                             + ", but the log ends at index "
                             + LogEnd.of(memory));
@@ -226,8 +223,9 @@ final class Ballots {
         Message.VoteRequest request =
                 ofTerm == null ? null : ofTerm[world.nodeNamed(candidate.name()).number];
         if (request == null || LogEnd.of(request).isBehind(log)) {
-            watch.broken(
+            watch.brokenBy(
                     Rules.UP_TO_DATE,
+                    voter.id.name(),
                     request == null
                             ? voter.id
                                     + " voted for "
@@ -249,8 +247,8 @@ final class Ballots {
                     > 0) {
                 watch.broken(
                         Rules.UP_TO_DATE,
-                        voter.id
-                                + " votes for "
+                        voter,
+                        "votes for "
                                 + candidate
                                 + ", whose log ends at index "
                                 + LogEnd.of(request)
@@ -277,8 +275,8 @@ final class Ballots {
                 && silentNanos < world.options.electionTimeoutNanos()) {
             watch.broken(
                     Rules.LEASE,
-                    voter.id
-                            + " votes in term "
+                    voter,
+                    "votes in term "
                             + state.term()
                             + " for "
                             + state.votedFor()
@@ -295,8 +293,8 @@ final class Ballots {
         if (ofTerm[place] == MUST_REFUSE) {
             watch.broken(
                     Rules.PRE_VOTE,
-                    voter.id
-                            + " would vote for "
+                    voter,
+                    "would vote for "
                             + candidate
                             + " in term "
                             + prospectiveTerm
@@ -341,8 +339,8 @@ final class Ballots {
             if (heard || voted) {
                 watch.broken(
                         Rules.ELECTION_TIMER,
-                        node.id
-                                + " starts an election less than an election timeout after it "
+                        node,
+                        "starts an election less than an election timeout after it "
                                 + (heard ? "heard from its leader" : "granted a vote"));
             }
         }
@@ -381,8 +379,8 @@ final class Ballots {
         if (count <= voters.size() / 2) {
             watch.broken(
                     Rules.PRE_VOTE,
-                    node.id
-                            + " becomes a candidate in term "
+                    node,
+                    "becomes a candidate in term "
                             + term
                             + " with pre-votes from only "
                             + count

@@ -110,10 +110,7 @@ final class Changes {
                 case LogWrite.Append(List<Entry> entries) -> {
                     for (Entry entry : entries) {
                         LogLine line = Meddling.line(entry);
-                        add(
-                                "log",
-                                line.index() + "/" + line.term(),
-                                line.summary().isEmpty() ? line.kind() : line.summary());
+                        add("log", line.index() + "/" + line.term(), line.words());
                     }
                 }
                 case LogWrite.Truncate(long from) ->

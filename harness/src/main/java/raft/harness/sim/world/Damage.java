@@ -56,15 +56,13 @@ final class Damage {
             if (hasIntactMarks(node.disk, copy)) {
                 world.watch.broken(
                         Rules.RECOVERY,
-                        node.id
-                                + " would refuse to start, although its mark is intact: "
-                                + e.getMessage());
+                        node,
+                        "would refuse to start, although its mark is intact: " + e.getMessage());
             }
             world.census.reached(Sometimes.DAMAGE_REFUSED);
             return null;
         } catch (IOException | RuntimeException e) {
-            world.watch.broken(
-                    Rules.RECOVERY, node.id + " would fail to read its damaged log: " + e);
+            world.watch.broken(Rules.RECOVERY, node, "would fail to read its damaged log: " + e);
             return null;
         }
         return allowed(

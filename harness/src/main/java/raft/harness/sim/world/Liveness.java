@@ -74,7 +74,7 @@ final class Liveness {
         for (SimNode node : nodes) {
             Request forgotten = node.waitingFor(RECOVERY_TIMEOUTS * timeout);
             if (forgotten != null && !node.isPaused()) {
-                watch.broken(Rules.ANSWERS, node.id + " never answers " + forgotten);
+                watch.broken(Rules.ANSWERS, node, "never answers " + forgotten);
                 return;
             }
         }

@@ -167,8 +167,9 @@ final class LoneClient {
         if (!steps.removeFirst().right.test(answer)) {
             steps.clear(); // Begins again with new keys.
             if (answer != Refusal.SESSION_EXPIRED || !mayBeEvicted()) {
-                world.watch.broken(
+                world.watch.brokenBy(
                         Rules.ANSWERS,
+                        node.id.name(),
                         String.format(
                                 "%s answers %s with %s, which is wrong (no other client"
                                         + " uses these keys)",

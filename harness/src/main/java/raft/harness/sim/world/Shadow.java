@@ -217,8 +217,8 @@ final class Shadow {
             if (!members.equals(Configuration.NONE) && !members.voters().equals(voters)) {
                 watch.broken(
                         Rules.CONFIGURATIONS,
-                        node.id
-                                + " uses the voters "
+                        node,
+                        "uses the voters "
                                 + members.voters()
                                 + ", but the newest configuration in its log has "
                                 + voters);

@@ -24,6 +24,7 @@ import raft.harness.workload.Retry;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * The simulated clients. An operation starts at its client's node and follows leader hints, by the
@@ -368,8 +369,9 @@ final class SimClients {
             long logIndex) {
         op.ended = true;
         if (ending == Ending.UNINTELLIGIBLE) {
-            world.watch.broken(
+            world.watch.brokenBy(
                     Rules.ANSWERS,
+                    Objects.requireNonNullElse(node, ""),
                     node + " answers " + op.request + " with the result of another operation");
         }
         world.complete(

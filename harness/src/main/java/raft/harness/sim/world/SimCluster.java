@@ -784,7 +784,8 @@ public final class SimCluster implements Steppable {
         if (!node.boot() && !node.disk.isFaulty()) {
             watch.broken(
                     Rules.RECOVERY,
-                    node.id + " refuses to start although its disk works: " + node.refusedToStart);
+                    node,
+                    "refuses to start although its disk works: " + node.refusedToStart);
         }
         return node.id + " runs again" + (rot == null ? "" : " and " + rot);
     }

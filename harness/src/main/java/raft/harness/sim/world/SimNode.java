@@ -513,13 +513,13 @@ final class SimNode {
             return false;
         } catch (DiskFailedException e) {
             if (!disk.isFaulty()) {
-                world.watch.broken(Rules.DISK, id + " reports a failure of a healthy disk: " + e);
+                world.watch.broken(Rules.DISK, this, "reports a failure of a healthy disk: " + e);
             }
             refusedToStart = String.valueOf(e.getMessage());
             world.log(this, NodeLog.Level.ERROR, "cannot start: " + refusedToStart);
             return false;
         } catch (IOException | RuntimeException e) {
-            world.watch.broken(Rules.RECOVERY, id + " failed to recover its log: " + e);
+            world.watch.broken(Rules.RECOVERY, this, "failed to recover its log: " + e);
             refusedToStart = String.valueOf(e.getMessage());
             return false;
         }
@@ -580,7 +580,7 @@ final class SimNode {
             sayStarted();
             return true;
         } catch (IOException | UnreadableSnapshotException | RuntimeException e) {
-            world.watch.broken(Rules.RECOVERY, id + " cannot start from its own log: " + e);
+            world.watch.broken(Rules.RECOVERY, this, "cannot start from its own log: " + e);
             refusedToStart = String.valueOf(e.getMessage());
             return false;
         }
@@ -676,7 +676,7 @@ final class SimNode {
     /** Ends a process whose core has stopped. It first tries to finish its pending writes. */
     private void stopped(Life ending) {
         if (!ending.core.waiting().isEmpty()) {
-            world.watch.broken(Rules.ANSWERS, id + " stops and leaves clients without an answer");
+            world.watch.broken(Rules.ANSWERS, this, "stops and leaves clients without an answer");
         }
         try {
             while (ending.writer.isBusy() || ending.writer.isWaiting()) {
@@ -702,7 +702,7 @@ final class SimNode {
     /** Ends the process because its disk failed. Unsynced writes may be lost. */
     private void halt(Life current, IOException cause) {
         if (!disk.isFaulty()) {
-            world.watch.broken(Rules.DISK, id + " reports a failure of a healthy disk: " + cause);
+            world.watch.broken(Rules.DISK, this, "reports a failure of a healthy disk: " + cause);
             return;
         }
         refusedToStart = String.valueOf(cause.getMessage());
@@ -1258,7 +1258,7 @@ final class SimNode {
         } catch (DiskFailedException e) {
             halt(current, e);
         } catch (RuntimeException e) {
-            world.watch.broken(Rules.SNAPSHOT, id + " fails to handle a snapshot: " + e);
+            world.watch.broken(Rules.SNAPSHOT, this, "fails to handle a snapshot: " + e);
         }
     }
 
@@ -1292,7 +1292,7 @@ final class SimNode {
                 current.lacksPieces |= disk.fullCount > 0;
                 if (!current.lacksPieces) {
                     world.watch.broken(
-                            Rules.SNAPSHOT, id + " received a damaged snapshot of index " + index);
+                            Rules.SNAPSHOT, this, "received a damaged snapshot of index " + index);
                 }
             }
             default -> {}

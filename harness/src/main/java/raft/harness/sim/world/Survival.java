@@ -61,7 +61,8 @@ final class Survival {
         }
         String why = objection(life, disk);
         if (why != null) {
-            world.watch.broken(Rules.DURABILITY, "if " + end + " now, " + node.id + " " + why);
+            world.watch.brokenBy(
+                    Rules.DURABILITY, node.id.name(), "if " + end + " now, " + node.id + " " + why);
         }
     }
 

@@ -102,6 +102,17 @@ final class Watch {
     }
 
     /**
+     * @param deed what the node did; its name is put in front
+     */
+    void broken(Rule rule, SimNode node, String deed) {
+        brokenBy(rule, node.id.name(), node.id + " " + deed);
+    }
+
+    void brokenBy(Rule rule, String node, String words) {
+        rules.broken(rule, node, words);
+    }
+
+    /**
      * Records that a node stopped because of a bug. If one of the node's own checks failed, the
      * exception's message begins with the rule's name.
      */
@@ -111,9 +122,10 @@ final class Watch {
         if (cause instanceof IllegalStateException && end > 0) {
             broken(
                     Rules.named(message.substring(0, end)),
-                    node.id + " stops: " + message.substring(end + 2));
+                    node,
+                    "stops: " + message.substring(end + 2));
         } else {
-            rules.crashed(node.id + " stops: " + cause, cause);
+            rules.crashed(node.id.name(), node.id + " stops: " + cause, cause);
         }
     }
 
@@ -125,7 +137,7 @@ final class Watch {
      */
     private void require(boolean holds, Rule rule, SimNode node, Supplier<String> detail) {
         if (!holds) {
-            broken(rule, node.id + " " + detail.get());
+            broken(rule, node, detail.get());
         }
     }
 
@@ -166,13 +178,13 @@ final class Watch {
     void recovered(SimNode node, Recovered recovered) {
         String unsynced = node.disk.unsyncedFile();
         if (unsynced != null) {
-            broken(Rules.DURABILITY, node.id + " relies on " + unsynced + ", which is not synced");
+            broken(Rules.DURABILITY, node, "relies on " + unsynced + ", which is not synced");
         }
         if (!node.shadow.explains(recovered)) {
             broken(
                     Rules.DURABILITY,
-                    node.id
-                            + " started with term "
+                    node,
+                    "started with term "
                             + recovered.hardState().term()
                             + ", vote "
                             + recovered.hardState().votedFor()
@@ -192,8 +204,8 @@ final class Watch {
                 && recovered.acknowledged().compareTo(node.shadow.durable.end()) < 0) {
             broken(
                     Rules.RECOVERY,
-                    node.id
-                            + " believes that its log ended at "
+                    node,
+                    "believes that its log ended at "
                             + recovered.acknowledged()
                             + ", but it was durable up to "
                             + node.shadow.durable.end());
@@ -202,8 +214,8 @@ final class Watch {
         if (recovered.lostEntries() && !node.shadow.logDamaged && node.shadow.lostUpTo == null) {
             broken(
                     Rules.RECOVERY,
-                    node.id
-                            + " believes that it lost entries up to "
+                    node,
+                    "believes that it lost entries up to "
                             + recovered.acknowledged()
                             + ", but its disk is intact");
         }
@@ -221,11 +233,11 @@ final class Watch {
         switch (write) {
             case LogWrite.HardState state -> {
                 if (state.term() < log.term) {
-                    broken(Rules.TERMS, node.id + " went back from term " + log.term);
+                    broken(Rules.TERMS, node, "went back from term " + log.term);
                 } else if (state.term() == log.term
                         && log.votedFor != null
                         && !log.votedFor.equals(state.votedFor())) {
-                    broken(Rules.ONE_VOTE, node.id + " voted twice in term " + log.term);
+                    broken(Rules.ONE_VOTE, node, "voted twice in term " + log.term);
                 }
                 ballots.voted(node, log, state);
             }
@@ -236,7 +248,8 @@ final class Watch {
                     if (entry.index() != expected++) {
                         broken(
                                 Rules.LOG,
-                                node.id + " left a gap in its log before index " + entry.index());
+                                node,
+                                "left a gap in its log before index " + entry.index());
                         return;
                     }
                     rules.holds(node.id.name(), entry.index(), entry.term(), before, entry);
@@ -296,8 +309,8 @@ final class Watch {
                         && log.termAt(from) == committed.get((int) from - 1).term()) {
                     broken(
                             Rules.COMMITTED_STAY,
-                            node.id
-                                    + " truncates its log from index "
+                            node,
+                            "truncates its log from index "
                                     + from
                                     + ", but index "
                                     + committed.size()
@@ -319,8 +332,8 @@ final class Watch {
         if (log.hasConfigurationFrom(life.raft.commitIndex() + 1)) {
             broken(
                     Rules.CONFIGURATIONS,
-                    node.id
-                            + " begins a membership change at index "
+                    node,
+                    "begins a membership change at index "
                             + entry.index()
                             + " before the previous change is committed; the commit index is "
                             + life.raft.commitIndex());
@@ -414,8 +427,8 @@ final class Watch {
                         && round > promises.heardRound(term, node.number)) {
                     broken(
                             Rules.READS,
-                            node.id
-                                    + " replies in term "
+                            node,
+                            "replies in term "
                                     + term
                                     + " to heartbeat round "
                                     + round
@@ -624,25 +637,26 @@ final class Watch {
         // A crash would lose a term or vote that is only in memory.
         if (raft.term() != memory.term
                 || !(vote == null ? memory.votedFor == null : vote.equals(memory.votedFor))) {
-            broken(Rules.DURABILITY, node.id + " has a term or vote that it never wrote to disk");
+            broken(Rules.DURABILITY, node, "has a term or vote that it never wrote to disk");
         }
         if (raft.lastIndex() != memory.lastIndex()
                 || raft.lastTerm() != memory.termAt(memory.lastIndex())) {
-            broken(Rules.DURABILITY, node.id + " has entries that it never wrote to disk");
+            broken(Rules.DURABILITY, node, "has entries that it never wrote to disk");
         }
         long durable = raft.durableIndex();
         if (node.shadow.durable.termAt(durable) != memory.termAt(durable)
                 && !node.shadow.isInSnapshot(durable)) {
             broken(
                     Rules.DURABILITY,
-                    node.id + " treats index " + durable + " as durable, but it is not");
+                    node,
+                    "treats index " + durable + " as durable, but it is not");
         }
         node.shadow.goesBy(raft.configuration(), this, node);
         if (raft.commitIndex() > committed.size()) {
             broken(
                     Rules.COMMIT,
-                    node.id
-                            + " committed up to index "
+                    node,
+                    "committed up to index "
                             + raft.commitIndex()
                             + ", but no node has applied that entry");
         }
@@ -657,8 +671,8 @@ final class Watch {
                     && memory.termAt(raft.commitIndex()) != raft.term()) {
                 broken(
                         Rules.COMMIT_RULE,
-                        node.id
-                                + " commits index "
+                        node,
+                        "commits index "
                                 + raft.commitIndex()
                                 + " of an earlier term by counting replicas");
             }
@@ -680,8 +694,8 @@ final class Watch {
             if (peer.inflightCount() > 2 * world.options.inflightAppendsMax() + 1) {
                 broken(
                         Rules.MEMORY,
-                        node.id
-                                + " has "
+                        node,
+                        "has "
                                 + peer.inflightCount()
                                 + " messages with entries in flight to "
                                 + peer.id()
@@ -695,8 +709,8 @@ final class Watch {
             if (peer.matchIndex() > promised) {
                 broken(
                         Rules.ACKNOWLEDGED,
-                        node.id
-                                + " assumes that "
+                        node,
+                        "assumes that "
                                 + peer.id()
                                 + " has the entries up to index "
                                 + peer.matchIndex()
@@ -716,8 +730,8 @@ final class Watch {
                 && contactNanos(node) > limit) {
             broken(
                     Rules.LIVENESS_OF_LEADERS,
-                    node.id
-                            + " still leads, although it has heard from no majority for "
+                    node,
+                    "still leads, although it has heard from no majority for "
                             + contactNanos(node) / 1_000_000
                             + " ms");
         }
@@ -734,8 +748,8 @@ final class Watch {
         if (at > committed.size()) {
             broken(
                     Rules.APPLY,
-                    node.id
-                            + " applies entry "
+                    node,
+                    "applies entry "
                             + entry.index()
                             + ", but no node has applied the entry before it");
             return;

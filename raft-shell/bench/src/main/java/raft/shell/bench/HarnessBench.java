@@ -19,6 +19,7 @@ import raft.harness.faults.FaultPlan;
 import raft.harness.files.FileTools;
 import raft.harness.judge.RunRecord;
 import raft.harness.protocol.ProtocolClients;
+import raft.harness.report.SavedRun;
 import raft.harness.run.Interpreter;
 import raft.harness.workload.RegisterWorkload;
 
@@ -84,7 +85,7 @@ public final class HarnessBench {
     private static double round(int concurrency, long millis)
             throws IOException, InterruptedException {
         Path folder = Files.createTempDirectory("raft-bench");
-        Path file = folder.resolve("history.jsonl");
+        Path file = folder.resolve(SavedRun.HISTORY);
         HistoryHeader header =
                 new HistoryHeader(1, "bench", "register", "cas-register", List.of("n1"), 1);
         try (InstantCluster cluster = new InstantCluster();

@@ -11,6 +11,7 @@ import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryWriter;
 import raft.checker.samples.HistoryGenerator;
 import raft.harness.files.FileTools;
+import raft.harness.report.SavedRun;
 import raft.shell.command.Home;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -182,10 +183,10 @@ public final class HistoryBench implements Callable<Integer> {
             results.put("seconds", 60.0);
             results.put("reasons", List.of());
             Files.writeString(
-                    run.resolve("test.json"), JsonMapper.shared().writeValueAsString(test));
+                    run.resolve(SavedRun.TEST), JsonMapper.shared().writeValueAsString(test));
             Files.writeString(
-                    run.resolve("results.json"), JsonMapper.shared().writeValueAsString(results));
-            Files.writeString(run.resolve("history.jsonl"), "{}");
+                    run.resolve(SavedRun.RESULTS), JsonMapper.shared().writeValueAsString(results));
+            Files.writeString(run.resolve(SavedRun.HISTORY), "{}");
         }
     }
 
@@ -216,18 +217,18 @@ public final class HistoryBench implements Callable<Integer> {
                         .toList();
         HistoryHeader header = generated.header();
         Path run = Files.createDirectories(root.resolve("large/20260601T000000-1"));
-        HistoryWriter.write(run.resolve("history.jsonl"), new History(header, timed));
+        HistoryWriter.write(run.resolve(SavedRun.HISTORY), new History(header, timed));
         Files.writeString(
-                run.resolve("test.json"),
+                run.resolve(SavedRun.TEST),
                 "{\"cluster\":\"sim\",\"workload\":\"large\",\"seed\":1}");
         Files.writeString(
-                run.resolve("results.json"),
+                run.resolve(SavedRun.RESULTS),
                 "{\"verdict\":\"valid\",\"operations\":" + operations + ",\"reasons\":[]}");
         return run;
     }
 
     private static long largeSeconds(Path run) throws IOException {
-        try (var history = raft.checker.history.HistoryIndex.open(run.resolve("history.jsonl"))) {
+        try (var history = raft.checker.history.HistoryIndex.open(run.resolve(SavedRun.HISTORY))) {
             long seconds = history.timeNanos(history.size() - 1) / 1_000_000_000;
             // Delete the index, because creating it is part of the measurement.
             Files.deleteIfExists(run.resolve("history.jsonl.index"));

@@ -10,6 +10,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 import raft.harness.program.ProcessGuard;
+import raft.harness.report.Results;
+import raft.harness.report.SavedRun;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.ScenarioFile;
 import raft.harness.search.Search;
@@ -206,7 +208,10 @@ final class MistakesBench implements Callable<Integer> {
                 new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
         JsonNode results = JsonMapper.shared().readTree(test.getInputStream().readAllBytes());
         return test.waitFor() == 1
-                ? results.path("brokenRules").path(0).path("rule").asString("linearizability")
+                ? SavedRun.results(results).brokenRules().stream()
+                        .map(Results.BrokenRule::rule)
+                        .findFirst()
+                        .orElse("linearizability")
                 : "";
     }
 }

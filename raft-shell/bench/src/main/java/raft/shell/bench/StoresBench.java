@@ -7,6 +7,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
+import raft.harness.report.SavedRun;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
 
@@ -177,7 +178,7 @@ final class StoresBench implements Callable<Integer> {
         JsonNode results = JsonMapper.shared().readTree(test.getInputStream().readAllBytes());
         test.waitFor();
         return 60e9
-                * Math.max(0, results.path("leaders").size() - 1)
+                * Math.max(0, SavedRun.results(results).leaders().size() - 1)
                 / (System.nanoTime() - sinceNanos);
     }
 

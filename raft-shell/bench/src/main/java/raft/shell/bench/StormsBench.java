@@ -8,6 +8,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 import raft.harness.plan.Policy;
+import raft.harness.report.SavedRun;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
 
@@ -220,7 +221,7 @@ final class StormsBench implements Callable<Integer> {
                                             "--time-limit=" + seconds + "s",
                                             "--seed=" + firstSeed,
                                             "--output=json"));
-                    return 60.0 * (results.path("leaders").size() - 1) / seconds;
+                    return 60.0 * (SavedRun.results(results).leaders().size() - 1) / seconds;
                 },
                 (way, median, ratio) ->
                         String.format(

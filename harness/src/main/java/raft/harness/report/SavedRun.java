@@ -2,13 +2,15 @@ package raft.harness.report;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.checker.model.Isolation;
+import raft.checker.history.HistoryIndex;
 import raft.harness.earlier.OlderResults;
 import raft.harness.files.FileFormat;
+import raft.harness.files.LenientRecords;
 import raft.harness.files.NewerFormatException;
+import raft.harness.judge.FaultTotals;
 import raft.harness.judge.FindingSignature;
-import raft.harness.judge.Outcome;
 import raft.harness.judge.Overheard;
+import raft.harness.why.FaultSpan;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
@@ -25,17 +27,39 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The files in a run's folder. The folder may be incomplete, damaged or from another version: every
- * file that can be read is used, and {@link #problems()} lists the rest.
+ * The files in a run's folder, and what they say. Only this class knows their names. The folder may
+ * be incomplete, damaged or from another version: every file that can be read is used, and {@link
+ * #problems()} lists the rest.
  */
-public final class RunFiles {
-    private static final List<String> STAMPED =
-            List.of("test.json", "results.json", "history.jsonl", SearchSummary.FILE);
+public final class SavedRun {
+    public static final String TEST = "test.json";
+    public static final String PLAN = "plan.json";
+    public static final String HISTORY = "history.jsonl";
+    public static final String FAULTS = "faults.jsonl";
+    public static final String RESULTS = "results.json";
+
+    /** A check or a replay reads these files. Their texts were masked when they came in. */
+    public static final Set<String> EXACT = Set.of(TEST, PLAN, HISTORY, FAULTS, "session.raft");
+
+    private static final LenientRecords PARAMETER_READER = new LenientRecords(0, Map.of());
+    private static final LenientRecords RESULT_READER =
+            new LenientRecords(
+                    -1,
+                    Map.of(
+                            Overheard.Reading.class,
+                            SavedRun::messages,
+                            FindingSignature.class,
+                            FindingSignature::read,
+                            FaultTotals.class,
+                            FaultTotals::read));
+
+    private static final List<String> STAMPED = List.of(TEST, RESULTS, HISTORY, SearchSummary.FILE);
 
     private static final Pattern DATED = Pattern.compile("\\d{8}T\\d{6}-.*");
 
@@ -46,23 +70,33 @@ public final class RunFiles {
     private final List<String> problems = new ArrayList<>();
     private @Nullable NewerFormatException newer;
     private final ObjectNode test;
-    private final ObjectNode results;
+    private final ObjectNode resultsJson;
+    private final Parameters parameters;
+    private final Results results;
 
     /**
      * @param folder a run's folder, with any of test.json, history.jsonl and results.json
      */
-    public RunFiles(Path folder) {
+    public SavedRun(Path folder) {
         this.folder = folder;
-        this.test = document("test.json", FileFormat.TEST, "the run's parameters are unknown");
-        this.results =
+        this.test = document(TEST, FileFormat.TEST, "the run's parameters are unknown");
+        this.resultsJson =
                 document(
-                        "results.json",
+                        RESULTS,
                         FileFormat.RESULTS,
                         "the run has not ended, or the harness was killed during it");
-        OlderResults.upgrade(results);
+        OlderResults.upgrade(resultsJson, history());
+        this.parameters = PARAMETER_READER.read(test, Parameters.class);
+        this.results = results(resultsJson);
         if (!Files.exists(history())) {
             problems.add("there is no history.jsonl: " + whyNoHistory(folder));
         }
+    }
+
+    /** Returns whether a folder has the files of a run. */
+    public static boolean isOne(Path folder) {
+        return new File(folder.toFile(), TEST).exists()
+                || new File(folder.toFile(), HISTORY).exists();
     }
 
     /** Returns why a run's folder has no history, as the end of a sentence. */
@@ -112,61 +146,41 @@ public final class RunFiles {
     }
 
     public Path history() {
-        return folder.resolve("history.jsonl");
+        return folder.resolve(HISTORY);
     }
 
-    /** Returns test.json, or an empty object if it cannot be read. */
+    /** Returns all of test.json, to show or compare it; empty if it cannot be read. */
     public JsonNode test() {
         return test;
     }
 
-    /** Returns results.json, or an empty object if it cannot be read. */
-    public JsonNode results() {
+    /** Returns all of results.json, to pass it on; empty if it cannot be read. */
+    public JsonNode resultsJson() {
+        return resultsJson;
+    }
+
+    /** What the file does not say is null, empty or 0. */
+    public Parameters parameters() {
+        return parameters;
+    }
+
+    /** What the file does not say is null, empty or -1. */
+    public Results results() {
         return results;
     }
 
-    /** Returns a list of sentences from results.json; none if it has no such field. */
-    public List<String> texts(String field) {
-        return results.path(field).valueStream().map(text -> text.asString("")).toList();
+    /** The same for the results that another process of the lab has printed. */
+    public static Results results(JsonNode printed) {
+        return RESULT_READER.read(printed, Results.class);
     }
 
-    /**
-     * Returns why the run is not valid, apart from the checker's {@link #explanation}. A violation
-     * needs no evidence, so its failed gates do not count.
-     */
-    public List<String> whyNotValid() {
-        return results.path("verdict").asString("").equals(Outcome.VIOLATION.label())
-                ? texts("reasons")
-                : objections(results);
-    }
-
-    /** Returns the reasons for the verdict that are no broken rules, such as errors of the lab. */
-    List<String> otherReasons() {
-        List<String> broken =
-                results.path("brokenRules")
-                        .valueStream()
-                        .map(rule -> rule.path("words").asString(""))
-                        .toList();
-        return texts("reasons").stream()
-                .filter(reason -> broken.stream().noneMatch(reason::endsWith))
-                .toList();
-    }
-
-    /** Returns the reasons in the content of a results.json, and then its failed gates. */
-    public static List<String> objections(JsonNode results) {
-        Stream<JsonNode> failedGates =
-                results.path("gates")
-                        .valueStream()
-                        .filter(gate -> !gate.path("passed").asBoolean(true))
-                        .map(gate -> gate.path("words"));
-        return Stream.concat(results.path("reasons").valueStream(), failedGates)
-                .map(words -> words.asString(""))
-                .toList();
+    /** Returns the faults of this run's history, with their recorded effects. */
+    public List<FaultSpan> faults(HistoryIndex history) {
+        return FaultSpan.of(history, FaultFile.read(folder));
     }
 
     /** Returns {@link Results#messages}, or null if that field is missing or damaged. */
-    public static Overheard.@Nullable Reading messages(JsonNode results) {
-        JsonNode messages = results.path("messages");
+    private static Overheard.@Nullable Reading messages(JsonNode messages) {
         if (!Stream.of("encodings", "checked", "unchecked").allMatch(messages::hasNonNull)) {
             return null;
         }
@@ -180,35 +194,14 @@ public final class RunFiles {
         }
     }
 
-    /** Returns {@link Results#signatures}; none for an older run. */
-    public List<FindingSignature> signatures() {
-        return results.path("signatures")
-                .valueStream()
-                .map(FindingSignature::read)
-                .filter(Objects::nonNull)
-                .toList();
-    }
-
     /** Returns whether the run has a verdict. */
     public boolean isFinished() {
-        return results.has("verdict");
+        return !results.verdict().isEmpty();
     }
 
     /** Returns what is missing or damaged, one sentence each. */
     public List<String> problems() {
         return List.copyOf(problems);
-    }
-
-    /** Returns what a valid history of this run is: "linearizable", "serializable", … */
-    public String promise() {
-        return Isolation.promiseOf(results.path("isolation").asString(""));
-    }
-
-    /** Returns the explanation of a violation, or null if there is none. */
-    public @Nullable String explanation() {
-        return results.path("explanation").isString()
-                ? results.path("explanation").asString()
-                : null;
     }
 
     /**
@@ -239,40 +232,29 @@ public final class RunFiles {
     /** Summarizes the run for a list of runs. */
     RunSummary summary(String name, String stamp) {
         boolean nothing =
-                newer != null || (test.isEmpty() && results.isEmpty() && !Files.exists(history()));
-        long succeeded = 0;
-        for (JsonNode byOutcome : results.path("counts")) {
-            succeeded += byOutcome.path("ok").asLong(0);
-        }
-        String why = newer != null ? newer.getMessage() : explanation();
-        if (why != null) {
-            why = why.lines().findFirst().orElse("");
-        }
-        if (why == null) {
-            why = objections(results).stream().findFirst().orElse("");
-        }
-        List<String> faults = new ArrayList<>();
-        test.path("faults").forEach(fault -> faults.add(fault.asString("")));
+                newer != null
+                        || (test.isEmpty() && resultsJson.isEmpty() && !Files.exists(history()));
+        String why = newer != null ? newer.getMessage() : results.explanation();
         return new RunSummary(
                 name,
                 stamp,
                 nothing
                         ? RunSummary.UNREADABLE
-                        : results.path("verdict").asString(RunSummary.UNFINISHED),
+                        : isFinished() ? results.verdict() : RunSummary.UNFINISHED,
                 started(folder),
-                test.path("cluster").asString(""),
-                test.path("nodes").asInt(0),
-                test.path("workload").asString(""),
-                faults,
-                test.path("plantedBug").isString() ? test.path("plantedBug").asString() : null,
-                test.path("image").isString() ? test.path("image").asString() : null,
-                test.path("seed").asLong(0),
-                results.path("operations").asLong(-1),
-                results.path("seconds").asDouble(test.path("timeMillis").asLong(0) / 1e3),
+                parameters.cluster(),
+                parameters.nodes(),
+                parameters.workload(),
+                parameters.faults(),
+                parameters.plantedBug(),
+                parameters.image(),
+                parameters.seed(),
+                results.operations(),
+                results.seconds() < 0 ? parameters.timeMillis() / 1e3 : results.seconds(),
                 size(history()),
-                results.path("availability").path("longestUnavailableMillis").asLong(-1),
-                results.has("counts") ? succeeded : -1,
-                why,
+                results.availability().longestUnavailableMillis(),
+                resultsJson.has("counts") ? results.succeeded() : -1,
+                (why == null ? results.objections().stream() : why.lines()).findFirst().orElse(""),
                 RepeatCommand.of(this));
     }
 

@@ -1,4 +1,4 @@
-package raft.harness.run;
+package raft.harness.report;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 
@@ -203,6 +203,11 @@ public record Parameters(
                 null,
                 null,
                 origin.source);
+    }
+
+    /** See {@link Source#fromSearch}. */
+    public boolean fromSearch() {
+        return source != null && source.fromSearch;
     }
 
     /** Returns a new ID for a run. */
