@@ -37,6 +37,16 @@ final class Compaction {
             snapshots.coversAll();
             snapshots.takeRequests().forEach(id -> state.emit(new Effect.Done(id)));
             state.space.snapshotEnded(true);
+        } else if (membership.committed().members().isEmpty()) {
+            // A node that was added does not know the initial members. Its snapshot would tell its
+            // receivers that the cluster has none.
+            snapshots.postpone();
+            for (long requestId : snapshots.takeRequests()) {
+                state.refuse(
+                        requestId,
+                        Refusal.NOT_POSSIBLE_NOW,
+                        "This node does not know the committed members yet.");
+            }
         } else if ((snapshots.isDue(state.appliedIndex(), config.limits().snapshotLogBytes())
                         || state.space.wantsSnapshot(state.nowNanos()))
                 && state.appliedIndex() <= durability.durableIndex()) {

@@ -140,6 +140,11 @@ final class Snapshots {
         appliedBytes = 0;
     }
 
+    /** Lets the log grow, because no snapshot is possible before more entries have arrived. */
+    void postpone() {
+        appliedBytes = 0;
+    }
+
     void capturing(long index) {
         capturingIndex = index;
         appliedBytes = 0;
