@@ -39,7 +39,7 @@ final class RewordedRunTest {
     @TempDir private Path root;
 
     @ParameterizedTest
-    @CsvSource({"L1,partition-leader-alone", "P1,kill-leader", "E8,partition"})
+    @CsvSource({"L1,partition-leader-alone", "P1,kill-leader", "R3,partition-leader-alone"})
     void whyNamesTheSameNodeAndStep(String bug, String faults) throws IOException {
         Path run = failedRun(bug, faults);
         JsonNode before = conclusions(run);

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import raft.harness.judge.Judgment;
 import raft.harness.judge.Rules;
 import raft.harness.plan.Keyed;
 import raft.harness.plan.Scenario;
@@ -62,6 +63,21 @@ final class SimulationTest {
         Path file = Path.of("src/test/resources/scenarios/seed-61555.json");
         SimRun.Result result = SimRun.run(ScenarioFile.read(file), NodeCode.right(), null);
         assertThat(result.judgment().words()).isEmpty();
+    }
+
+    /** The first showed a bug of the node. The others showed events that no real machine has. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "snapshot-before-members",
+                "failed-sync-recovery",
+                "held-message-for-new-disk"
+            })
+    @Tag("slow")
+    void aRareSituationBreaksNoRule(String name) throws IOException {
+        Path file = Path.of("src/test/resources/scenarios/" + name + ".json");
+        assertThat(SimRun.run(ScenarioFile.read(file), NodeCode.right(), null).judgment())
+                .isEqualTo(Judgment.VALID);
     }
 
     /** Two empty disks among three members lose data in any Raft. L1 only gives this timing. */

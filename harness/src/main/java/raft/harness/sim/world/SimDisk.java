@@ -283,14 +283,29 @@ final class SimDisk implements Disk {
         }
     }
 
-    /** Drops a file's unsynced data after a failed fsync, as Linux may do. */
+    /**
+     * Drops a file's unsynced data after a failed fsync, as Linux may do.
+     *
+     * <p>A simulated process writes its mark when the log's fsync begins, but a real one when it
+     * has succeeded. So a mark that speaks of the lost data goes too.
+     */
     private void loseUnsynced(Content file) {
-        for (Write write : unsynced.reversed()) {
-            if (write.file == file) {
-                write.restore();
-            }
-        }
-        unsynced.removeIf(write -> write.file == file);
+        List<Content> marks =
+                list().stream()
+                        .filter(name -> name.startsWith("mark"))
+                        .map(this::existing)
+                        .toList();
+        boolean isMark = marks.contains(file);
+        List<Write> lost =
+                unsynced.stream()
+                        .dropWhile(write -> write.file != file)
+                        .filter(
+                                write ->
+                                        write.file == file
+                                                || (!isMark && marks.contains(write.file)))
+                        .toList();
+        lost.reversed().forEach(Write::restore);
+        unsynced.removeAll(lost);
     }
 
     /**

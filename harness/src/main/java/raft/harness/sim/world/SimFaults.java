@@ -65,7 +65,12 @@ final class SimFaults {
      */
     record Change(ActiveFault fault, boolean injected, int step) {}
 
-    private record Delivery(SimNode from, SimNode to, Message message) {}
+    /** A held message. Like one on its way, it is lost if either node gets another disk. */
+    private record Delivery(SimNode from, SimNode to, Message message, int fromDisk, int toDisk) {
+        boolean hasItsNodes() {
+            return from.disk.number == fromDisk && to.disk.number == toDisk;
+        }
+    }
 
     SimFaults(SimCluster world, List<SimNode> nodes) {
         this.world = world;
@@ -261,7 +266,8 @@ final class SimFaults {
             }
             case FaultAction.Flap _ -> evidence.add(healLinks(fault, "dropped"));
             case FaultAction.Packets _ -> {
-                holds.heal(fault)
+                holds.heal(fault).stream()
+                        .filter(Delivery::hasItsNodes)
                         .forEach(
                                 held ->
                                         world.arrive(
@@ -353,9 +359,8 @@ final class SimFaults {
             return passage;
         }
         String type = message.getClass().getSimpleName();
-        return holds.passes(link, new Delivery(from, to, message), type, world.nowNanos())
-                ? passage
-                : Passage.LOST;
+        Delivery delivery = new Delivery(from, to, message, from.disk.number, to.disk.number);
+        return holds.passes(link, delivery, type, world.nowNanos()) ? passage : Passage.LOST;
     }
 
     private static long bytes(Message message) {
