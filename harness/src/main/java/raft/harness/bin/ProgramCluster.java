@@ -3,11 +3,12 @@ package raft.harness.bin;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Cluster;
+import raft.harness.cluster.ClusterTraits;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Inspection;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.LogWindow;
-import raft.harness.cluster.MessageProgress;
+import raft.harness.cluster.MessageView;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Transition;
 import raft.harness.faults.ActiveFault;
@@ -189,8 +190,8 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking, Over
     // ---- Requests of the harness ----
 
     @Override
-    public String kind() {
-        return "bin";
+    public ClusterTraits traits() {
+        return ClusterTraits.of("bin");
     }
 
     @Override
@@ -264,11 +265,6 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking, Over
         if (rules.broken().isEmpty()) {
             judgeMessages(true);
         }
-    }
-
-    @Override
-    public boolean mayHaveOtherVoters() {
-        return observer.mayHaveOtherVoters();
     }
 
     /** Records an error of a program. The run then ends early. */
@@ -383,13 +379,8 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking, Over
     }
 
     @Override
-    public MessageProgress messageProgress() {
-        return observer.progress();
-    }
-
-    @Override
-    public boolean hearsRaft() {
-        return observer.hearsRaft();
+    public MessageView messages() {
+        return observer;
     }
 
     @Override

@@ -2,6 +2,8 @@ package raft.harness.bin;
 
 import com.google.common.collect.Sets;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.cluster.Transition;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
@@ -36,6 +38,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 
 /** Runs a program many times in virtual time. Each run can be repeated from its scenario. */
@@ -43,8 +46,6 @@ public final class ProgramRuns {
 
     /** The length of a run in a search. Many short runs find more than a few long ones. */
     public static final int SEARCH_MILLIS = 5_000;
-
-    static final String DIFFERENTLY = "answered line ";
 
     private static final int CONCURRENCY = 6;
 
@@ -206,21 +207,22 @@ public final class ProgramRuns {
      */
     public String difference(Scenario scenario) {
         Map<String, List<String>> answers = new ConcurrentHashMap<>();
-        Judgment first = SimRun.run(scenario, comparing(answers, false), null).judgment();
+        Judgment first = SimRun.run(scenario, comparing(answers, null), null).judgment();
         if (first.rule().equals(Rules.PROGRAM)) {
             return ""; // The program is broken or hangs. The real test run will report that.
         }
-        String what = SimRun.run(scenario, comparing(answers, true), null).judgment().words();
-        return what.contains(DIFFERENTLY) ? what : "";
+        AtomicBoolean differs = new AtomicBoolean();
+        Judgment second = SimRun.run(scenario, comparing(answers, differs), null).judgment();
+        return differs.get() && second.rule().equals(Rules.PROGRAM) ? second.words() : "";
     }
 
-    private NodeCode comparing(Map<String, List<String>> answers, boolean compares) {
+    private NodeCode comparing(Map<String, List<String>> answers, @Nullable AtomicBoolean differs) {
         return code(
                 (node, folder) ->
                         new Repeated(
                                 steps(node, folder),
                                 answers.computeIfAbsent(node.name(), _ -> new ArrayList<>()),
-                                compares));
+                                differs));
     }
 
     /** Returns the run that a seed means in a search; see {@link ScenarioGenerator}. */

@@ -2,6 +2,7 @@ package raft.harness.bin;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.ClusterTraits;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.ScaledClock;
 import raft.harness.faults.Needs;
@@ -164,8 +165,8 @@ public final class RealTimeCluster extends ProgramCluster {
     }
 
     @Override
-    public boolean mustRecover() {
-        return true;
+    public ClusterTraits traits() {
+        return ClusterTraits.of("bin", ClusterTraits.Flag.MUST_RECOVER);
     }
 
     // ---- Time ----

@@ -1,10 +1,13 @@
 package raft.harness.bin;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.program.Excerpt;
 import raft.harness.program.Message;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
 /**
@@ -17,16 +20,17 @@ final class Repeated implements StepNode {
 
     private final StepNode inner;
     private final List<String> answers;
-    private final boolean compares;
+    private final @Nullable AtomicBoolean differs;
     private int lineCount;
 
     /**
      * @param answers the answers of this node, one text for each line that it received
+     * @param differs null in the first run; the second sets it at a difference
      */
-    Repeated(StepNode inner, List<String> answers, boolean compares) {
+    Repeated(StepNode inner, List<String> answers, @Nullable AtomicBoolean differs) {
         this.inner = inner;
         this.answers = answers;
-        this.compares = compares;
+        this.differs = differs;
     }
 
     @Override
@@ -42,13 +46,15 @@ final class Repeated implements StepNode {
     private Answer seen(Answer answer) {
         String text = text(answer);
         lineCount++;
-        if (!compares) {
+        if (differs == null) {
             answers.add(text);
             return answer;
         }
-        return lineCount <= answers.size()
-                ? compared(lineCount, answers.get(lineCount - 1), answer)
-                : answer;
+        if (lineCount > answers.size() || text.equals(answers.get(lineCount - 1))) {
+            return answer;
+        }
+        differs.set(true);
+        return compared(lineCount, answers.get(lineCount - 1), answer);
     }
 
     /** Returns the messages of an answer, one per line. */
@@ -64,7 +70,7 @@ final class Repeated implements StepNode {
                 ? answer
                 : new Answer(
                         List.of(),
-                        ProgramRuns.DIFFERENTLY
+                        "answered line "
                                 + line
                                 + " differently the second time: a clock, its own random numbers,"
                                 + " or the order of a hash map may be the cause. First: "

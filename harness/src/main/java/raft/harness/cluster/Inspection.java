@@ -41,4 +41,14 @@ public interface Inspection {
     default boolean isSampled() {
         return false;
     }
+
+    /**
+     * Makes the nodes print the stacks of their threads. That ends a Go program, so only {@link
+     * Cluster#close} may follow.
+     *
+     * @return false if no node could be asked
+     */
+    default boolean askForStacks() {
+        return false;
+    }
 }

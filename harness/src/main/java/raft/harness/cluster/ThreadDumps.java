@@ -31,7 +31,7 @@ public final class ThreadDumps {
     public static Map<String, Long> request(Cluster cluster, Path runFolder)
             throws InterruptedException {
         Map<String, Long> before = sizes(cluster, runFolder);
-        if (!cluster.askForStacks()) {
+        if (!(cluster instanceof Inspection nodes && nodes.askForStacks())) {
             return Map.of();
         }
         Map<String, Long> last = before;

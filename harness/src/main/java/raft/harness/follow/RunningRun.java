@@ -2,6 +2,7 @@ package raft.harness.follow;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.ClusterTraits;
 import raft.harness.cluster.Guest;
 import raft.harness.report.Parameters;
 import raft.harness.report.RunList;
@@ -19,7 +20,7 @@ import java.util.stream.Stream;
 /**
  * A run that a process of this machine is still writing.
  *
- * @param kind see {@link Cluster#kind}
+ * @param kind see {@link ClusterTraits#kind}
  */
 public record RunningRun(Guest.Host host, String kind, List<String> nodes) {
     /** A run that is still going on is among the newest. */

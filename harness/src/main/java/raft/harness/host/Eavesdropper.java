@@ -3,7 +3,7 @@ package raft.harness.host;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.LogWindow;
-import raft.harness.cluster.MessageProgress;
+import raft.harness.cluster.MessageView;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Transition;
 import raft.harness.faults.FaultAction;
@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Reads what the nodes of a cluster send to each other. No method fails. */
-public interface Eavesdropper extends AutoCloseable {
+public interface Eavesdropper extends MessageView, AutoCloseable {
     /** For nodes that report their own state. */
     Eavesdropper NONE = new Eavesdropper() {};
 
@@ -46,18 +46,8 @@ public interface Eavesdropper extends AutoCloseable {
         return null;
     }
 
-    /** See {@link raft.harness.cluster.Cluster#hearsRaft}. */
-    default boolean hearsRaft() {
-        return false;
-    }
-
     /** Returns whether there are several nodes, and none has ever sent a packet to another. */
     default boolean hearsSilence() {
-        return false;
-    }
-
-    /** See {@link raft.harness.cluster.Cluster#mayRightlyStall}. */
-    default boolean mayRightlyStall() {
         return false;
     }
 
@@ -71,12 +61,7 @@ public interface Eavesdropper extends AutoCloseable {
     /** Waits until all messages so far have been read. */
     default void catchUp() {}
 
-    /** Returns whether the next three methods know more than the nodes tell. */
-    default boolean showsRoles() {
-        return false;
-    }
-
-    /** Completes the status of a node. */
+    /** Completes the status of a node. It and the next two methods need {@link #showsRoles}. */
     default NodeStatus status(NodeStatus asked) {
         return asked;
     }
@@ -89,19 +74,10 @@ public interface Eavesdropper extends AutoCloseable {
         return List.of();
     }
 
-    default MessageProgress progress() {
-        return MessageProgress.NONE;
-    }
-
     default @Nullable Overheard overheard() {
         return null;
     }
 
     @Override
     default void close() {}
-
-    /** See {@link raft.harness.cluster.Cluster#mayHaveOtherVoters}. */
-    default boolean mayHaveOtherVoters() {
-        return false;
-    }
 }

@@ -4,11 +4,12 @@ import org.jspecify.annotations.Nullable;
 
 import raft.client.Credentials;
 import raft.harness.cluster.ClientSide;
+import raft.harness.cluster.ClusterReport;
+import raft.harness.cluster.ClusterTraits;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Exit;
 import raft.harness.cluster.Invocation;
-import raft.harness.cluster.MessageProgress;
-import raft.harness.cluster.NodeCrash;
+import raft.harness.cluster.MessageView;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.SlowStep;
 import raft.harness.faults.ActiveFault;
@@ -24,6 +25,7 @@ import raft.harness.system.SystemClients;
 import raft.harness.system.SystemUnderTest;
 
 import java.io.IOException;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -311,18 +313,25 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
     }
 
     @Override
-    public String version() {
-        return system.version();
+    public ClusterTraits traits() {
+        Set<ClusterTraits.Flag> flags = EnumSet.of(ClusterTraits.Flag.STARTS_SLOWLY);
+        if (clients.handlesTimeouts()) {
+            flags.add(ClusterTraits.Flag.HANDLES_TIMEOUTS);
+        }
+        long restartMillis = settings.equipment.shutdownMillis() + settings.startupTimeoutMillis;
+        return new ClusterTraits(
+                kind(),
+                flags,
+                system.version(),
+                spares,
+                clients.firstWriteMillis(),
+                names.size() * restartMillis,
+                hosts.whyNoRelay());
     }
 
     @Override
     public List<String> nodes() {
         return names;
-    }
-
-    @Override
-    public List<String> spares() {
-        return spares;
     }
 
     @Override
@@ -332,18 +341,8 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
     }
 
     @Override
-    public MessageProgress messageProgress() {
-        return eavesdropper.progress();
-    }
-
-    @Override
-    public boolean hearsRaft() {
-        return eavesdropper.hearsRaft();
-    }
-
-    @Override
-    public boolean mayRightlyStall() {
-        return eavesdropper.mayRightlyStall();
+    public MessageView messages() {
+        return eavesdropper;
     }
 
     @Override
@@ -374,16 +373,12 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
     }
 
     @Override
-    public String whyNoRelay() {
-        return hosts.whyNoRelay();
-    }
-
-    @Override
-    public List<String> hindrances() {
-        Carrier carrier = eavesdropper.carrier();
-        return carrier == null || carrier.problem().isEmpty()
-                ? List.of()
-                : List.of(carrier.problem());
+    public ClusterReport report() {
+        Stream<String> hindrances =
+                Stream.ofNullable(eavesdropper.carrier())
+                        .map(Carrier::problem)
+                        .filter(problem -> !problem.isEmpty());
+        return injector.report().plus(hindrances, clientSide().warnings().stream());
     }
 
     @Override
@@ -417,19 +412,6 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
     }
 
     @Override
-    public long longestRestartMillis() {
-        return (long) speed()
-                * nodes().size()
-                * (settings.equipment.shutdownMillis() + settings.startupTimeoutMillis);
-    }
-
-    @Override
-    public List<String> warnings() {
-        return Stream.concat(injector.warnings().stream(), clientSide().warnings().stream())
-                .toList();
-    }
-
-    @Override
     public Map<FaultKind, String> impossible() {
         return injector.impossible();
     }
@@ -437,16 +419,6 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
     @Override
     public String whyNoLeader() {
         return eavesdropper.showsRoles() ? "" : system.whyNoLeader();
-    }
-
-    @Override
-    public boolean infersStatuses() {
-        return eavesdropper.showsRoles();
-    }
-
-    @Override
-    public boolean mayHaveOtherVoters() {
-        return eavesdropper.mayHaveOtherVoters();
     }
 
     @Override
@@ -460,23 +432,8 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
     }
 
     @Override
-    public List<NodeCrash> crashes() {
-        return injector.crashes();
-    }
-
-    @Override
-    public List<NodeCrash> failedRestarts() {
-        return injector.failedRestarts();
-    }
-
-    @Override
     public List<Exit> exits() {
         return injector.exits();
-    }
-
-    @Override
-    public List<String> refusing() {
-        return injector.refusing();
     }
 
     @Override
@@ -510,11 +467,6 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
         if (forwarding != null) {
             forwarding.close();
         }
-    }
-
-    @Override
-    public long firstWriteMillis() {
-        return clients.firstWriteMillis();
     }
 
     /** Says why a node does not answer, and what to do. */
@@ -552,10 +504,5 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
     @Override
     public ClientSide clientSide() {
         return clients instanceof ClientSide programs ? programs : ClientSide.NONE;
-    }
-
-    @Override
-    public boolean handlesTimeouts() {
-        return clients.handlesTimeouts();
     }
 }

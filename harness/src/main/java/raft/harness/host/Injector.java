@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.ClusterReport;
 import raft.harness.cluster.Exit;
 import raft.harness.cluster.NodeCrash;
 import raft.harness.faults.ActiveFault;
@@ -358,15 +359,16 @@ final class Injector implements AutoCloseable {
         };
     }
 
-    public List<NodeCrash> crashes() {
-        return List.copyOf(crashes);
+    ClusterReport report() {
+        return new ClusterReport(
+                List.copyOf(crashes),
+                List.copyOf(failedRestarts),
+                refusing(),
+                List.of(),
+                warnings());
     }
 
-    List<NodeCrash> failedRestarts() {
-        return List.copyOf(failedRestarts);
-    }
-
-    public List<String> warnings() {
+    private List<String> warnings() {
         return nodes.values().stream()
                 .flatMap(
                         node ->
@@ -399,7 +401,7 @@ final class Injector implements AutoCloseable {
         return dangers.stream().anyMatch(one -> one.node.equals(node));
     }
 
-    public List<String> refusing() {
+    private List<String> refusing() {
         return nodes.values().stream()
                 .filter(node -> node.process.refuses())
                 .map(node -> node.host.node())

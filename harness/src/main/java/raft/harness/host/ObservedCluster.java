@@ -3,6 +3,7 @@ package raft.harness.host;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Cluster;
+import raft.harness.cluster.ClusterTraits;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Inspection;
 import raft.harness.cluster.LogWindow;
@@ -55,9 +56,12 @@ public abstract class ObservedCluster implements Cluster, Inspection {
         return completions.isEmpty();
     }
 
+    /** See {@link ClusterTraits#kind}. */
+    public abstract String kind();
+
     @Override
-    public boolean startsSlowly() {
-        return true;
+    public ClusterTraits traits() {
+        return ClusterTraits.of(kind(), ClusterTraits.Flag.STARTS_SLOWLY);
     }
 
     @Override

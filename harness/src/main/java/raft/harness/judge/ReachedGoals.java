@@ -15,7 +15,7 @@ public final class ReachedGoals {
 
     public static GoalCounts of(RunRecord record, Cluster cluster) {
         GoalCounts counts = new GoalCounts();
-        counts.addAll(cluster.messageProgress().goals());
+        counts.addAll(cluster.messages().progress().goals());
         List<String> leaders =
                 record.leaderChanges().stream().map(RunRecord.LeaderChange::leader).toList();
         if (!leaders.isEmpty()) {

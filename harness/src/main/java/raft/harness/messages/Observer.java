@@ -8,6 +8,7 @@ import raft.harness.cluster.Completion;
 import raft.harness.cluster.Gist;
 import raft.harness.cluster.LogWindow;
 import raft.harness.cluster.MessageProgress;
+import raft.harness.cluster.MessageView;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Transition;
 import raft.harness.faults.CoverageGoal;
@@ -29,7 +30,7 @@ import java.util.Set;
  * node leads, what the logs hold, and which {@link CoverageGoal} situations the run has reached. It
  * never changes the run.
  */
-public final class Observer {
+public final class Observer implements MessageView {
     private final List<ObservedNode> nodes;
     private final Runnable onElection;
     private final RaftMessages raftMessages;
@@ -174,11 +175,13 @@ public final class Observer {
         return said == null || !hearsRaft() ? List.of() : said.heard(awaited);
     }
 
+    @Override
     public MessageProgress progress() {
         return raftMessages.progress();
     }
 
     /** Returns whether the messages are known to be those of Raft. */
+    @Override
     public boolean hearsRaft() {
         return raftMessages.showsLeaders();
     }
@@ -189,6 +192,7 @@ public final class Observer {
     }
 
     /** See {@link RaftMessages#mayHaveOtherVoters}. */
+    @Override
     public boolean mayHaveOtherVoters() {
         return !reportsState() && raftMessages.mayHaveOtherVoters(nodes);
     }

@@ -1,14 +1,13 @@
 package raft.harness.netns;
 
+import raft.harness.cluster.ClusterReport;
 import raft.harness.host.Equipment;
 import raft.harness.host.Forwarding;
 import raft.harness.host.HostCluster;
 import raft.harness.system.SystemUnderTest;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /** A cluster of processes of this machine, each in namespaces of its own. */
 public final class LocalCluster extends HostCluster {
@@ -52,18 +51,10 @@ public final class LocalCluster extends HostCluster {
     }
 
     @Override
-    public List<String> hindrances() {
-        return Stream.concat(
-                        super.hindrances().stream(),
-                        hosts.hindrances().flatMap(node -> node.fatal(exits())))
-                .toList();
-    }
-
-    @Override
-    public List<String> warnings() {
-        return Stream.concat(
-                        super.warnings().stream(),
-                        hosts.hindrances().flatMap(node -> node.warning(exits())))
-                .toList();
+    public ClusterReport report() {
+        return super.report()
+                .plus(
+                        hosts.hindrances().flatMap(node -> node.fatal(exits())),
+                        hosts.hindrances().flatMap(node -> node.warning(exits())));
     }
 }

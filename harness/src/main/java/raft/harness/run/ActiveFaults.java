@@ -258,8 +258,8 @@ final class ActiveFaults {
     private void giveUpOnMajority(Fault fault) {
         boolean isAlone = inForce.size() == 1 && installing.isEmpty() && healing.isEmpty();
         if (isAlone
-                && !run.cluster.mayRightlyStall()
-                && !run.cluster.mayHaveOtherVoters()
+                && !run.cluster.messages().mayRightlyStall()
+                && !run.cluster.messages().mayHaveOtherVoters()
                 && !run.record.hasChangedMembers()
                 && run.record.faults().stream().noneMatch(RunRecord.FaultRecord::wasLeftInForce)
                 && run.state.hasWrittenInVain()
@@ -336,7 +336,9 @@ final class ActiveFaults {
     }
 
     long patienceNanos() {
-        return Math.max(PATIENCE_NANOS, run.cluster.longestRestartMillis() * 1_000_000);
+        return Math.max(
+                PATIENCE_NANOS,
+                run.traits.longestRestartMillis() * run.cluster.speed() * 1_000_000);
     }
 
     /** Returns whether a node is being started again. */

@@ -8,6 +8,7 @@ import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
 import raft.harness.cluster.Cluster;
+import raft.harness.cluster.ClusterTraits;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.faults.ActiveFault;
@@ -141,7 +142,8 @@ final class ClientSelfTest {
 
     private void check() throws InterruptedException, WrongException {
         part.checkWithoutFaults();
-        if (!cluster.handlesTimeouts() && !cluster.impossible().containsKey(FaultKind.PAUSE_ALL)) {
+        if (!cluster.traits().has(ClusterTraits.Flag.HANDLES_TIMEOUTS)
+                && !cluster.impossible().containsKey(FaultKind.PAUSE_ALL)) {
             failedWritesNeverHappen();
             awaitEndOfElections();
         }

@@ -63,7 +63,7 @@ final class Clients {
 
     /** Stops asking the nodes that still refuse clients after all faults are healed. */
     void avoidRefusingNodes() {
-        serving.removeAll(run.cluster.refusing());
+        serving.removeAll(run.cluster.report().refusing());
     }
 
     /** Returns the writes that fit what the clients have done so far. */

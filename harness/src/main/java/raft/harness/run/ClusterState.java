@@ -2,7 +2,7 @@ package raft.harness.run;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.cluster.Cluster;
+import raft.harness.cluster.ClusterTraits;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.faults.Cue;
@@ -91,7 +91,7 @@ final class ClusterState {
     private final @Nullable ServingTime servingTime;
 
     /**
-     * @param mustRecover see {@link Cluster#mustRecover}
+     * @param mustRecover see {@link ClusterTraits.Flag#MUST_RECOVER}
      */
     ClusterState(List<String> members, FaultPlan plan, boolean mustRecover) {
         this.servingTime =

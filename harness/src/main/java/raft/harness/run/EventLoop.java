@@ -139,7 +139,9 @@ final class EventLoop {
                                     2 * OBSERVE_SOON_NANOS * run.cluster.speed());
             // Counted terms cannot be compared with those in messages, so only samples show a
             // leader.
-            return run.cluster.hearsRaft() && !run.state.countsTerms() ? heardNanos : askedNanos;
+            return run.cluster.messages().hearsRaft() && !run.state.countsTerms()
+                    ? heardNanos
+                    : askedNanos;
         }
         return schedule.awaitsEvent() ? OBSERVE_SOON_NANOS : OBSERVE_EVERY_NANOS;
     }
@@ -178,7 +180,7 @@ final class EventLoop {
                 && faults.hasLostNode()) {
             run.record.crashNanos = run.now();
         }
-        if (!run.cluster.infersStatuses()) {
+        if (!run.cluster.messages().showsRoles()) {
             run.record
                     .laggards()
                     .observed(

@@ -1,5 +1,6 @@
 package raft.harness.run;
 
+import raft.harness.cluster.ClusterTraits;
 import raft.harness.faults.Cue;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
@@ -218,7 +219,7 @@ final class FaultSchedule {
      * Returns whether the next fault must wait because no write has succeeded since the last heal.
      */
     private boolean awaitsRecovery() {
-        return run.cluster.mustRecover()
+        return run.traits.has(ClusterTraits.Flag.MUST_RECOVER)
                 && run.state.isRecovering()
                 && active.unhealed().findAny().isEmpty()
                 && run.record.hadDataAt(run.now());
@@ -229,7 +230,9 @@ final class FaultSchedule {
      * hardly served. A fault planned for time 0 never waits.
      */
     private boolean awaitsFirstWrite(PlannedFault next) {
-        boolean lacksData = run.cluster.startsSlowly() && !run.record.hadDataAt(run.now());
+        boolean lacksData =
+                run.traits.has(ClusterTraits.Flag.STARTS_SLOWLY)
+                        && !run.record.hadDataAt(run.now());
         return (lacksData || run.state.needsServingTime())
                 && !active.hasInjectedAny()
                 && next.startMillis() > 0

@@ -49,7 +49,7 @@ final class PaceMeter {
         return one < 0 || several < 0
                 ? null
                 : new Pace(
-                        Math.max(0, cluster.firstWriteMillis() - one / 1_000_000),
+                        Math.max(0, cluster.traits().firstWriteMillis() - one / 1_000_000),
                         one / 1_000_000,
                         TOGETHER * 1e9 / Math.max(1, several));
     }

@@ -48,7 +48,7 @@ record Planner(Settings settings, Policy policy, Cluster cluster, Consumer<Strin
                     .filter(kind -> !kind.onlyPrefersLeader())
                     .forEach(kind -> impossible.put(kind, cluster.whyNoLeader()));
         }
-        boolean alone = cluster.nodes().size() + cluster.spares().size() == 1;
+        boolean alone = cluster.nodes().size() + cluster.traits().spares().size() == 1;
         // Maelstrom runs a single program with --nemesis partition, and its command lines work
         // here.
         if (alone && drawsPlan && !policy.has(Trait.TAKES_ANY_PLAN)) {
@@ -94,7 +94,7 @@ record Planner(Settings settings, Policy policy, Cluster cluster, Consumer<Strin
                                 cluster.nodes(),
                                 possible,
                                 electionMillis,
-                                cluster.hearsRaft(),
+                                cluster.messages().hearsRaft(),
                                 cluster.whyNoLeader().isEmpty()),
                         settings.time().toMillis());
         return new Drawn(storm, FaultChoice.ofPlan(storm));
@@ -116,7 +116,7 @@ record Planner(Settings settings, Policy policy, Cluster cluster, Consumer<Strin
                 policy.has(Trait.ADDS_RECIPES)
                         && settings.members().size() >= 3
                         && settings.time().toMillis() >= RECIPES_MILLIS_MIN;
-        if (cluster.nodes().size() + cluster.spares().size() == 1) {
+        if (cluster.nodes().size() + cluster.traits().spares().size() == 1) {
             List<String> lost = new ArrayList<>(choice.labels());
             choice = choice.ofOneNode();
             lost.removeAll(choice.labels());
@@ -132,7 +132,8 @@ record Planner(Settings settings, Policy policy, Cluster cluster, Consumer<Strin
         FaultPlan drawn =
                 FaultPlan.generate(
                         settings.seed(),
-                        Stream.concat(cluster.nodes().stream(), cluster.spares().stream()).toList(),
+                        Stream.concat(cluster.nodes().stream(), cluster.traits().spares().stream())
+                                .toList(),
                         addsRecipes ? choice.forPrograms() : choice,
                         settings.time().toMillis(),
                         settings.faultIntervalMillis());

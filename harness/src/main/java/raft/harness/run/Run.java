@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.history.HistoryEvent;
 import raft.harness.cluster.Chronicle;
 import raft.harness.cluster.Cluster;
+import raft.harness.cluster.ClusterTraits;
 import raft.harness.cluster.Completion;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultPlan;
@@ -26,6 +27,7 @@ final class Run {
     static final long PATIENCE_ELECTIONS = 3;
 
     final Cluster cluster;
+    final ClusterTraits traits;
     final @Nullable Steering steering;
     final RunRecord record = new RunRecord();
     final ClusterState state;
@@ -46,9 +48,12 @@ final class Run {
             @Nullable Steering steering) {
         this.steering = steering;
         this.cluster = cluster;
+        this.traits = cluster.traits();
         this.plan = plan;
         this.options = options;
-        this.state = new ClusterState(cluster.nodes(), plan, cluster.mustRecover());
+        this.state =
+                new ClusterState(
+                        cluster.nodes(), plan, traits.has(ClusterTraits.Flag.MUST_RECOVER));
         this.history = history;
     }
 
@@ -62,7 +67,7 @@ final class Run {
         boolean isInVain =
                 plan.isStorm()
                         && switch (step) {
-                            case Trigger.Heard _ -> !cluster.hearsRaft();
+                            case Trigger.Heard _ -> !cluster.messages().hearsRaft();
                             case Trigger.LeaderElected _ ->
                                     plan.isPaced() && cluster.nodes().size() == 1;
                             default -> false;

@@ -10,7 +10,6 @@ import raft.harness.files.Secrets;
 import raft.harness.judge.Evidence;
 import raft.harness.judge.FaultTotals;
 import raft.harness.judge.FindingSignature;
-import raft.harness.judge.Gate;
 import raft.harness.judge.Judges;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.NodeLogs;
@@ -33,15 +32,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Puts the verdict and the numbers of a run into the form of results.json. */
-final class RunResults {
+public final class RunResults {
     /** The annotations leave out empty lists, which would come back as null. */
     private static final JsonMapper COPIER =
             JsonMapper.builder().disable(MapperFeature.USE_ANNOTATIONS).build();
 
+    private final JudgedRun judged;
     private final Evidence evidence;
     private final RunRecord record;
     private final Judges.Decision decision;
@@ -54,22 +55,46 @@ final class RunResults {
             String repeat,
             String model,
             List<String> functions,
-            List<Gate> gates,
             List<String> untestedFaults,
             List<String> warnings,
             List<String> selfTest,
             Overheard.@Nullable Reading messages,
             List<String> waived,
-            @Nullable Boolean onlyStaleReads,
             Map<String, Long> situations,
-            double secondsToFirstOperation,
-            double checkSeconds) {}
+            double secondsToFirstOperation) {
+        /** For a run that nobody has asked for certain operations or faults. */
+        Facts(
+                Path folder,
+                @Nullable String tested,
+                String repeat,
+                String model,
+                List<String> warnings,
+                Overheard.@Nullable Reading messages) {
+            this(
+                    folder, tested, repeat, model, List.of(), List.of(), warnings, List.of(),
+                    messages, List.of(), Map.of(), -1);
+        }
+    }
 
-    RunResults(Evidence evidence, Judges.Decision decision, Secrets secrets) {
+    RunResults(JudgedRun judged, Secrets secrets) {
         this.secrets = secrets;
-        this.evidence = evidence;
+        this.judged = judged;
+        this.evidence = judged.evidence();
         this.record = evidence.record();
-        this.decision = decision;
+        this.decision = judged.decision();
+    }
+
+    /** Returns the results of a run in memory, whose nodes have written into this folder. */
+    public static Results ofMemory(
+            JudgedRun judged, Path folder, Overheard.@Nullable Reading messages) {
+        String model = Objects.requireNonNull(judged.evidence().history()).header().model();
+        return new RunResults(judged, new Secrets())
+                .results(new Facts(folder, null, "", model, List.of(), messages));
+    }
+
+    /** Returns what was tested, for example "etcd 3.5.16" or the name of an image. */
+    static @Nullable String tested(String system, String version, @Nullable String image) {
+        return version.isEmpty() ? image : system + " " + version;
     }
 
     /** Returns the broken rules, except those of the history, which have their own explanation. */
@@ -149,8 +174,8 @@ final class RunResults {
                     case Verdict.Unknown unknown ->
                             unknown.operationCount() == 0 ? "not-checked" : "unknown";
                 },
-                run.checkSeconds,
-                run.gates.stream()
+                judged.checkSeconds(),
+                judged.gates().stream()
                         .map(
                                 gate ->
                                         new Results.GateResult(
@@ -187,9 +212,9 @@ final class RunResults {
                 run.selfTest,
                 run.messages,
                 run.waived,
-                run.onlyStaleReads,
+                judged.onlyStaleReads(),
                 run.situations,
-                signatures(run.onlyStaleReads),
+                signatures(judged.onlyStaleReads()),
                 FaultTotals.of(record));
     }
 

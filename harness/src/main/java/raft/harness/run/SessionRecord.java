@@ -150,13 +150,13 @@ public final class SessionRecord {
         endIdleTime(nanos);
         record.ended(nanos);
         startMillis = cluster.utcMillis() - nanos / 1_000_000;
-        version = cluster.version();
+        version = cluster.traits().version();
         if (witness != null) {
             findings.addAll(witness.findings(record, LAST_QUESTION_MILLIS));
             messages = witness.reading();
         }
         exits = cluster.exits();
-        warnings.addAll(cluster.warnings());
+        warnings.addAll(cluster.report().warnings());
     }
 
     /** Adds a broken rule, or an error of the lab. */

@@ -25,7 +25,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 
 /** Judges a session of the shell after its cluster was closed, and completes its folder. */
@@ -74,25 +73,16 @@ public final class SessionResults {
                 judges.decide(evidence, waivers.excuses(session, otherWriters(history)));
         double checkSeconds = (System.nanoTime() - startNanos) / 1e9;
 
-        Results results =
-                new RunResults(evidence, decision, secrets)
-                        .results(
-                                new RunResults.Facts(
-                                        folder.path(),
-                                        tested(session),
-                                        RepeatCommand.of(new SavedRun(folder.path())),
-                                        history == null ? "" : history.header().model(),
-                                        List.of(),
-                                        judges.gates(),
-                                        List.of(),
-                                        session.warnings,
-                                        List.of(),
-                                        session.messages,
-                                        List.of(),
-                                        null,
-                                        Map.of(),
-                                        -1,
-                                        checkSeconds));
+        var judged = new JudgedRun(evidence, decision, judges.gates(), null, checkSeconds);
+        var facts =
+                new RunResults.Facts(
+                        folder.path(),
+                        RunResults.tested(parameters.system(), session.version, parameters.image()),
+                        RepeatCommand.of(new SavedRun(folder.path())),
+                        history == null ? "" : history.header().model(),
+                        session.warnings,
+                        session.messages);
+        Results results = new RunResults(judged, secrets).results(facts);
         write(session, results);
         return results;
     }
@@ -125,12 +115,6 @@ public final class SessionResults {
             session.add(Judgment.error("the nodes' logs could not be read: " + e.getMessage()));
             return null;
         }
-    }
-
-    private @Nullable String tested(SessionRecord session) {
-        return session.version.isEmpty()
-                ? parameters.image()
-                : parameters.system() + " " + session.version;
     }
 
     private void write(SessionRecord session, Results results) {

@@ -3,6 +3,7 @@ package raft.harness.run;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Cluster;
+import raft.harness.cluster.ClusterReport;
 import raft.harness.cluster.Inspection;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Transition;
@@ -32,6 +33,7 @@ public final class Witness implements AutoCloseable {
     private final @Nullable SelfChecking checked;
 
     private Overheard.@Nullable Reading reading;
+    private ClusterReport report = ClusterReport.EMPTY;
 
     public Witness(Cluster cluster, Path folder) throws IOException {
         this.cluster = cluster;
@@ -100,9 +102,10 @@ public final class Witness implements AutoCloseable {
             saveDraft(overheard.draft(), found);
         }
 
-        cluster.hindrances()
+        report = cluster.report();
+        report.hindrances()
                 .forEach(line -> found.addFirst(new Judgment(Outcome.ERROR, Rules.ROOM, line)));
-        cluster.crashes().stream().map(Judgment::of).forEach(found::add);
+        report.crashes().stream().map(Judgment::of).forEach(found::add);
         return found;
     }
 
@@ -114,6 +117,11 @@ public final class Witness implements AutoCloseable {
         } catch (IOException e) {
             found.add(Judgment.error("the draft of names could not be saved: " + e.getMessage()));
         }
+    }
+
+    /** Returns the cluster's report, after {@link #findings}. */
+    ClusterReport report() {
+        return report;
     }
 
     /** Returns how well the messages between nodes were understood, after {@link #findings}. */

@@ -77,7 +77,7 @@ final class Calibrator {
             }
             phase = Phase.IDLE;
             idleSinceNanos = cluster.nowNanos();
-            messagesBeforeIdle = cluster.messageProgress().count();
+            messagesBeforeIdle = cluster.messages().progress().count();
             return calm(0);
         }
         if (phase == Phase.IDLE) {
@@ -89,7 +89,7 @@ final class Calibrator {
         boolean canElect =
                 cluster.nodes().size() >= 3
                         && cluster.whyNoLeader().isEmpty()
-                        && !cluster.messageProgress().breaksRule();
+                        && !cluster.messages().progress().breaksRule();
         boolean wasSlow =
                 !record.faults().isEmpty()
                         && (elections.isEmpty()
@@ -110,7 +110,7 @@ final class Calibrator {
      */
     private boolean hasSlowTimers() {
         return firstElectionMillis >= SLOW_ELECTION_MILLIS
-                && cluster.hearsRaft()
+                && cluster.messages().hearsRaft()
                 && heartbeatMillis >= firstElectionMillis / HEARTBEATS_PER_ELECTION_MAX;
     }
 
@@ -150,7 +150,7 @@ final class Calibrator {
     /** Each heartbeat is a request to each follower, and its answer. */
     private void measureHeartbeat() {
         long perHeartbeat = 2L * (cluster.nodes().size() - 1);
-        long count = cluster.messageProgress().count() - messagesBeforeIdle;
+        long count = cluster.messages().progress().count() - messagesBeforeIdle;
         // One round may belong to the last request.
         if (count > perHeartbeat && perHeartbeat > 0) {
             heartbeatMillis =

@@ -91,8 +91,8 @@ final class ProgramProfile {
                 hasMissedSync |= !fault.wasInstalled();
             }
         }
-        isRaft |= cluster.hearsRaft();
-        whyNoRelay = cluster.whyNoRelay();
+        isRaft |= cluster.messages().hearsRaft();
+        whyNoRelay = cluster.traits().whyNoRelay();
         knowsLeader |= cluster.whyNoLeader().isEmpty();
     }
 

@@ -94,7 +94,7 @@ final class WarmCluster implements Steering, AutoCloseable {
                                 needs.paced(clock.isAdjustable()),
                                 clock,
                                 profile.startupMillisMax()));
-        long waitedMillis = Math.max(0, started.firstWriteMillis());
+        long waitedMillis = Math.max(0, started.traits().firstWriteMillis());
         firstElectionMillis =
                 electionPart(started, clock.nanosInLast(waitedMillis * 1_000_000) / 1_000_000);
         accelerator.sawFirstWrite();
@@ -113,14 +113,14 @@ final class WarmCluster implements Steering, AutoCloseable {
      */
     private static long electionPart(Cluster started, long waitedMillis) {
         long timeoutMillis =
-                started.messageProgress().firstCandidacyMillis()
+                started.messages().progress().firstCandidacyMillis()
                         - (started.utcMillis() - waitedMillis);
         return timeoutMillis > 0 ? Math.min(waitedMillis, timeoutMillis * 3 / 2) : waitedMillis;
     }
 
     private void limitAcceleration(Cluster nodes) {
         long ageNanos = clock.nanosInLast(Math.round(1e9 * (age() - bootSeconds)));
-        accelerator.sawMessages(nodes.messageProgress().count() * 1e9 / Math.max(1, ageNanos));
+        accelerator.sawMessages(nodes.messages().progress().count() * 1e9 / Math.max(1, ageNanos));
     }
 
     private void checkClocks(Cluster nodes) {
@@ -198,7 +198,7 @@ final class WarmCluster implements Steering, AutoCloseable {
         }
         endCalibration();
         checkClocks(nodes);
-        MessageProgress messages = nodes.messageProgress();
+        MessageProgress messages = nodes.messages().progress();
         boolean hasWrongClock = profile.keepsTrueTime() == clock.isAdjustable();
         boolean lacksNode =
                 record.faults().stream()

@@ -2,25 +2,25 @@ package raft.harness.sim;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.checker.Verdict;
-import raft.checker.history.History;
 import raft.checker.history.HistoryWriter;
 import raft.harness.files.FileFormat;
 import raft.harness.files.FileTools;
-import raft.harness.judge.Judgment;
+import raft.harness.judge.RunRecord;
 import raft.harness.program.ProgramFiles;
 import raft.harness.report.Explained;
+import raft.harness.report.FaultFile;
 import raft.harness.report.Parameters;
-import raft.harness.report.Results;
 import raft.harness.report.SavedRun;
+import raft.harness.run.JudgedRun;
+import raft.harness.run.RunResults;
 
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Explains a simulated run that has saved nothing. The run is repeated with {@link #code}, which
@@ -43,13 +43,19 @@ public final class RecordedReplay implements Closeable {
     /**
      * Explains that run, after its cluster was closed.
      *
-     * @return null if the judgment is no violation
+     * @return null if it has no violation
      */
-    public @Nullable Explained explain(History history, Judgment judgment) throws IOException {
-        if (!judgment.isViolation()) {
+    public @Nullable Explained explain(SimRun.Result run) throws IOException {
+        JudgedRun judged = run.judged();
+        if (judged == null || !run.failed()) {
             return null;
         }
-        HistoryWriter.write(folder.resolve(SavedRun.HISTORY), history);
+        HistoryWriter.write(
+                folder.resolve(SavedRun.HISTORY),
+                Objects.requireNonNull(judged.evidence().history()));
+        for (RunRecord.FaultRecord fault : run.faults()) {
+            FaultFile.append(folder, fault.resolved);
+        }
         ProgramFiles program = original.program();
         List<String> arguments =
                 program == null
@@ -63,22 +69,11 @@ public final class RecordedReplay implements Closeable {
                         program == null ? "sim" : "bin",
                         "source",
                         Parameters.Source.here(arguments)));
-        save(SavedRun.RESULTS, FileFormat.RESULTS, results(judgment));
+        save(
+                SavedRun.RESULTS,
+                FileFormat.RESULTS,
+                RunResults.ofMemory(judged, folder, run.messages()));
         return Explained.of(folder);
-    }
-
-    private static Map<String, @Nullable Object> results(Judgment judgment) {
-        Map<String, @Nullable Object> results = new HashMap<>();
-        results.put("verdict", judgment.outcome().label());
-        if (judgment.checked() instanceof Verdict.Violation(long _, Verdict.Explanation why)) {
-            results.put("explanation", why.summary());
-            results.put("counterexampleEvents", Results.eventsOf(why));
-            results.put("wrongAnswer", Results.wrongAnswer(why));
-            results.put("anomaly", Results.AnomalyResult.of(why));
-        } else {
-            results.put("brokenRules", List.of(Results.BrokenRule.of(judgment, judgment.millis())));
-        }
-        return results;
     }
 
     private void save(String name, FileFormat format, Object content) throws IOException {

@@ -11,19 +11,16 @@ import raft.harness.coverage.Coverage;
 import raft.harness.judge.Evidence;
 import raft.harness.judge.FaultTotals;
 import raft.harness.judge.FindingSignature;
-import raft.harness.judge.Judge;
-import raft.harness.judge.Judges;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Overheard;
 import raft.harness.judge.ReachedGoals;
 import raft.harness.judge.Rules;
 import raft.harness.judge.RunRecord;
-import raft.harness.judge.StaleReads;
 import raft.harness.plan.Scenario;
 import raft.harness.run.Interpreter;
+import raft.harness.run.JudgedRun;
+import raft.harness.run.RunJudge;
 import raft.harness.why.Signatures;
-import raft.harness.workload.DataType;
-import raft.harness.workload.Profile;
 import raft.harness.workload.Workload;
 
 import java.time.Duration;
@@ -55,6 +52,7 @@ public final class SimRun {
      * @param messages what the lab understood of the messages between nodes; null if it did not
      *     need to read them
      * @param signature null unless the run failed
+     * @param judged null if the simulator itself failed
      */
     public record Result(
             Judgment judgment,
@@ -68,7 +66,8 @@ public final class SimRun {
             boolean afterRun,
             Overheard.@Nullable Reading messages,
             @Nullable FindingSignature signature,
-            FaultTotals provenFaults) {
+            FaultTotals provenFaults,
+            @Nullable JudgedRun judged) {
         /** Returns the result of a run in which the simulator itself has failed. */
         public static Result ofSimulator(RuntimeException failure) {
             Judgment crash =
@@ -86,7 +85,8 @@ public final class SimRun {
                     false,
                     null,
                     signature,
-                    FaultTotals.NONE);
+                    FaultTotals.NONE,
+                    null);
         }
 
         /** Returns its signature as a list, which is empty if the run has passed. */
@@ -135,7 +135,7 @@ public final class SimRun {
             }
             Coverage coverage = cluster.coverage();
             coverage.goals().addAll(ReachedGoals.of(record, cluster));
-            coverage.reached(cluster.messageProgress().constellations());
+            coverage.reached(cluster.messages().progress().constellations());
             noteOperations(coverage, functions, workload.functions(), record);
             return judge(scenario, cluster, events, record, coverage, brokenAfterwards);
         } catch (InterruptedException e) {
@@ -165,16 +165,10 @@ public final class SimRun {
             RunRecord record,
             Coverage coverage,
             boolean brokenAfterwards) {
-        Judgment verdict =
-                Judges.decide(
-                                List.of(
-                                        Judges.unlessUnsafe(historyJudge(scenario)),
-                                        Judges.unlessUnsafe(Judges.DURABILITY),
-                                        Judges.SEEN_LIVE,
-                                        Judges.PROGRESS),
-                                new Evidence(
-                                        history(scenario, events), record, cluster.brokenRules()))
-                        .verdict();
+        Evidence evidence = new Evidence(history(scenario, events), record, cluster.brokenRules());
+        JudgedRun judged =
+                new RunJudge(scenario.makeWorkload().profile(), BUDGET).judgeInMemory(evidence);
+        Judgment verdict = judged.verdict();
         boolean unsafe = cluster.brokenRules().contains(verdict) && !verdict.rule().isLiveness();
         Overheard overheard =
                 cluster instanceof Overheard.Source source ? source.overheard() : null;
@@ -189,26 +183,11 @@ public final class SimRun {
                 record.faults(),
                 brokenAfterwards && unsafe,
                 overheard == null ? null : overheard.reading(),
-                signature(scenario, events, verdict),
-                FaultTotals.of(record));
-    }
-
-    private static @Nullable FindingSignature signature(
-            Scenario scenario, List<HistoryEvent> events, Judgment verdict) {
-        if (!verdict.isViolation()) {
-            return null;
-        }
-        Profile profile = scenario.makeWorkload().profile();
-        boolean isOfRegisters = verdict.rule().isOfHistory() && profile.data() == DataType.REGISTER;
-        Boolean onlyStaleReads =
-                isOfRegisters
-                        ? StaleReads.explainAll(history(scenario, events), profile.judge(), BUDGET)
-                        : null;
-        return Signatures.of(List.of(verdict), onlyStaleReads).getFirst();
-    }
-
-    private static Judge historyJudge(Scenario scenario) {
-        return Judges.ofHistory(scenario.makeWorkload().profile().judge(), BUDGET);
+                verdict.isViolation()
+                        ? Signatures.of(List.of(verdict), judged.onlyStaleReads()).getFirst()
+                        : null,
+                FaultTotals.of(record),
+                judged);
     }
 
     /** Returns the events of a scenario's run as a history. */

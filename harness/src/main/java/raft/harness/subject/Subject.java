@@ -1,6 +1,7 @@
 package raft.harness.subject;
 
 import raft.harness.cluster.Cluster;
+import raft.harness.cluster.ClusterTraits;
 import raft.harness.docker.engine.Cleaner;
 import raft.harness.docker.engine.RunningCluster;
 import raft.harness.faults.FaultKind.Family;
@@ -21,7 +22,7 @@ public sealed interface Subject permits InContainers, Simulated, Programs, Comma
     /** The options that it was made from. */
     Choice choice();
 
-    /** See {@link Cluster#kind}. */
+    /** See {@link ClusterTraits#kind}. */
     String kind();
 
     /** The name of the system in the files of a run. */

@@ -12,9 +12,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 import raft.checker.Budget;
 import raft.checker.history.Value;
 import raft.harness.cluster.Cluster;
+import raft.harness.cluster.ClusterReport;
+import raft.harness.cluster.ClusterTraits;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
-import raft.harness.cluster.NodeCrash;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
@@ -145,13 +146,8 @@ final class EveryWorkloadContainersTest {
         }
 
         @Override
-        public String kind() {
-            return cluster.kind();
-        }
-
-        @Override
-        public boolean startsSlowly() {
-            return cluster.startsSlowly();
+        public ClusterTraits traits() {
+            return cluster.traits();
         }
 
         @Override
@@ -185,8 +181,8 @@ final class EveryWorkloadContainersTest {
         }
 
         @Override
-        public List<NodeCrash> crashes() {
-            return cluster.crashes();
+        public ClusterReport report() {
+            return cluster.report();
         }
 
         @Override

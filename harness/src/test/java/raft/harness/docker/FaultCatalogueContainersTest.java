@@ -47,7 +47,7 @@ final class FaultCatalogueContainersTest {
     void healAll() throws Exception {
         cluster.cluster().healAll();
         assertThat(cluster.observe()).allMatch(NodeStatus::reachable);
-        assertThat(cluster.cluster().crashes()).isEmpty();
+        assertThat(cluster.cluster().report().crashes()).isEmpty();
     }
 
     @AfterAll

@@ -178,7 +178,7 @@ final class NodeProcessContainersTest {
             assertThat(cluster.heal(kill).status()).isEqualTo(Status.SKIPPED);
         }
         cluster.cluster().healAll();
-        assertThat(cluster.cluster().crashes())
+        assertThat(cluster.cluster().report().crashes())
                 .map(NodeCrash::words)
                 .containsExactly("n2 ended by itself with exit code 143");
     }

@@ -102,7 +102,7 @@ final class RaftRequestsContainersTest {
     @Test
     void spareNodeJoinsAndLeavesTheCluster() throws Exception {
         assertThat(cluster.cluster().nodes()).containsExactly("n1", "n2", "n3");
-        assertThat(cluster.cluster().spares()).containsExactly("n4");
+        assertThat(cluster.cluster().traits().spares()).containsExactly("n4");
         assertThat(cluster.cluster().impossible()).doesNotContainKey(FaultKind.MEMBERSHIP_GROW);
         assertThat(status("n4").lastIndex()).isZero();
 

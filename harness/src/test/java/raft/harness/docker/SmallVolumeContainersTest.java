@@ -49,7 +49,7 @@ final class SmallVolumeContainersTest {
             assertThat(cluster.observe()).allMatch(NodeStatus::reachable);
             assertThat(recovered(cluster, "recovered")).isGreaterThanOrEqualTo(synced);
             nodes.healAll();
-            assertThat(nodes.crashes()).isEmpty();
+            assertThat(nodes.report().crashes()).isEmpty();
 
             // Healing restarted the node. The full disk cannot have harmed the new process. So if
             // that process dies, this must count as a crash.
@@ -57,7 +57,7 @@ final class SmallVolumeContainersTest {
                 engine.commands().killContainerCmd(nodes.pod("n1").nodeContainer()).exec();
             }
             nodes.healAll();
-            assertThat(nodes.crashes())
+            assertThat(nodes.report().crashes())
                     .map(NodeCrash::words)
                     .containsExactly("n1 ended by itself with exit code 137");
         }

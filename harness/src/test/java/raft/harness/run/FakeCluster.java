@@ -7,8 +7,11 @@ import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
 import raft.harness.cluster.ClientSide;
 import raft.harness.cluster.Cluster;
+import raft.harness.cluster.ClusterReport;
+import raft.harness.cluster.ClusterTraits;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
+import raft.harness.cluster.MessageView;
 import raft.harness.cluster.NodeCrash;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.faults.ActiveFault;
@@ -23,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
@@ -103,28 +107,22 @@ final class FakeCluster implements Cluster {
     private long logIndex;
 
     @Override
-    public String kind() {
-        return "fake";
-    }
-
-    @Override
-    public boolean mustRecover() {
-        return mustRecover;
-    }
-
-    @Override
-    public long longestRestartMillis() {
-        return longestRestartMillis;
+    public ClusterTraits traits() {
+        return new ClusterTraits(
+                "fake",
+                mustRecover
+                        ? Set.of(ClusterTraits.Flag.STARTS_SLOWLY, ClusterTraits.Flag.MUST_RECOVER)
+                        : Set.of(ClusterTraits.Flag.STARTS_SLOWLY),
+                "",
+                List.of(),
+                -1,
+                longestRestartMillis,
+                "");
     }
 
     @Override
     public ClientSide clientSide() {
         return clientSide;
-    }
-
-    @Override
-    public boolean startsSlowly() {
-        return true;
     }
 
     @Override
@@ -212,8 +210,13 @@ final class FakeCluster implements Cluster {
     }
 
     @Override
-    public boolean infersStatuses() {
-        return infersStatuses;
+    public MessageView messages() {
+        return new MessageView() {
+            @Override
+            public boolean showsRoles() {
+                return infersStatuses;
+            }
+        };
     }
 
     @Override
@@ -281,13 +284,8 @@ final class FakeCluster implements Cluster {
     }
 
     @Override
-    public List<NodeCrash> crashes() {
-        return crashes;
-    }
-
-    @Override
-    public List<NodeCrash> failedRestarts() {
-        return failedRestarts;
+    public ClusterReport report() {
+        return new ClusterReport(crashes, failedRestarts, List.of(), List.of(), List.of());
     }
 
     @Override

@@ -29,7 +29,8 @@ final class ReproductionTest {
                 false,
                 messages,
                 null,
-                FaultTotals.NONE);
+                FaultTotals.NONE,
+                null);
     }
 
     @Test

@@ -101,7 +101,7 @@ public final class LiveCluster implements AutoCloseable {
     // ---- Non-blocking methods for any thread ----
 
     public String kind() {
-        return cluster.kind();
+        return cluster.traits().kind();
     }
 
     /** Returns all nodes, including those that were added later. */

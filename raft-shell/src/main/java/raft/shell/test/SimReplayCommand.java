@@ -122,9 +122,7 @@ public class SimReplayCommand implements Callable<Integer> {
             if (wasOtherRun && result.failed()) {
                 return ExitStatus.VIOLATION;
             }
-            explained =
-                    replay.explain(
-                            SimRun.history(found.scenario(), result.history()), result.judgment());
+            explained = replay.explain(result);
             return verdict(out, original, found, result);
         }
     }

@@ -2,8 +2,10 @@ package raft.harness.sim.travel;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.ClusterTraits;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
+import raft.harness.cluster.MessageView;
 import raft.harness.coverage.Coverage;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.Cue;
@@ -136,13 +138,8 @@ public record Recorded(
         }
 
         @Override
-        public boolean mayHaveOtherVoters() {
-            return inner.mayHaveOtherVoters();
-        }
-
-        @Override
-        public boolean hearsRaft() {
-            return inner.hearsRaft();
+        public MessageView messages() {
+            return inner.messages();
         }
 
         @Override
@@ -167,8 +164,8 @@ public record Recorded(
         }
 
         @Override
-        public String kind() {
-            return inner.kind();
+        public ClusterTraits traits() {
+            return inner.traits();
         }
 
         @Override

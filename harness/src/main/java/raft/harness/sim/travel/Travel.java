@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryEvent;
 import raft.harness.cluster.Cluster;
+import raft.harness.cluster.ClusterTraits;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Inspection;
 import raft.harness.cluster.Invocation;
@@ -232,8 +233,8 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     // ---- Methods of a normal cluster ----
 
     @Override
-    public String kind() {
-        return "sim";
+    public ClusterTraits traits() {
+        return ClusterTraits.of("sim");
     }
 
     @Override

@@ -13,9 +13,11 @@ import raft.core.LogEnd;
 import raft.core.Message;
 import raft.core.NodeId;
 import raft.core.Raft;
+import raft.harness.cluster.ClusterTraits;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.LogWindow;
+import raft.harness.cluster.MessageView;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Transition;
 import raft.harness.coverage.Coverage;
@@ -140,8 +142,8 @@ public final class SimCluster implements Steppable {
     // ---- Cluster ----
 
     @Override
-    public String kind() {
-        return "sim";
+    public ClusterTraits traits() {
+        return ClusterTraits.of("sim");
     }
 
     @Override
@@ -194,8 +196,8 @@ public final class SimCluster implements Steppable {
     }
 
     @Override
-    public boolean hearsRaft() {
-        return true;
+    public MessageView messages() {
+        return cues;
     }
 
     @Override

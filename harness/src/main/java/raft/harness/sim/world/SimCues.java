@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.core.Message;
 import raft.harness.cluster.Completion;
+import raft.harness.cluster.MessageView;
 import raft.harness.faults.Cue;
 
 import java.util.Collection;
@@ -12,13 +13,18 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** Tells a run about the messages that its faults wait for. It changes no event. */
-final class SimCues {
+final class SimCues implements MessageView {
     /** The nodes that get a snapshot. They answer its last part as they answer an append. */
     private final Set<Integer> installing = new TreeSet<>();
 
     private @Nullable Set<Cue> awaited;
     private long leaderTerm;
     private long commitIndex;
+
+    @Override
+    public boolean hearsRaft() {
+        return true;
+    }
 
     void await(Set<Cue> cues) {
         awaited = cues;

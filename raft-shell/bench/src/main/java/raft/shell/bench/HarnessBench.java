@@ -11,6 +11,7 @@ import raft.checker.history.HistoryReader;
 import raft.checker.history.HistoryWriter;
 import raft.checker.model.Models;
 import raft.harness.cluster.Cluster;
+import raft.harness.cluster.ClusterTraits;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.NodeStatus;
@@ -140,8 +141,8 @@ public final class HarnessBench {
         }
 
         @Override
-        public String kind() {
-            return "instant";
+        public ClusterTraits traits() {
+            return ClusterTraits.of("instant");
         }
 
         @Override

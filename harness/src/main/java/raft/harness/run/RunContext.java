@@ -1,0 +1,76 @@
+package raft.harness.run;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.faults.FaultPlan;
+import raft.harness.files.FileFormat;
+import raft.harness.judge.FindingSignature;
+import raft.harness.judge.Judgment;
+import raft.harness.judge.RunRecord;
+import raft.harness.plan.PlanFile;
+import raft.harness.plan.Policy;
+import raft.harness.plan.Settings;
+import raft.harness.report.FirstWords;
+import raft.harness.report.Parameters;
+import raft.harness.report.SavedRun;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/** What all stages of a test share. */
+record RunContext(
+        Policy policy, Parameters.Origin origin, RunFolder folder, TestRun.Control control) {
+    Path path() {
+        return folder.path();
+    }
+
+    void tell(String line) {
+        control.progress().accept(control.secrets().mask(line));
+    }
+
+    boolean isStopped() {
+        return control.stopRequested().getAsBoolean();
+    }
+
+    boolean isOfSearch() {
+        return control.steering() != null;
+    }
+
+    void saveParameters(Settings settings) throws IOException {
+        folder.save(SavedRun.TEST, FileFormat.TEST, Parameters.ofTest(origin, settings));
+    }
+
+    /**
+     * @param record null before the run
+     * @param finding what a replay must check
+     */
+    void savePlan(FaultPlan plan, @Nullable RunRecord record, @Nullable FindingSignature finding)
+            throws IOException {
+        folder.save(SavedRun.PLAN, FileFormat.PLAN, PlanFile.document(plan, record, finding));
+    }
+
+    /**
+     * Returns the errors of a run that could not begin. An exception of the nodes says more than
+     * advice about the set-up.
+     *
+     * @param symptom the reason without that advice, or ""
+     */
+    List<Judgment> failedStart(String reason, String symptom) {
+        String cause = FirstWords.of(path()).cause();
+        List<String> reasons = cause.isEmpty() ? List.of(reason) : List.of(cause, symptom);
+        return reasons.stream().filter(one -> !one.isEmpty()).map(Judgment::error).toList();
+    }
+
+    /** Returns the error of a stage that could not go on. */
+    static Judgment errorOf(Exception failure) {
+        return switch (failure) {
+            case Interpreter.RecordingFailedException recording -> errorOf(recording.failure());
+            case IOException _ ->
+                    Judgment.error(
+                            failure.getMessage()
+                                    + "; free some space, or choose another folder with --store");
+            default -> Judgment.error("the harness failed: " + failure);
+        };
+    }
+}

@@ -1,0 +1,108 @@
+package raft.harness.run;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.checker.Verdict;
+import raft.checker.history.History;
+import raft.checker.history.HistoryIndex;
+import raft.harness.faults.Promise;
+import raft.harness.files.FileFormat;
+import raft.harness.judge.FindingSignature;
+import raft.harness.judge.Gate;
+import raft.harness.report.Counterexample;
+import raft.harness.report.RawAnswers;
+import raft.harness.report.RepeatCommand;
+import raft.harness.report.ReportPage;
+import raft.harness.report.Results;
+import raft.harness.report.SavedRun;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+
+/**
+ * The last stage of a test: writes its results and its report. A failure here changes no verdict.
+ */
+record RunSaver(RunContext context) {
+    Results save(RecordedRun recorded, JudgedRun judged) {
+        Results results =
+                new RunResults(judged, context.control().secrets()).results(facts(recorded));
+        keepRawAnswers(judged.evidence().history(), judged.decision().checked());
+        if (judged.verdict().isViolation()) {
+            keepFinding(recorded, results.signatures().getFirst());
+        }
+        try {
+            context.folder().save(SavedRun.RESULTS, FileFormat.RESULTS, results);
+        } catch (IOException e) {
+            context.tell("results.json could not be written: " + e.getMessage());
+        }
+        // A search deletes most runs that have not failed.
+        if (!context.isOfSearch() || judged.verdict().isViolation()) {
+            writePage();
+        }
+        return results;
+    }
+
+    private RunResults.Facts facts(RecordedRun recorded) {
+        PreparedRun run = recorded.played();
+        return new RunResults.Facts(
+                context.path(),
+                RunResults.tested(
+                        context.origin().system(), run.version(), context.origin().image()),
+                RepeatCommand.of(context.path()),
+                run.workload().model(),
+                run.workload().functions(),
+                Gate.neverTested(
+                        recorded.evidence().record(),
+                        run.settings().faults().choice(),
+                        run.choice()),
+                recorded.warnings(),
+                run.obstacle().selfTest(),
+                recorded.messages(),
+                run.settings().asked().waived().stream().sorted().map(Promise::label).toList(),
+                recorded.situations(),
+                recorded.secondsToFirstOperation());
+    }
+
+    /** Names the finding in plan.json, so that a replay knows what it must check. */
+    private void keepFinding(RecordedRun recorded, FindingSignature finding) {
+        try {
+            context.savePlan(recorded.played().plan(), recorded.evidence().record(), finding);
+        } catch (IOException e) {
+            context.tell("plan.json could not be written: " + e.getMessage());
+        }
+    }
+
+    /** Keeps only the raw answers that can explain a violation. */
+    private void keepRawAnswers(@Nullable History history, Verdict checked) {
+        if (!Files.exists(context.path().resolve(RawAnswers.FILE))) {
+            return;
+        }
+        try {
+            RawAnswers.keepOnly(
+                    context.path(),
+                    history != null && checked instanceof Verdict.Violation violation
+                            ? Counterexample.of(
+                                            violation.explanation(),
+                                            HistoryIndex.of(history, List.of()))
+                                    .withSources(history)
+                            : List.of());
+        } catch (IOException e) {
+            context.tell(RawAnswers.FILE + " could not be written: " + e.getMessage());
+        }
+    }
+
+    private void writePage() {
+        try {
+            ReportPage.write(context.path());
+        } catch (IOException | RuntimeException e) {
+            context.tell(
+                    ReportPage.FILE
+                            + " could not be written ("
+                            + e.getMessage()
+                            + "); './raft history open "
+                            + context.path().getFileName()
+                            + "' tries again");
+        }
+    }
+}
