@@ -2,6 +2,8 @@ package raft.harness;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -21,8 +23,13 @@ import raft.harness.plan.Scenario;
 import raft.harness.plan.SimOptions;
 import raft.harness.plan.Simulation;
 
-import java.util.ArrayList;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Checks the dependencies between packages. */
 @Tag("slow")
@@ -32,76 +39,29 @@ final class ArchitectureTest {
                     .withImportOption(new ImportOption.DoNotIncludeTests())
                     .importPackages("raft");
 
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            nullValues = "nothing",
-            value = {
-                "workload | checker.history checker.model",
-                "faults | nothing",
-                "os | nothing",
-                "mit | nothing",
-                "decode | nothing",
-                "cluster | checker.history faults workload",
-                "system | checker.history faults cluster",
-                "protocol | checker.history faults workload cluster system base client decode core"
-                        + " peer",
-                "etcd | checker.history faults cluster system",
-                "zookeeper | faults cluster system",
-                "program | checker.history cluster system judge decode",
-                "compose | cluster program system",
-                "launcher | cluster faults",
-                "netns | cluster faults system host launcher program judge",
-                "host | checker.history faults cluster system protocol base client launcher judge",
-                "docker.engine | checker.history faults cluster system protocol base client host"
-                        + " launcher",
-                "docker | faults cluster system protocol base client docker.engine host",
-                "plan | checker.history faults workload judge plan.episodes",
-                "coverage | faults",
-                "links | faults plan",
-                "messages | cluster faults judge plan program",
-                "wire | cluster decode faults host judge links messages",
-                "bin | checker.history cluster coverage docker.engine faults host judge launcher"
-                        + " links messages plan program run sim",
-                "course | bin judge plan program sim",
-                "run | base checker checker.history checker.model faults workload cluster judge"
-                        + " plan plan.episodes report earlier why",
-                "follow | checker.history cluster system host run report",
-                "subject | faults workload host netns cluster system protocol judge run follow"
-                    + " compose program docker docker.engine plan sim bin decode messages wire mit",
-                "why | checker checker.txn checker.history cluster faults judge",
-                "report | checker.history checker.model checker.txn checker cluster judge faults"
-                        + " earlier why mit",
-                "plan.episodes | faults",
-                "earlier | judge",
-                "serve | report search",
-                "nightly | plan.episodes report judge shards faults",
-                "shards | docker.engine",
-                "judge | checker.model checker.history checker cluster faults",
-            })
-    void packageUsesOnlyWhatTheArchitectureAllows(String owner, String allowed) {
-        List<String> seen =
-                new ArrayList<>(
-                        List.of("raft.harness." + owner, "raft.harness.files", "raft.harness.os"));
-        if (allowed != null) {
-            for (String word : allowed.strip().split(" ")) {
-                boolean isOfOtherModule = word.matches("base|client|core|peer|checker.*");
-                seen.add((isOfOtherModule ? "raft." : "raft.harness.") + word);
-            }
+    /** The tree in ARCHITECTURE.md is the rule. */
+    @Test
+    void aFolderUsesOnlyThoseBelowIt() throws IOException {
+        List<String> layers =
+                Pattern.compile("(?m)^  (\\w+)/ ")
+                        .matcher(Files.readString(Path.of("../ARCHITECTURE.md")))
+                        .results()
+                        .map(line -> line.group(1))
+                        .toList();
+        assertThat(new File("src/main/java/raft/harness").list())
+                .containsExactlyInAnyOrderElementsOf(layers);
+
+        String[] packages =
+                layers.stream().map(name -> "raft.harness." + name + "..").toArray(String[]::new);
+        for (int layer = 1; layer < packages.length; layer++) {
+            noClasses()
+                    .that()
+                    .resideInAPackage(packages[layer])
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAnyPackage(Arrays.copyOf(packages, layer))
+                    .check(HARNESS);
         }
-        noClasses()
-                .that()
-                .resideInAPackage("raft.harness." + owner)
-                .should()
-                .dependOnClassesThat(
-                        new DescribedPredicate<JavaClass>("are in another package than " + seen) {
-                            @Override
-                            public boolean test(JavaClass target) {
-                                return target.getPackageName().startsWith("raft.")
-                                        && !seen.contains(target.getPackageName());
-                            }
-                        })
-                .check(HARNESS);
     }
 
     @Test

@@ -7,9 +7,9 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 import raft.harness.cluster.Offer;
-import raft.harness.files.NewerFormatException;
-import raft.harness.os.SudoFiles;
 import raft.harness.subject.PlaceholderException;
+import raft.harness.support.files.NewerFormatException;
+import raft.harness.support.os.SudoFiles;
 import raft.shell.command.Crashes;
 import raft.shell.command.Dialect;
 import raft.shell.command.ExitStatus;

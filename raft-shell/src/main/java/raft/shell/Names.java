@@ -2,10 +2,10 @@ package raft.shell;
 
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.Value;
+import raft.harness.explain.report.RunList;
 import raft.harness.faults.Promise;
-import raft.harness.report.RunList;
 import raft.harness.run.PlantedBug;
-import raft.harness.sim.travel.Travel;
+import raft.harness.virtual.sim.travel.Travel;
 import raft.shell.drive.ClusterCommand;
 import raft.shell.drive.LookCommands;
 import raft.shell.drive.WorkloadCommand;

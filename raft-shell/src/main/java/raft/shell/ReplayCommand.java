@@ -8,10 +8,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-import raft.harness.report.SavedRun;
+import raft.harness.explain.report.SavedRun;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.SavedFinding;
-import raft.harness.search.ScenarioFile;
+import raft.harness.virtual.sim.ScenarioFile;
 import raft.shell.command.Consent;
 import raft.shell.command.DurationOption;
 import raft.shell.command.InSession;

@@ -2,16 +2,16 @@ package raft.shell;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.explain.report.RepeatCommand;
+import raft.harness.explain.report.SavedRun;
+import raft.harness.explain.report.ShortPath;
 import raft.harness.faults.FaultPlan;
 import raft.harness.judge.FindingSignature;
 import raft.harness.plan.NodeChoice;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.Scenario;
-import raft.harness.report.RepeatCommand;
-import raft.harness.report.SavedRun;
-import raft.harness.report.ShortPath;
-import raft.harness.search.ScenarioFile;
-import raft.harness.search.Showed;
+import raft.harness.virtual.sim.ScenarioFile;
+import raft.harness.virtual.sim.Showed;
 import raft.shell.command.Consent;
 import raft.shell.command.Home;
 import raft.shell.live.UsageException;

@@ -9,9 +9,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 import raft.checker.history.Encodings;
-import raft.harness.files.FileFormat;
-import raft.harness.files.UserText;
-import raft.harness.os.UserHome;
+import raft.harness.support.files.FileFormat;
+import raft.harness.support.files.UserText;
+import raft.harness.support.os.UserHome;
 import raft.shell.command.OutputForm;
 import raft.shell.command.Verb;
 import raft.shell.drive.ClusterCommand;

@@ -4,18 +4,18 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine;
 
-import raft.harness.files.ShellWords;
+import raft.harness.explain.report.Explained;
+import raft.harness.explain.report.RepeatCommand;
+import raft.harness.explain.report.ShortPath;
+import raft.harness.explain.why.Diagnosis;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rules;
 import raft.harness.plan.NodeChoice;
-import raft.harness.report.Explained;
-import raft.harness.report.RepeatCommand;
-import raft.harness.report.ShortPath;
 import raft.harness.search.CampaignFolder;
-import raft.harness.search.ScenarioFile;
-import raft.harness.search.Showed;
-import raft.harness.sim.travel.JourneyFile;
-import raft.harness.why.Diagnosis;
+import raft.harness.support.files.ShellWords;
+import raft.harness.virtual.sim.ScenarioFile;
+import raft.harness.virtual.sim.Showed;
+import raft.harness.virtual.sim.travel.JourneyFile;
 import raft.shell.command.Consent;
 import raft.shell.command.Dialect;
 import raft.shell.command.ExitStatus;

@@ -8,8 +8,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-import raft.harness.report.RunList;
-import raft.harness.serve.RunServer;
+import raft.harness.explain.report.RunList;
+import raft.harness.search.serve.RunServer;
 
 import java.io.IOException;
 import java.net.URI;

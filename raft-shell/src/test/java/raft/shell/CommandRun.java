@@ -3,9 +3,9 @@ package raft.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import raft.harness.docker.engine.Engine;
-import raft.harness.docker.engine.EngineException;
-import raft.harness.report.SavedRun;
+import raft.harness.explain.report.SavedRun;
+import raft.harness.real.docker.engine.Engine;
+import raft.harness.real.docker.engine.EngineException;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;

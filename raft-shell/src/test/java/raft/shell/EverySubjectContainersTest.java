@@ -8,8 +8,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-import raft.harness.docker.engine.Engine;
-import raft.harness.docker.engine.Images;
+import raft.harness.real.docker.engine.Engine;
+import raft.harness.real.docker.engine.Images;
 import raft.harness.subject.Subject;
 import raft.harness.system.ImageSource;
 import raft.testing.InstalledPrograms;

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-import raft.harness.netns.Namespaces;
+import raft.harness.real.netns.Namespaces;
 import raft.harness.workload.Workloads;
 import raft.testing.NeedsPrograms;
 

@@ -15,7 +15,7 @@ import raft.checker.history.History;
 import raft.checker.history.HistoryFormat;
 import raft.checker.history.HistoryReader;
 import raft.checker.model.Models;
-import raft.harness.report.SavedRun;
+import raft.harness.explain.report.SavedRun;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;

@@ -11,9 +11,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryReader;
+import raft.harness.explain.report.SavedRun;
 import raft.harness.plan.Scenario;
-import raft.harness.report.SavedRun;
-import raft.harness.search.ScenarioFile;
+import raft.harness.virtual.sim.ScenarioFile;
 import raft.testing.NeedsPrograms;
 
 import tools.jackson.databind.JsonNode;

@@ -9,9 +9,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-import raft.harness.report.Explained;
+import raft.harness.explain.report.Explained;
+import raft.harness.explain.why.Diagnosis;
 import raft.harness.search.CampaignFolder;
-import raft.harness.why.Diagnosis;
 import raft.shell.view.DiagnosisView;
 import raft.testing.NeedsPrograms;
 import raft.testing.Size;

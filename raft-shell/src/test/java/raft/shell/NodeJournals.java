@@ -2,7 +2,7 @@ package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import raft.harness.why.Diagnosis;
+import raft.harness.explain.why.Diagnosis;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;

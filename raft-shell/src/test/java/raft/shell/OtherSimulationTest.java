@@ -6,8 +6,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import raft.harness.explain.report.SavedRun;
 import raft.harness.plan.Simulation;
-import raft.harness.report.SavedRun;
 import raft.harness.search.CampaignFolder;
 import raft.shell.live.Session;
 import raft.testing.NeedsPrograms;

@@ -9,17 +9,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import raft.harness.cluster.NodeStatus;
-import raft.harness.follow.FollowedCluster;
-import raft.harness.follow.Playhead;
-import raft.harness.follow.RunningRun;
-import raft.harness.nightly.NightFolder;
 import raft.harness.plan.NodeChoice;
 import raft.harness.run.PlantedBug;
-import raft.harness.search.ScenarioFile;
-import raft.harness.search.Showed;
-import raft.harness.sim.NodeCode;
-import raft.harness.sim.SimRun;
+import raft.harness.search.nightly.NightFolder;
 import raft.harness.subject.Simulated;
+import raft.harness.subject.follow.FollowedCluster;
+import raft.harness.subject.follow.Playhead;
+import raft.harness.subject.follow.RunningRun;
+import raft.harness.virtual.sim.NodeCode;
+import raft.harness.virtual.sim.ScenarioFile;
+import raft.harness.virtual.sim.Showed;
+import raft.harness.virtual.sim.SimRun;
 import raft.shell.subject.LabFiles;
 import raft.testing.NeedsPrograms;
 

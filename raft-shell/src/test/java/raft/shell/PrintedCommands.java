@@ -2,7 +2,7 @@ package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import raft.harness.files.ShellWords;
+import raft.harness.support.files.ShellWords;
 
 import java.util.List;
 import java.util.regex.Pattern;

@@ -7,13 +7,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import raft.harness.explain.report.SavedRun;
 import raft.harness.faults.FaultPlan;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.SimOptions;
-import raft.harness.report.SavedRun;
 import raft.harness.search.CampaignFolder;
-import raft.harness.search.ScenarioFile;
-import raft.harness.search.Showed;
+import raft.harness.virtual.sim.ScenarioFile;
+import raft.harness.virtual.sim.Showed;
 import raft.shell.live.Session;
 import raft.shell.repl.Engine;
 import raft.testing.NeedsPrograms;

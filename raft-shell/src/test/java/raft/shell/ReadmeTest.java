@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import raft.harness.netns.Namespaces;
+import raft.harness.real.netns.Namespaces;
 import raft.testing.NeedsPrograms;
 
 import java.io.IOException;

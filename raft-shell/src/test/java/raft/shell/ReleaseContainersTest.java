@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import raft.harness.docker.engine.Engine;
-import raft.harness.docker.engine.Images;
+import raft.harness.real.docker.engine.Engine;
+import raft.harness.real.docker.engine.Images;
 import raft.harness.system.ImageSource;
 
 import java.io.IOException;

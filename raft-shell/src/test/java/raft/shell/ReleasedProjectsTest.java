@@ -8,7 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-import raft.harness.netns.Namespaces;
+import raft.harness.real.netns.Namespaces;
 import raft.testing.NeedsPrograms;
 
 import java.io.IOException;

@@ -9,10 +9,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import raft.harness.files.ShellWords;
+import raft.harness.explain.report.SavedRun;
 import raft.harness.judge.FindingSignature;
-import raft.harness.report.SavedRun;
 import raft.harness.search.SearchPage;
+import raft.harness.support.files.ShellWords;
 import raft.testing.NeedsPrograms;
 
 import tools.jackson.databind.JsonNode;

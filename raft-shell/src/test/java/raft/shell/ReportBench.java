@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import raft.harness.report.RunList;
+import raft.harness.explain.report.RunList;
 
 import java.io.IOException;
 import java.nio.file.Files;

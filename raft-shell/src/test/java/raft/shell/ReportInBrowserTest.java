@@ -15,7 +15,7 @@ import org.openqa.selenium.Keys;
 
 import raft.checker.history.HistoryIndex;
 import raft.checker.history.Value;
-import raft.harness.report.RunList;
+import raft.harness.explain.report.RunList;
 
 import java.io.IOException;
 import java.net.InetAddress;

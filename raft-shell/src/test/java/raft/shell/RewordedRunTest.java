@@ -7,8 +7,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import raft.harness.files.JsonStrings;
-import raft.harness.report.SavedRun;
+import raft.harness.explain.report.SavedRun;
+import raft.harness.support.files.JsonStrings;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import raft.harness.netns.Namespaces;
+import raft.harness.real.netns.Namespaces;
 import raft.testing.NeedsPrograms;
 
 import tools.jackson.databind.JsonNode;

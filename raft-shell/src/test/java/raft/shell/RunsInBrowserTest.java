@@ -11,7 +11,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
-import raft.harness.serve.RunServer;
+import raft.harness.search.serve.RunServer;
 
 import java.io.IOException;
 import java.nio.file.Path;

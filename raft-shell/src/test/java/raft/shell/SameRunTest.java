@@ -9,11 +9,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import raft.harness.bin.ProgramRuns;
-import raft.harness.files.FileTools;
-import raft.harness.search.ScenarioFile;
-import raft.harness.search.Showed;
-import raft.harness.sim.SimRun;
+import raft.harness.support.files.FileTools;
+import raft.harness.virtual.bin.ProgramRuns;
+import raft.harness.virtual.sim.ScenarioFile;
+import raft.harness.virtual.sim.Showed;
+import raft.harness.virtual.sim.SimRun;
 import raft.shell.live.Session;
 import raft.shell.subject.ProgramOptions;
 import raft.testing.NeedsPrograms;

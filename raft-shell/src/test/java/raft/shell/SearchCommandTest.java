@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import raft.harness.faults.FaultPlan;
-import raft.harness.netns.Namespaces;
 import raft.harness.plan.PlanFile;
+import raft.harness.real.netns.Namespaces;
 import raft.testing.NeedsPrograms;
 
 import java.io.IOException;

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import raft.harness.report.SavedRun;
+import raft.harness.explain.report.SavedRun;
 import raft.shell.live.News;
 import raft.shell.live.Session;
 import raft.testing.NeedsPrograms;

@@ -8,14 +8,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import raft.checker.history.HistoryIndex;
+import raft.harness.explain.report.Explained;
+import raft.harness.explain.report.SavedRun;
+import raft.harness.explain.why.Diagnosis;
+import raft.harness.explain.why.Facts;
+import raft.harness.explain.why.Failure;
+import raft.harness.explain.why.Inquiry;
 import raft.harness.judge.Rules;
-import raft.harness.netns.Namespaces;
-import raft.harness.report.Explained;
-import raft.harness.report.SavedRun;
-import raft.harness.why.Diagnosis;
-import raft.harness.why.Facts;
-import raft.harness.why.Failure;
-import raft.harness.why.Inquiry;
+import raft.harness.real.netns.Namespaces;
 import raft.testing.NeedsPrograms;
 
 import java.io.IOException;

@@ -8,9 +8,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import raft.harness.docker.engine.FaultTools;
-import raft.harness.netns.Namespaces;
-import raft.harness.os.User;
+import raft.harness.real.docker.engine.FaultTools;
+import raft.harness.real.netns.Namespaces;
+import raft.harness.support.os.User;
 import raft.testing.NeedsPrograms;
 
 import java.io.IOException;

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import raft.harness.os.User;
+import raft.harness.support.os.User;
 
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -110,7 +110,7 @@ final class UsersMachinesTest {
                         "raft-node/a.md",
                         "raft-node/src/main/java/a",
                         "raft-node/src/test/resources/raft/client/golden-frames.txt",
-                        "harness/src/main/resources/raft/harness/course/a",
+                        "harness/src/main/resources/raft/harness/search/course/a",
                         "raft-node/target/raft-node.jar",
                         "raft-shell/target/raft-shell.jar",
                         "raft-shell/target/lib/a",

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import raft.harness.netns.Namespaces;
+import raft.harness.real.netns.Namespaces;
 import raft.testing.NeedsPrograms;
 
 import tools.jackson.databind.JsonNode;

@@ -2,7 +2,7 @@ package raft.harness.plan;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.files.ShellWords;
+import raft.harness.support.files.ShellWords;
 
 import java.nio.file.Path;
 import java.util.Objects;

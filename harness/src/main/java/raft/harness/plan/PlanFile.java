@@ -8,11 +8,11 @@ import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Trigger;
-import raft.harness.files.FileFormat;
-import raft.harness.files.UserJson;
 import raft.harness.judge.FindingKind;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.RunRecord;
+import raft.harness.support.files.FileFormat;
+import raft.harness.support.files.UserJson;
 
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;

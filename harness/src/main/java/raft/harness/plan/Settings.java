@@ -9,7 +9,7 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultKind.Family;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Promise;
-import raft.harness.files.ShellWords;
+import raft.harness.support.files.ShellWords;
 import raft.harness.workload.Workload;
 
 import java.math.BigDecimal;

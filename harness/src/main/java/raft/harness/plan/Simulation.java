@@ -26,17 +26,14 @@ public final class Simulation {
     /** The packages that decide which events happen in a run, and which of them break a rule. */
     public static final List<String> PACKAGES =
             List.of(
-                    "bin",
+                    "clients.protocol",
                     "cluster",
-                    "coverage",
                     "faults",
                     "judge",
-                    "links",
-                    "messages",
                     "plan",
-                    "protocol",
                     "run",
-                    "sim",
+                    "traffic.messages",
+                    "virtual",
                     "workload");
 
     /** Computes the name when it is first needed. */
@@ -71,7 +68,10 @@ public final class Simulation {
     private static boolean belongs(String entry) {
         return entry.endsWith(".class")
                 && PACKAGES.stream()
-                        .anyMatch(name -> entry.startsWith("raft/harness/" + name + "/"));
+                        .anyMatch(
+                                name ->
+                                        entry.startsWith(
+                                                "raft/harness/" + name.replace('.', '/') + "/"));
     }
 
     /** A jar already has a checksum of each entry. */

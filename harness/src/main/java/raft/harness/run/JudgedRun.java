@@ -12,7 +12,7 @@ import java.util.List;
 /**
  * The evidence of a run, and what the judges say about it.
  *
- * @param onlyStaleReads see {@link raft.harness.report.Results#onlyStaleReads}
+ * @param onlyStaleReads see {@link raft.harness.explain.report.Results#onlyStaleReads}
  * @param checkSeconds how long the judges took
  */
 public record JudgedRun(

@@ -1,8 +1,8 @@
 package raft.harness.run;
 
-import raft.harness.files.FileFormat;
-import raft.harness.files.UserJson;
-import raft.harness.files.UserText;
+import raft.harness.support.files.FileFormat;
+import raft.harness.support.files.UserJson;
+import raft.harness.support.files.UserText;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;

@@ -2,6 +2,7 @@ package raft.harness.run;
 
 import raft.checker.history.HistoryHeader;
 import raft.harness.cluster.Cluster;
+import raft.harness.explain.report.Parameters;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Promise;
@@ -9,7 +10,6 @@ import raft.harness.judge.Gate;
 import raft.harness.judge.Judgment;
 import raft.harness.plan.Policy;
 import raft.harness.plan.Settings;
-import raft.harness.report.Parameters;
 import raft.harness.workload.Workload;
 
 import java.util.List;

@@ -3,9 +3,9 @@ package raft.harness.run;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.Verdict;
+import raft.harness.explain.report.Results;
 import raft.harness.judge.Evidence;
 import raft.harness.judge.Overheard;
-import raft.harness.report.Results;
 
 import java.util.List;
 import java.util.Map;

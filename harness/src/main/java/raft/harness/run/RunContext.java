@@ -2,17 +2,17 @@ package raft.harness.run;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.explain.report.FirstWords;
+import raft.harness.explain.report.Parameters;
+import raft.harness.explain.report.SavedRun;
 import raft.harness.faults.FaultPlan;
-import raft.harness.files.FileFormat;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.RunRecord;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.Policy;
 import raft.harness.plan.Settings;
-import raft.harness.report.FirstWords;
-import raft.harness.report.Parameters;
-import raft.harness.report.SavedRun;
+import raft.harness.support.files.FileFormat;
 
 import java.io.IOException;
 import java.nio.file.Path;

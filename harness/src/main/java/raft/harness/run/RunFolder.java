@@ -1,9 +1,9 @@
 package raft.harness.run;
 
-import raft.harness.files.FileFormat;
-import raft.harness.files.FileTools;
-import raft.harness.os.SudoFiles;
-import raft.harness.report.SavedRun;
+import raft.harness.explain.report.SavedRun;
+import raft.harness.support.files.FileFormat;
+import raft.harness.support.files.FileTools;
+import raft.harness.support.os.SudoFiles;
 
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.SerializationFeature;

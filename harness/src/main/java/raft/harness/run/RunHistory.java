@@ -6,10 +6,10 @@ import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryWriter;
 import raft.checker.history.Value;
 import raft.harness.cluster.ClientSide;
+import raft.harness.explain.report.FaultFile;
+import raft.harness.explain.report.RawAnswers;
 import raft.harness.faults.ActiveFault;
 import raft.harness.judge.StaleReads;
-import raft.harness.report.FaultFile;
-import raft.harness.report.RawAnswers;
 
 import java.io.IOException;
 import java.util.List;

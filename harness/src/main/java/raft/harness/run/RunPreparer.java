@@ -7,15 +7,15 @@ import raft.checker.history.HistoryWriter;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Offer;
 import raft.harness.cluster.SlowStep;
+import raft.harness.explain.report.ShortPath;
 import raft.harness.faults.FaultPlan;
-import raft.harness.files.ShellWords;
 import raft.harness.judge.Gate;
 import raft.harness.judge.Judgment;
 import raft.harness.plan.Pace;
 import raft.harness.plan.Policy.Trait;
 import raft.harness.plan.Settings;
-import raft.harness.report.ShortPath;
 import raft.harness.run.PreparedRun.Obstacle;
+import raft.harness.support.files.ShellWords;
 
 import java.io.IOException;
 import java.nio.file.Path;

@@ -12,6 +12,7 @@ import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Exit;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.ThreadDumps;
+import raft.harness.explain.report.RawAnswers;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.GoalCounts;
 import raft.harness.faults.Promise;
@@ -26,7 +27,6 @@ import raft.harness.judge.Rules;
 import raft.harness.judge.RunRecord;
 import raft.harness.plan.Policy.Trait;
 import raft.harness.plan.Settings;
-import raft.harness.report.RawAnswers;
 import raft.harness.workload.DataType;
 import raft.harness.workload.Profile;
 

@@ -4,9 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.EventLine;
 import raft.checker.Verdict;
+import raft.harness.explain.report.Results;
+import raft.harness.explain.why.Signatures;
 import raft.harness.faults.FaultOutcome;
-import raft.harness.files.JsonStrings;
-import raft.harness.files.Secrets;
 import raft.harness.judge.Evidence;
 import raft.harness.judge.FaultTotals;
 import raft.harness.judge.FindingSignature;
@@ -19,8 +19,8 @@ import raft.harness.judge.Overheard;
 import raft.harness.judge.Rules;
 import raft.harness.judge.RunRecord;
 import raft.harness.judge.Silences;
-import raft.harness.report.Results;
-import raft.harness.why.Signatures;
+import raft.harness.support.files.JsonStrings;
+import raft.harness.support.files.Secrets;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.MapperFeature;

@@ -3,20 +3,20 @@ package raft.harness.run;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.History;
-import raft.harness.files.FileFormat;
-import raft.harness.files.Scrubber;
-import raft.harness.files.Secrets;
+import raft.harness.explain.report.Parameters;
+import raft.harness.explain.report.RepeatCommand;
+import raft.harness.explain.report.ReportPage;
+import raft.harness.explain.report.Results;
+import raft.harness.explain.report.SavedRun;
 import raft.harness.judge.Evidence;
 import raft.harness.judge.Judges;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.NodeLogs;
 import raft.harness.plan.Policy;
 import raft.harness.plan.Policy.Trait;
-import raft.harness.report.Parameters;
-import raft.harness.report.RepeatCommand;
-import raft.harness.report.ReportPage;
-import raft.harness.report.Results;
-import raft.harness.report.SavedRun;
+import raft.harness.support.files.FileFormat;
+import raft.harness.support.files.Scrubber;
+import raft.harness.support.files.Secrets;
 
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;

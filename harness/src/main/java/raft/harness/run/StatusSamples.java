@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.NodeStatus;
-import raft.harness.files.FileFormat;
+import raft.harness.support.files.FileFormat;
 
 import tools.jackson.databind.json.JsonMapper;
 

@@ -1,8 +1,8 @@
 package raft.harness.run;
 
 import raft.harness.cluster.Transition;
-import raft.harness.earlier.OlderTransitions;
-import raft.harness.files.FileFormat;
+import raft.harness.explain.earlier.OlderTransitions;
+import raft.harness.support.files.FileFormat;
 
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;

@@ -4,26 +4,28 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.coverage.Coverage;
-import raft.harness.files.FileFormat;
-import raft.harness.files.FileTools;
-import raft.harness.files.NewerFormatException;
-import raft.harness.files.UserJson;
+import raft.harness.explain.report.SavedRun;
+import raft.harness.explain.report.SearchSummary;
 import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.FaultTotals;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
-import raft.harness.os.SudoFiles;
 import raft.harness.plan.NodeChoice;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Seed;
+import raft.harness.plan.coverage.Coverage;
 import raft.harness.plan.episodes.EpisodeCoverage;
-import raft.harness.report.SavedRun;
-import raft.harness.report.SearchSummary;
-import raft.harness.shards.Shard;
-import raft.harness.shards.ShardFolders;
+import raft.harness.search.shards.Shard;
+import raft.harness.search.shards.ShardFolders;
+import raft.harness.support.files.FileFormat;
+import raft.harness.support.files.FileTools;
+import raft.harness.support.files.NewerFormatException;
+import raft.harness.support.files.UserJson;
+import raft.harness.support.os.SudoFiles;
+import raft.harness.virtual.sim.ScenarioFile;
+import raft.harness.virtual.sim.Showed;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;

@@ -1,14 +1,14 @@
 package raft.harness.search;
 
-import raft.harness.coverage.Coverage;
 import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.GoalCounts;
 import raft.harness.faults.Promise;
-import raft.harness.os.User;
 import raft.harness.plan.Policy;
+import raft.harness.plan.coverage.Coverage;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
+import raft.harness.support.os.User;
 
 import java.util.List;
 import java.util.Set;

@@ -3,6 +3,9 @@ package raft.harness.search;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryEvent;
+import raft.harness.explain.report.Explained;
+import raft.harness.explain.report.Results;
+import raft.harness.explain.why.Diagnosis;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.PlannedFault;
 import raft.harness.judge.FindingKind;
@@ -10,9 +13,6 @@ import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rules;
 import raft.harness.plan.Scenario;
-import raft.harness.report.Explained;
-import raft.harness.report.Results;
-import raft.harness.why.Diagnosis;
 
 import java.io.IOException;
 import java.util.List;

@@ -1,10 +1,10 @@
 package raft.harness.search;
 
-import raft.harness.earlier.OlderFindings;
-import raft.harness.files.FileFormat;
-import raft.harness.files.FileTools;
+import raft.harness.explain.earlier.OlderFindings;
 import raft.harness.judge.FindingKind;
 import raft.harness.judge.FindingSignature;
+import raft.harness.support.files.FileFormat;
+import raft.harness.support.files.FileTools;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;

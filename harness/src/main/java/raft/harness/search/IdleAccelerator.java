@@ -1,7 +1,7 @@
 package raft.harness.search;
 
 import raft.harness.cluster.ScaledClock;
-import raft.harness.os.OperatingSystem;
+import raft.harness.support.os.OperatingSystem;
 
 import java.time.Duration;
 import java.util.List;

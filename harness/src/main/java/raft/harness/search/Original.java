@@ -4,6 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Seed;
+import raft.harness.virtual.sim.ScenarioFile;
+import raft.harness.virtual.sim.Showed;
 
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,11 +2,13 @@ package raft.harness.search;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.files.Git;
-import raft.harness.files.UserJson;
-import raft.harness.program.Program;
-import raft.harness.program.ProgramFiles;
-import raft.harness.report.SavedRun;
+import raft.harness.clients.program.Program;
+import raft.harness.clients.program.ProgramFiles;
+import raft.harness.explain.report.SavedRun;
+import raft.harness.support.files.Git;
+import raft.harness.support.files.UserJson;
+import raft.harness.virtual.sim.ScenarioFile;
+import raft.harness.virtual.sim.Showed;
 
 import java.io.IOException;
 import java.nio.file.Files;

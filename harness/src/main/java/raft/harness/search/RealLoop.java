@@ -2,17 +2,19 @@ package raft.harness.search;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.explain.report.FirstWords;
+import raft.harness.explain.report.RepeatCommand;
+import raft.harness.explain.report.SavedRun;
 import raft.harness.judge.FindingKind;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.SimOptions;
 import raft.harness.plan.episodes.EpisodeAgenda;
 import raft.harness.plan.episodes.EpisodeCoverage;
 import raft.harness.plan.episodes.OutlinePosition;
-import raft.harness.report.FirstWords;
-import raft.harness.report.RepeatCommand;
-import raft.harness.report.SavedRun;
 import raft.harness.run.RunFolder;
 import raft.harness.subject.Subject;
+import raft.harness.virtual.sim.ScenarioFile;
+import raft.harness.virtual.sim.Showed;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -6,17 +6,17 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.Budget;
 import raft.harness.cluster.UnservedException;
-import raft.harness.files.FileTools;
+import raft.harness.explain.report.Parameters;
+import raft.harness.explain.report.Results;
 import raft.harness.plan.Asked;
 import raft.harness.plan.Load;
 import raft.harness.plan.Policy;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
-import raft.harness.report.Parameters;
-import raft.harness.report.Results;
 import raft.harness.run.TestRun;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
+import raft.harness.support.files.FileTools;
 
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,15 +2,16 @@ package raft.harness.search;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.clients.program.ProgramFiles;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Gate;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.RunRecord;
 import raft.harness.plan.NodeChoice;
 import raft.harness.plan.Scenario;
-import raft.harness.program.ProgramFiles;
-import raft.harness.sim.NodeCode;
-import raft.harness.sim.SimRun;
+import raft.harness.virtual.sim.NodeCode;
+import raft.harness.virtual.sim.Showed;
+import raft.harness.virtual.sim.SimRun;
 
 import java.nio.file.Path;
 import java.time.Duration;

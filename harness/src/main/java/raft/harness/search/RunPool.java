@@ -5,9 +5,9 @@ import com.google.common.base.Throwables;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Offer;
-import raft.harness.files.FileTools;
 import raft.harness.judge.CoverageTotals;
 import raft.harness.plan.Scenario;
+import raft.harness.support.files.FileTools;
 
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,11 +2,11 @@ package raft.harness.search;
 
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryReader;
+import raft.harness.explain.report.Results;
+import raft.harness.explain.report.SavedRun;
 import raft.harness.faults.Promise;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.Scenario;
-import raft.harness.report.Results;
-import raft.harness.report.SavedRun;
 
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,6 +2,7 @@ package raft.harness.search;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.explain.report.ShortPath;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Promise;
@@ -10,8 +11,8 @@ import raft.harness.judge.Overheard;
 import raft.harness.plan.Load;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.Scenario;
-import raft.harness.report.ShortPath;
 import raft.harness.subject.Subject;
+import raft.harness.virtual.sim.ScenarioFile;
 
 import java.io.IOException;
 import java.nio.file.Files;

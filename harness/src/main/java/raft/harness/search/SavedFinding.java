@@ -1,7 +1,7 @@
 package raft.harness.search;
 
+import raft.harness.explain.report.RepeatCommand;
 import raft.harness.judge.FindingSignature;
-import raft.harness.report.RepeatCommand;
 
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,8 +8,8 @@ import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
 import raft.harness.plan.Scenario;
 import raft.harness.run.PlantedBug;
-import raft.harness.sim.NodeCode;
-import raft.harness.sim.SimRun;
+import raft.harness.virtual.sim.NodeCode;
+import raft.harness.virtual.sim.SimRun;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

@@ -4,19 +4,19 @@ import com.google.common.collect.Sets;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.bin.ProgramRuns;
-import raft.harness.coverage.Coverage;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Promise;
 import raft.harness.plan.Asked;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.SimulatedFaults;
+import raft.harness.plan.coverage.Coverage;
 import raft.harness.plan.episodes.Episodes;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
 import raft.harness.subject.Subjects;
+import raft.harness.virtual.bin.ProgramRuns;
 import raft.harness.workload.Workloads;
 
 import java.io.IOException;

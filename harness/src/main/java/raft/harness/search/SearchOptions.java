@@ -10,7 +10,7 @@ import raft.harness.faults.Promise;
 import raft.harness.plan.Asked;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.SimOptions;
-import raft.harness.shards.Shard;
+import raft.harness.search.shards.Shard;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
 

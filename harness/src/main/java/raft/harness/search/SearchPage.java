@@ -1,13 +1,13 @@
 package raft.harness.search;
 
-import raft.harness.coverage.CoverageSummary;
-import raft.harness.report.FaultsPart;
-import raft.harness.report.Html;
-import raft.harness.report.MessagesPart;
-import raft.harness.report.Page;
-import raft.harness.report.ReportPage;
-import raft.harness.report.RunSummary;
-import raft.harness.report.SearchSummary;
+import raft.harness.explain.report.FaultsPart;
+import raft.harness.explain.report.Html;
+import raft.harness.explain.report.MessagesPart;
+import raft.harness.explain.report.Page;
+import raft.harness.explain.report.ReportPage;
+import raft.harness.explain.report.RunSummary;
+import raft.harness.explain.report.SearchSummary;
+import raft.harness.plan.coverage.CoverageSummary;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,11 +2,11 @@ package raft.harness.search;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.coverage.Coverage;
 import raft.harness.judge.Gate;
 import raft.harness.judge.Outcome;
+import raft.harness.plan.coverage.Coverage;
 import raft.harness.plan.episodes.EpisodeCoverage;
-import raft.harness.shards.Shard;
+import raft.harness.search.shards.Shard;
 
 import java.util.List;
 

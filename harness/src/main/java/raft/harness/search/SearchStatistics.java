@@ -1,13 +1,13 @@
 package raft.harness.search;
 
-import raft.harness.coverage.Coverage;
+import raft.harness.explain.report.Results;
 import raft.harness.faults.GoalCounts;
 import raft.harness.faults.Promise;
 import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.FaultTotals;
 import raft.harness.judge.Outcome;
+import raft.harness.plan.coverage.Coverage;
 import raft.harness.plan.episodes.EpisodeAgenda;
-import raft.harness.report.Results;
 
 import java.util.Map;
 import java.util.Set;

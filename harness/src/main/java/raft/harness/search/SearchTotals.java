@@ -2,11 +2,11 @@ package raft.harness.search;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.coverage.Coverage;
 import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.FaultTotals;
 import raft.harness.judge.Outcome;
-import raft.harness.sim.SimRun;
+import raft.harness.plan.coverage.Coverage;
+import raft.harness.virtual.sim.SimRun;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;

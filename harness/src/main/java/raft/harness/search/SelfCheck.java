@@ -4,8 +4,10 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.plan.Scenario;
 import raft.harness.run.PlantedBug;
-import raft.harness.sim.NodeCode;
-import raft.harness.sim.SimRun;
+import raft.harness.virtual.sim.NodeCode;
+import raft.harness.virtual.sim.ScenarioFile;
+import raft.harness.virtual.sim.Showed;
+import raft.harness.virtual.sim.SimRun;
 
 import tools.jackson.databind.json.JsonMapper;
 

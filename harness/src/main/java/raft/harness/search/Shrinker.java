@@ -7,8 +7,8 @@ import raft.checker.history.Value;
 import raft.harness.faults.PlannedFault;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.SimOptions;
-import raft.harness.sim.NodeCode;
-import raft.harness.sim.SimRun;
+import raft.harness.virtual.sim.NodeCode;
+import raft.harness.virtual.sim.SimRun;
 
 import java.time.Duration;
 import java.util.ArrayList;

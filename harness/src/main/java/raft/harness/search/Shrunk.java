@@ -2,8 +2,10 @@ package raft.harness.search;
 
 import raft.harness.plan.NodeChoice;
 import raft.harness.plan.Scenario;
-import raft.harness.sim.NodeCode;
-import raft.harness.sim.SimRun;
+import raft.harness.virtual.sim.NodeCode;
+import raft.harness.virtual.sim.ScenarioFile;
+import raft.harness.virtual.sim.Showed;
+import raft.harness.virtual.sim.SimRun;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

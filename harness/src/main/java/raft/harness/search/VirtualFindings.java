@@ -3,19 +3,21 @@ package raft.harness.search;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.Budget;
-import raft.harness.files.FileTools;
+import raft.harness.explain.report.Results;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Rules;
 import raft.harness.plan.Asked;
 import raft.harness.plan.NodeChoice;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
-import raft.harness.report.Results;
 import raft.harness.run.RunFolder;
 import raft.harness.run.TestRun;
-import raft.harness.sim.NodeCode;
-import raft.harness.sim.SimRun;
 import raft.harness.subject.Subject;
+import raft.harness.support.files.FileTools;
+import raft.harness.virtual.sim.NodeCode;
+import raft.harness.virtual.sim.ScenarioFile;
+import raft.harness.virtual.sim.Showed;
+import raft.harness.virtual.sim.SimRun;
 
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,8 +2,7 @@ package raft.harness.search;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.bin.ProgramRuns;
-import raft.harness.files.ShellWords;
+import raft.harness.explain.report.ShortPath;
 import raft.harness.judge.FindingKind;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
@@ -15,11 +14,14 @@ import raft.harness.plan.Simulation;
 import raft.harness.plan.episodes.EpisodeCoverage;
 import raft.harness.plan.episodes.EpisodeTour;
 import raft.harness.plan.episodes.Episodes;
-import raft.harness.report.ShortPath;
-import raft.harness.sim.NodeCode;
-import raft.harness.sim.SimRun;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
+import raft.harness.support.files.ShellWords;
+import raft.harness.virtual.bin.ProgramRuns;
+import raft.harness.virtual.sim.NodeCode;
+import raft.harness.virtual.sim.ScenarioFile;
+import raft.harness.virtual.sim.Showed;
+import raft.harness.virtual.sim.SimRun;
 
 import java.io.IOException;
 import java.util.ArrayList;

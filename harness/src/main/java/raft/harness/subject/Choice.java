@@ -2,15 +2,15 @@ package raft.harness.subject;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.docker.engine.DockerOptions;
-import raft.harness.files.FileTools;
-import raft.harness.files.SecretVariables;
-import raft.harness.files.Secrets;
-import raft.harness.files.ShellWords;
-import raft.harness.host.Equipment;
+import raft.harness.clients.program.Kits;
+import raft.harness.clients.program.Program;
 import raft.harness.plan.NodeChoice;
-import raft.harness.program.Kits;
-import raft.harness.program.Program;
+import raft.harness.real.docker.engine.DockerOptions;
+import raft.harness.real.host.Equipment;
+import raft.harness.support.files.FileTools;
+import raft.harness.support.files.SecretVariables;
+import raft.harness.support.files.Secrets;
+import raft.harness.support.files.ShellWords;
 
 import java.io.IOException;
 import java.nio.file.Path;

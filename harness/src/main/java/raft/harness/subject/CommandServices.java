@@ -1,7 +1,7 @@
 package raft.harness.subject;
 
-import raft.harness.host.Forwarding;
-import raft.harness.netns.LocalNode;
+import raft.harness.real.host.Forwarding;
+import raft.harness.real.netns.LocalNode;
 
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;

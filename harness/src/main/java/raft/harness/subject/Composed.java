@@ -2,20 +2,20 @@ package raft.harness.subject;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.clients.program.ClientCompiler;
+import raft.harness.clients.program.Program;
+import raft.harness.clients.program.UserClient;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.SlowStep;
-import raft.harness.compose.ComposedSystem;
-import raft.harness.docker.DockerCluster;
-import raft.harness.docker.engine.Drafts;
-import raft.harness.docker.engine.Engine;
-import raft.harness.docker.engine.Images;
-import raft.harness.docker.engine.RunningCluster;
-import raft.harness.files.ShellWords;
-import raft.harness.follow.FollowedCluster;
 import raft.harness.plan.Policy;
-import raft.harness.program.ClientCompiler;
-import raft.harness.program.Program;
-import raft.harness.program.UserClient;
+import raft.harness.real.compose.ComposedSystem;
+import raft.harness.real.docker.DockerCluster;
+import raft.harness.real.docker.engine.Drafts;
+import raft.harness.real.docker.engine.Engine;
+import raft.harness.real.docker.engine.Images;
+import raft.harness.real.docker.engine.RunningCluster;
+import raft.harness.subject.follow.FollowedCluster;
+import raft.harness.support.files.ShellWords;
 import raft.harness.system.Deployment;
 
 import java.io.IOException;

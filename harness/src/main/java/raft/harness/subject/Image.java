@@ -1,11 +1,11 @@
 package raft.harness.subject;
 
+import raft.harness.clients.protocol.ProtocolSystem;
 import raft.harness.cluster.Cluster;
-import raft.harness.docker.GuestCluster;
-import raft.harness.docker.engine.Images;
-import raft.harness.docker.engine.RunningCluster;
 import raft.harness.plan.Policy;
-import raft.harness.protocol.ProtocolSystem;
+import raft.harness.real.docker.GuestCluster;
+import raft.harness.real.docker.engine.Images;
+import raft.harness.real.docker.engine.RunningCluster;
 import raft.harness.system.ImageSource;
 
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package raft.harness.subject;
 
 import raft.harness.cluster.Cluster;
-import raft.harness.docker.DockerCluster;
-import raft.harness.docker.engine.DockerOptions;
+import raft.harness.real.docker.DockerCluster;
+import raft.harness.real.docker.engine.DockerOptions;
 import raft.harness.system.SystemUnderTest;
 
 import java.io.IOException;

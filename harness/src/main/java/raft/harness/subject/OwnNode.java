@@ -2,13 +2,13 @@ package raft.harness.subject;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.clients.protocol.ProtocolSystem;
 import raft.harness.cluster.Cluster;
-import raft.harness.docker.GuestCluster;
-import raft.harness.docker.engine.Images;
-import raft.harness.docker.engine.RunAuthority;
-import raft.harness.docker.engine.RunningCluster;
 import raft.harness.plan.Policy;
-import raft.harness.protocol.ProtocolSystem;
+import raft.harness.real.docker.GuestCluster;
+import raft.harness.real.docker.engine.Images;
+import raft.harness.real.docker.engine.RunAuthority;
+import raft.harness.real.docker.engine.RunningCluster;
 import raft.harness.run.PlantedBug;
 
 import java.io.IOException;

@@ -2,19 +2,19 @@ package raft.harness.subject;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.bin.ProgramClusters;
-import raft.harness.bin.ProgramRuns;
-import raft.harness.bin.ProgramSettings;
+import raft.harness.clients.program.Abilities;
+import raft.harness.clients.program.Contact;
+import raft.harness.clients.program.JsonOperations;
+import raft.harness.clients.program.Program;
 import raft.harness.cluster.Cluster;
 import raft.harness.faults.FaultKind.Family;
 import raft.harness.plan.Chapter;
 import raft.harness.plan.Policy;
 import raft.harness.plan.SimOptions;
-import raft.harness.program.Abilities;
-import raft.harness.program.Contact;
-import raft.harness.program.JsonOperations;
-import raft.harness.program.Program;
-import raft.harness.sim.NodeCode;
+import raft.harness.virtual.bin.ProgramClusters;
+import raft.harness.virtual.bin.ProgramRuns;
+import raft.harness.virtual.bin.ProgramSettings;
+import raft.harness.virtual.sim.NodeCode;
 import raft.harness.workload.Workloads;
 
 import java.io.IOException;

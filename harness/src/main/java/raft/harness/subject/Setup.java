@@ -2,8 +2,8 @@ package raft.harness.subject;
 
 import raft.harness.cluster.ScaledClock;
 import raft.harness.faults.Needs;
-import raft.harness.files.Secrets;
 import raft.harness.plan.SimOptions;
+import raft.harness.support.files.Secrets;
 
 import java.nio.file.Path;
 import java.util.List;

@@ -5,9 +5,9 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.cluster.Cluster;
 import raft.harness.plan.Policy;
 import raft.harness.run.PlantedBug;
-import raft.harness.sim.NodeCode;
-import raft.harness.sim.NodeLogFiles;
-import raft.harness.sim.SimulatedCluster;
+import raft.harness.virtual.sim.NodeCode;
+import raft.harness.virtual.sim.NodeLogFiles;
+import raft.harness.virtual.sim.SimulatedCluster;
 
 import java.io.IOException;
 import java.util.List;

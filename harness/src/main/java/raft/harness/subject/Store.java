@@ -1,11 +1,11 @@
 package raft.harness.subject;
 
 import raft.harness.cluster.Cluster;
-import raft.harness.docker.engine.Images;
-import raft.harness.docker.engine.RunningCluster;
 import raft.harness.faults.FaultKind.Family;
-import raft.harness.follow.FollowedCluster;
 import raft.harness.plan.Policy;
+import raft.harness.real.docker.engine.Images;
+import raft.harness.real.docker.engine.RunningCluster;
+import raft.harness.subject.follow.FollowedCluster;
 import raft.harness.system.SystemUnderTest;
 import raft.harness.workload.Workload;
 

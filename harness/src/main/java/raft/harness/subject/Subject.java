@@ -2,12 +2,12 @@ package raft.harness.subject;
 
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.ClusterTraits;
-import raft.harness.docker.engine.Cleaner;
-import raft.harness.docker.engine.RunningCluster;
 import raft.harness.faults.FaultKind.Family;
-import raft.harness.follow.FollowedCluster;
 import raft.harness.plan.Policy;
-import raft.harness.sim.NodeCode;
+import raft.harness.real.docker.engine.Cleaner;
+import raft.harness.real.docker.engine.RunningCluster;
+import raft.harness.subject.follow.FollowedCluster;
+import raft.harness.virtual.sim.NodeCode;
 
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,16 +2,16 @@ package raft.harness.subject;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.decode.Decoders;
-import raft.harness.decode.PrivateEncoding;
-import raft.harness.host.Eavesdropper;
-import raft.harness.host.Equipment;
-import raft.harness.messages.Names;
-import raft.harness.program.UserClient;
-import raft.harness.protocol.PeerDecoder;
+import raft.harness.clients.program.PrivateEncoding;
+import raft.harness.clients.program.UserClient;
+import raft.harness.clients.protocol.PeerDecoder;
+import raft.harness.real.host.Eavesdropper;
+import raft.harness.real.host.Equipment;
 import raft.harness.system.ImageSource;
 import raft.harness.system.SystemUnderTest;
-import raft.harness.wire.Wiretap;
+import raft.harness.traffic.decode.Decoders;
+import raft.harness.traffic.messages.Names;
+import raft.harness.traffic.wire.Wiretap;
 
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@
  * raft.harness.system.SystemUnderTest}.
  *
  * <p>This package must not depend on containers, the Docker engine or our own node. Start reading
- * at {@link raft.harness.system.SystemUnderTest}. The package {@code raft.harness.etcd} is a
- * complete example, and docs/drivers.md explains a smaller one.
+ * at {@link raft.harness.system.SystemUnderTest}. The package {@code raft.harness.clients.etcd} is
+ * a complete example, and docs/drivers.md explains a smaller one.
  */
 @NullMarked
 package raft.harness.system;

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import raft.harness.earlier.OlderActions;
+import raft.harness.explain.earlier.OlderActions;
 
 import java.util.List;
 

@@ -11,12 +11,12 @@ import raft.checker.history.HistoryEvent.Type;
 import raft.harness.cluster.ClientSide;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.Offer;
+import raft.harness.explain.report.RawAnswers;
+import raft.harness.explain.report.ReportPage;
+import raft.harness.explain.report.Results;
+import raft.harness.explain.report.Summary;
 import raft.harness.faults.FaultChoice;
 import raft.harness.judge.Outcome;
-import raft.harness.report.RawAnswers;
-import raft.harness.report.ReportPage;
-import raft.harness.report.Results;
-import raft.harness.report.Summary;
 
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -12,9 +12,9 @@ import raft.checker.Budget;
 import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.Value;
 import raft.harness.cluster.NodeCrash;
+import raft.harness.explain.report.Results;
 import raft.harness.faults.ActiveFault;
 import raft.harness.plan.PlanFile;
-import raft.harness.report.Results;
 
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -10,10 +10,10 @@ import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.HistoryReader;
 import raft.checker.history.Value;
 import raft.harness.cluster.Invocation;
+import raft.harness.explain.report.Results;
+import raft.harness.explain.report.Summary;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
-import raft.harness.report.Results;
-import raft.harness.report.Summary;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,15 +1,15 @@
 package raft.harness.run;
 
 import raft.checker.Budget;
+import raft.harness.explain.report.Parameters;
+import raft.harness.explain.report.Results;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultPlan;
-import raft.harness.files.Secrets;
 import raft.harness.plan.Asked;
 import raft.harness.plan.Load;
 import raft.harness.plan.Policy;
 import raft.harness.plan.Settings;
-import raft.harness.report.Parameters;
-import raft.harness.report.Results;
+import raft.harness.support.files.Secrets;
 
 import java.io.IOException;
 import java.nio.file.Path;

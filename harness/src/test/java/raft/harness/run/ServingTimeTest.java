@@ -6,11 +6,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import raft.checker.Budget;
+import raft.harness.explain.report.Results;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.plan.episodes.ClusterCapabilities;
 import raft.harness.plan.episodes.StormPlanner;
-import raft.harness.report.Results;
 
 import java.nio.file.Path;
 import java.util.List;

@@ -13,13 +13,13 @@ import raft.checker.history.HistoryHeader;
 import raft.checker.history.Value;
 import raft.harness.cluster.Exit;
 import raft.harness.cluster.Invocation;
+import raft.harness.explain.report.Parameters;
+import raft.harness.explain.report.Results;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.Promise;
-import raft.harness.files.Secrets;
 import raft.harness.plan.Policy;
-import raft.harness.report.Parameters;
-import raft.harness.report.Results;
+import raft.harness.support.files.Secrets;
 
 import java.io.IOException;
 import java.nio.file.Files;

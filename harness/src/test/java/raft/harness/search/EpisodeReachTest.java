@@ -11,7 +11,6 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import raft.harness.bin.ProgramRuns;
 import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.GoalCounts;
@@ -24,6 +23,7 @@ import raft.harness.plan.episodes.EpisodeAgenda;
 import raft.harness.plan.episodes.Episodes;
 import raft.harness.plan.episodes.OutlinePosition;
 import raft.harness.plan.episodes.StormPlanner;
+import raft.harness.virtual.bin.ProgramRuns;
 import raft.testing.NeedsPrograms;
 
 import java.nio.file.Path;

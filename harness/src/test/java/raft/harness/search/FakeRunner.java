@@ -3,6 +3,8 @@ package raft.harness.search;
 import raft.checker.history.History;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryWriter;
+import raft.harness.explain.report.Results;
+import raft.harness.explain.why.Signatures;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.GoalCounts;
 import raft.harness.judge.FindingSignature;
@@ -12,8 +14,6 @@ import raft.harness.plan.Load;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.episodes.ClusterCapabilities;
-import raft.harness.report.Results;
-import raft.harness.why.Signatures;
 
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;

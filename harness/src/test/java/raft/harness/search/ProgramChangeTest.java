@@ -6,8 +6,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import raft.harness.program.Program;
-import raft.harness.program.ProgramFiles;
+import raft.harness.clients.program.Program;
+import raft.harness.clients.program.ProgramFiles;
+import raft.harness.virtual.sim.Showed;
 import raft.testing.NeedsPrograms;
 
 import java.io.IOException;

@@ -11,7 +11,8 @@ import raft.harness.judge.Overheard;
 import raft.harness.judge.Readings;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Simulation;
-import raft.harness.sim.SimRun;
+import raft.harness.virtual.sim.Showed;
+import raft.harness.virtual.sim.SimRun;
 
 import java.util.List;
 

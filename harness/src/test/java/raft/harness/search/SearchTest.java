@@ -8,15 +8,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import raft.harness.coverage.Coverage;
-import raft.harness.coverage.CoverageSummary;
 import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
-import raft.harness.files.FileTools;
 import raft.harness.judge.Outcome;
-import raft.harness.netns.Namespaces;
 import raft.harness.plan.Scenario;
+import raft.harness.plan.coverage.Coverage;
+import raft.harness.plan.coverage.CoverageSummary;
+import raft.harness.real.netns.Namespaces;
 import raft.harness.subject.Subject;
+import raft.harness.support.files.FileTools;
+import raft.harness.virtual.sim.ScenarioFile;
+import raft.harness.virtual.sim.Showed;
 import raft.testing.NeedsPrograms;
 
 import java.nio.file.Files;

@@ -9,9 +9,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import raft.harness.faults.FaultPlan;
-import raft.harness.files.FileFormat;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.Scenario;
+import raft.harness.support.files.FileFormat;
+import raft.harness.virtual.sim.ScenarioFile;
+import raft.harness.virtual.sim.Showed;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-import raft.harness.shards.Shard;
+import raft.harness.search.shards.Shard;
 
 import java.nio.file.Path;
 

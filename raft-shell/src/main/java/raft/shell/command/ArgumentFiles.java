@@ -1,6 +1,6 @@
 package raft.shell.command;
 
-import raft.harness.files.UserText;
+import raft.harness.support.files.UserText;
 import raft.shell.live.UsageException;
 
 import java.io.File;

@@ -2,8 +2,8 @@ package raft.shell.command;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.docker.engine.Engine;
-import raft.harness.docker.engine.EngineException;
+import raft.harness.real.docker.engine.Engine;
+import raft.harness.real.docker.engine.EngineException;
 
 import java.util.Locale;
 import java.util.function.Consumer;

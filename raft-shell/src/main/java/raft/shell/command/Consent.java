@@ -6,8 +6,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
+import raft.harness.explain.report.ShortPath;
 import raft.harness.plan.NodeChoice;
-import raft.harness.report.ShortPath;
 import raft.shell.live.Session;
 import raft.shell.live.UsageException;
 

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-import raft.harness.files.FileWarnings;
+import raft.harness.support.files.FileWarnings;
 import raft.shell.live.Session;
 import raft.shell.live.UsageException;
 import raft.shell.view.TextLines;

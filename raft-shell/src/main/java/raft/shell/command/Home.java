@@ -2,9 +2,9 @@ package raft.shell.command;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.files.Git;
-import raft.harness.os.UserHome;
 import raft.harness.run.PlantedBug;
+import raft.harness.support.files.Git;
+import raft.harness.support.os.UserHome;
 import raft.shell.live.Session;
 
 import java.io.IOException;

@@ -1,15 +1,15 @@
 package raft.shell.command;
 
-import raft.harness.docker.engine.ProjectFolder;
-import raft.harness.files.Git;
-import raft.harness.files.ShellWords;
+import raft.harness.clients.program.Program;
+import raft.harness.explain.report.Parameters;
+import raft.harness.explain.report.SavedRun;
 import raft.harness.plan.NodeChoice;
-import raft.harness.program.Program;
-import raft.harness.report.Parameters;
-import raft.harness.report.SavedRun;
+import raft.harness.real.docker.engine.ProjectFolder;
 import raft.harness.run.PlantedBug;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Subject;
+import raft.harness.support.files.Git;
+import raft.harness.support.files.ShellWords;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package raft.shell.command;
 
-import raft.harness.files.ShellWords;
-import raft.harness.os.User;
+import raft.harness.support.files.ShellWords;
+import raft.harness.support.os.User;
 
 import java.io.File;
 import java.io.IOException;

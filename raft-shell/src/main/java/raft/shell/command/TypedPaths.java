@@ -1,6 +1,6 @@
 package raft.shell.command;
 
-import raft.harness.os.UserHome;
+import raft.harness.support.os.UserHome;
 
 import java.nio.file.Files;
 import java.nio.file.Path;

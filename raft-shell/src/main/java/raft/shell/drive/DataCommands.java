@@ -11,7 +11,7 @@ import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.Value;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.NodeStatus;
-import raft.harness.files.ShellWords;
+import raft.harness.support.files.ShellWords;
 import raft.shell.command.DurationOption;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Verb;

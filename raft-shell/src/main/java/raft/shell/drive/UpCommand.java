@@ -10,20 +10,20 @@ import picocli.CommandLine.Parameters;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.ScaledClock;
-import raft.harness.docker.engine.EngineException;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Needs;
 import raft.harness.faults.Promise;
-import raft.harness.files.Secrets;
-import raft.harness.files.ShellWords;
 import raft.harness.plan.SimOptions;
+import raft.harness.real.docker.engine.EngineException;
 import raft.harness.run.SessionWaivers;
-import raft.harness.sim.NodeCode;
-import raft.harness.sim.travel.Travel;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Setup;
 import raft.harness.subject.Subject;
 import raft.harness.subject.Subjects;
+import raft.harness.support.files.Secrets;
+import raft.harness.support.files.ShellWords;
+import raft.harness.virtual.sim.NodeCode;
+import raft.harness.virtual.sim.travel.Travel;
 import raft.shell.command.ClusterKind;
 import raft.shell.command.DurationOption;
 import raft.shell.command.Home;
@@ -327,7 +327,7 @@ public final class UpCommand extends Verb implements ProjectFile.User {
         Cluster started =
                 subject.start(
                         new Setup(
-                                raft.harness.report.Parameters.newRunId(),
+                                raft.harness.explain.report.Parameters.newRunId(),
                                 names,
                                 spareCount,
                                 usual.withNetwork(SimOptions.Network.PERFECT),

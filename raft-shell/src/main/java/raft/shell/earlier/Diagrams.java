@@ -6,7 +6,7 @@ import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.HistoryIndex;
 import raft.checker.history.Value;
-import raft.harness.report.Exports;
+import raft.harness.explain.report.Exports;
 import raft.shell.history.Export;
 import raft.shell.live.UsageException;
 

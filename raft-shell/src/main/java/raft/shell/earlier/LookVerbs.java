@@ -8,7 +8,7 @@ import picocli.CommandLine.Parameters;
 
 import raft.harness.cluster.LogLine;
 import raft.harness.cluster.LogWindow;
-import raft.harness.docker.engine.RunningCluster;
+import raft.harness.real.docker.engine.RunningCluster;
 import raft.shell.TourCommand;
 import raft.shell.command.DurationOption;
 import raft.shell.command.Verb;

@@ -5,9 +5,9 @@ import picocli.CommandLine.Option;
 
 import raft.harness.plan.Scenario;
 import raft.harness.run.PlantedBug;
-import raft.harness.sim.NodeCode;
-import raft.harness.sim.SimRun;
 import raft.harness.subject.Simulated;
+import raft.harness.virtual.sim.NodeCode;
+import raft.harness.virtual.sim.SimRun;
 import raft.shell.command.Home;
 import raft.shell.command.Verb;
 import raft.shell.live.UsageException;

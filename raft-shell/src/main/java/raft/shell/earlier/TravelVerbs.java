@@ -4,9 +4,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 import raft.harness.cluster.NodeStatus;
-import raft.harness.sim.Steppable.Occurrence;
-import raft.harness.sim.Steppable.Sort;
-import raft.harness.sim.travel.Travel;
+import raft.harness.virtual.sim.Steppable.Occurrence;
+import raft.harness.virtual.sim.Steppable.Sort;
+import raft.harness.virtual.sim.travel.Travel;
 import raft.shell.command.DurationOption;
 import raft.shell.command.ExitStatus;
 import raft.shell.drive.Conditions;

@@ -6,9 +6,9 @@ import picocli.CommandLine.Parameters;
 
 import raft.checker.EventLine;
 import raft.checker.history.HistoryIndex;
-import raft.harness.report.HistoryDiff;
-import raft.harness.report.SavedRun;
-import raft.harness.report.Statistics;
+import raft.harness.explain.report.HistoryDiff;
+import raft.harness.explain.report.SavedRun;
+import raft.harness.explain.report.Statistics;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;

@@ -7,7 +7,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import raft.checker.history.HistoryIndex;
-import raft.harness.report.Exports;
+import raft.harness.explain.report.Exports;
 
 import tools.jackson.databind.json.JsonMapper;
 

@@ -7,7 +7,7 @@ import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryFormat;
 import raft.checker.history.HistoryIndex;
-import raft.harness.report.Exports;
+import raft.harness.explain.report.Exports;
 import raft.shell.live.UsageException;
 
 import java.io.IOException;

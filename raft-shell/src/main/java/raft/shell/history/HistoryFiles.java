@@ -1,7 +1,7 @@
 package raft.shell.history;
 
 import raft.checker.history.EtcdReport;
-import raft.harness.report.SavedRun;
+import raft.harness.explain.report.SavedRun;
 
 import java.io.IOException;
 import java.nio.file.Files;

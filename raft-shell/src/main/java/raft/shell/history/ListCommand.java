@@ -6,9 +6,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+import raft.harness.explain.report.RunList;
+import raft.harness.explain.report.RunSummary;
 import raft.harness.judge.Outcome;
-import raft.harness.report.RunList;
-import raft.harness.report.RunSummary;
 import raft.shell.command.Candidates;
 import raft.shell.command.ClusterKind;
 

@@ -13,7 +13,7 @@ import raft.checker.model.Model;
 import raft.checker.model.Models;
 import raft.checker.txn.Anomaly;
 import raft.checker.txn.Dependency;
-import raft.harness.files.ShellWords;
+import raft.harness.support.files.ShellWords;
 
 import java.io.IOException;
 import java.time.Duration;

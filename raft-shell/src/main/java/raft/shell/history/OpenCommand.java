@@ -7,9 +7,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-import raft.harness.os.OperatingSystem;
-import raft.harness.report.ReportPage;
+import raft.harness.explain.report.ReportPage;
 import raft.harness.search.SearchPage;
+import raft.harness.support.os.OperatingSystem;
 import raft.shell.command.DurationOption;
 
 import tools.jackson.databind.json.JsonMapper;

@@ -4,7 +4,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-import raft.harness.serve.RunServer;
+import raft.harness.search.serve.RunServer;
 
 import tools.jackson.databind.json.JsonMapper;
 

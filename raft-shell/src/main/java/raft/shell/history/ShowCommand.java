@@ -11,7 +11,7 @@ import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryIndex;
 import raft.checker.history.HistoryWriter;
 import raft.checker.history.Value;
-import raft.harness.report.NodeLogLines;
+import raft.harness.explain.report.NodeLogLines;
 
 import java.io.IOException;
 import java.io.PrintWriter;

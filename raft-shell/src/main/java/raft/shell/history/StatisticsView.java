@@ -1,8 +1,8 @@
 package raft.shell.history;
 
 import raft.checker.history.HistoryIndex;
-import raft.harness.report.Statistics;
-import raft.harness.why.FaultSpan;
+import raft.harness.explain.report.Statistics;
+import raft.harness.explain.why.FaultSpan;
 
 import tools.jackson.databind.json.JsonMapper;
 

@@ -1,10 +1,10 @@
 package raft.shell.history;
 
 import raft.checker.history.HistoryIndex;
-import raft.harness.report.Exports;
-import raft.harness.report.NodeLogLines;
-import raft.harness.report.TextTimeline;
-import raft.harness.why.FaultSpan;
+import raft.harness.explain.report.Exports;
+import raft.harness.explain.report.NodeLogLines;
+import raft.harness.explain.report.TextTimeline;
+import raft.harness.explain.why.FaultSpan;
 
 import tools.jackson.databind.json.JsonMapper;
 

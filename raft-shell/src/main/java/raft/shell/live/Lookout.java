@@ -3,7 +3,7 @@ package raft.shell.live;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Inspection;
 import raft.harness.cluster.NodeStatus;
-import raft.harness.sim.travel.Travel;
+import raft.harness.virtual.sim.travel.Travel;
 
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,8 +1,8 @@
 package raft.shell.live;
 
 import raft.harness.cluster.NodeStatus;
-import raft.harness.sim.travel.Moment;
-import raft.harness.sim.travel.Travel;
+import raft.harness.virtual.sim.travel.Moment;
+import raft.harness.virtual.sim.travel.Travel;
 import raft.shell.live.News.Topic;
 
 import java.util.ArrayList;

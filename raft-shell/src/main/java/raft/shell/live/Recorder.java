@@ -9,13 +9,13 @@ import raft.checker.history.HistoryWriter;
 import raft.harness.cluster.Chronicle;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
+import raft.harness.explain.report.FaultFile;
+import raft.harness.explain.report.SavedRun;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.Findings;
-import raft.harness.report.FaultFile;
-import raft.harness.report.SavedRun;
 import raft.harness.run.SessionRecord;
-import raft.harness.sim.travel.Moment;
+import raft.harness.virtual.sim.travel.Moment;
 
 import java.io.IOException;
 import java.nio.file.Files;

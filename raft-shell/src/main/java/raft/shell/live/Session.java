@@ -5,12 +5,12 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryHeader;
 import raft.harness.cluster.Cluster;
-import raft.harness.files.Secrets;
-import raft.harness.files.ShellWords;
-import raft.harness.report.RepeatCommand;
+import raft.harness.explain.report.RepeatCommand;
 import raft.harness.run.SessionWaivers;
-import raft.harness.sim.travel.Decision;
 import raft.harness.subject.Subject;
+import raft.harness.support.files.Secrets;
+import raft.harness.support.files.ShellWords;
+import raft.harness.virtual.sim.travel.Decision;
 import raft.harness.workload.Workload;
 import raft.harness.workload.Workloads;
 

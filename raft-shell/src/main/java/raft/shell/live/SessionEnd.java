@@ -1,9 +1,9 @@
 package raft.shell.live;
 
+import raft.harness.explain.report.ReportPage;
+import raft.harness.explain.report.Results;
+import raft.harness.explain.report.ShortPath;
 import raft.harness.judge.Outcome;
-import raft.harness.report.ReportPage;
-import raft.harness.report.Results;
-import raft.harness.report.ShortPath;
 
 import java.nio.file.Files;
 import java.nio.file.Path;

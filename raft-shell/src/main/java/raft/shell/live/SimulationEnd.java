@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.judge.Gate;
 import raft.harness.judge.Judgment;
 import raft.harness.run.SessionRecord;
-import raft.harness.sim.travel.Travel;
+import raft.harness.virtual.sim.travel.Travel;
 
 import java.io.IOException;
 import java.nio.file.Path;

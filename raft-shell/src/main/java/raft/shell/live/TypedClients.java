@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryEvent.Type;
 import raft.harness.cluster.Completion;
-import raft.harness.sim.travel.Decision;
+import raft.harness.virtual.sim.travel.Decision;
 
 import java.util.Comparator;
 import java.util.HashMap;

@@ -5,10 +5,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-import raft.harness.docker.engine.Cleaner;
-import raft.harness.docker.engine.Engine;
-import raft.harness.docker.engine.EngineException;
-import raft.harness.docker.engine.ProjectFolder;
+import raft.harness.real.docker.engine.Cleaner;
+import raft.harness.real.docker.engine.Engine;
+import raft.harness.real.docker.engine.EngineException;
+import raft.harness.real.docker.engine.ProjectFolder;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.OutputForm;
 

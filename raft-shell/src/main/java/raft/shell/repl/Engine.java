@@ -4,8 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine;
 
-import raft.harness.files.SecretVariables;
-import raft.harness.files.ShellWords;
+import raft.harness.support.files.SecretVariables;
+import raft.harness.support.files.ShellWords;
 import raft.shell.command.Crashes;
 import raft.shell.command.Dialect;
 import raft.shell.command.ExitStatus;

@@ -6,8 +6,8 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-import raft.harness.files.ShellWords;
 import raft.harness.subject.Choice;
+import raft.harness.support.files.ShellWords;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package raft.shell.subject;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.decode.Protos;
+import raft.harness.traffic.decode.Protos;
 
 import tools.jackson.databind.json.JsonMapper;
 

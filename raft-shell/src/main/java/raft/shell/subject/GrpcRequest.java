@@ -2,10 +2,10 @@ package raft.shell.subject;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.decode.ProtoFile;
-import raft.harness.decode.ProtoFile.Field;
-import raft.harness.decode.ProtoFile.Message;
-import raft.harness.decode.Protos;
+import raft.harness.traffic.decode.ProtoFile;
+import raft.harness.traffic.decode.ProtoFile.Field;
+import raft.harness.traffic.decode.ProtoFile.Message;
+import raft.harness.traffic.decode.Protos;
 
 import java.nio.file.Files;
 import java.nio.file.Path;

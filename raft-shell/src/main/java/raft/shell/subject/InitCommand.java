@@ -7,11 +7,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-import raft.harness.files.FileFormat;
-import raft.harness.files.ShellWords;
 import raft.harness.judge.Overheard;
-import raft.harness.messages.Names;
-import raft.harness.mit.MitSolution;
+import raft.harness.real.mit.MitSolution;
+import raft.harness.support.files.FileFormat;
+import raft.harness.support.files.ShellWords;
+import raft.harness.traffic.messages.Names;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
 import raft.shell.live.UsageException;

@@ -4,13 +4,13 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Option;
 
-import raft.harness.bin.ProgramRuns;
+import raft.harness.explain.report.Parameters;
+import raft.harness.explain.report.SavedRun;
 import raft.harness.plan.NodeChoice;
 import raft.harness.plan.Scenario;
-import raft.harness.report.Parameters;
-import raft.harness.report.SavedRun;
 import raft.harness.search.CampaignFolder;
 import raft.harness.subject.Programs;
+import raft.harness.virtual.bin.ProgramRuns;
 import raft.shell.command.Consent;
 import raft.shell.live.UsageException;
 

@@ -1,6 +1,6 @@
 package raft.shell.subject;
 
-import raft.harness.files.ShellWords;
+import raft.harness.support.files.ShellWords;
 import raft.shell.command.TypedPaths;
 
 import java.io.File;

@@ -4,12 +4,12 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.ParameterException;
 
-import raft.harness.files.ShellWords;
+import raft.harness.explain.report.Parameters;
+import raft.harness.explain.report.SavedRun;
+import raft.harness.explain.report.ShortPath;
 import raft.harness.plan.NodeChoice;
-import raft.harness.report.Parameters;
-import raft.harness.report.SavedRun;
-import raft.harness.report.ShortPath;
 import raft.harness.subject.Choice;
+import raft.harness.support.files.ShellWords;
 import raft.shell.command.Consent;
 import raft.shell.command.Home;
 import raft.shell.command.OwnPrograms;

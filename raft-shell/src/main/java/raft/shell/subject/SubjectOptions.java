@@ -5,11 +5,11 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
-import raft.harness.files.ShellWords;
-import raft.harness.report.Parameters;
+import raft.harness.explain.report.Parameters;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Subject;
 import raft.harness.subject.Subjects;
+import raft.harness.support.files.ShellWords;
 import raft.shell.command.Candidates;
 import raft.shell.command.ClusterKind;
 import raft.shell.live.UsageException;

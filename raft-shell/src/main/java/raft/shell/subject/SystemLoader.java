@@ -2,12 +2,12 @@ package raft.shell.subject;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.etcd.AntietcdSystem;
-import raft.harness.etcd.EtcdSystem;
+import raft.harness.clients.etcd.AntietcdSystem;
+import raft.harness.clients.etcd.EtcdSystem;
+import raft.harness.clients.protocol.LibrarySystem;
+import raft.harness.clients.zookeeper.ZooKeeperSystem;
 import raft.harness.faults.FaultKind.Family;
-import raft.harness.protocol.LibrarySystem;
 import raft.harness.system.SystemUnderTest;
-import raft.harness.zookeeper.ZooKeeperSystem;
 import raft.shell.command.Home;
 import raft.shell.command.UserClasses;
 

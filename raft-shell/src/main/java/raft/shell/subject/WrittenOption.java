@@ -1,6 +1,6 @@
 package raft.shell.subject;
 
-import raft.harness.files.ShellWords.Word;
+import raft.harness.support.files.ShellWords.Word;
 
 import java.util.List;
 import java.util.regex.Pattern;

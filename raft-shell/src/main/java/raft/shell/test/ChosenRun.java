@@ -8,14 +8,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-import raft.harness.bin.ProgramRuns;
 import raft.harness.plan.NodeChoice;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Seed;
 import raft.harness.search.Original;
-import raft.harness.search.ScenarioFile;
-import raft.harness.search.Showed;
-import raft.harness.sim.NodeCode;
+import raft.harness.virtual.bin.ProgramRuns;
+import raft.harness.virtual.sim.NodeCode;
+import raft.harness.virtual.sim.ScenarioFile;
+import raft.harness.virtual.sim.Showed;
 import raft.shell.command.Candidates;
 import raft.shell.command.Consent;
 import raft.shell.command.Home;

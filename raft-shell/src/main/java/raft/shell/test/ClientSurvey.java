@@ -5,12 +5,12 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Offer;
 import raft.harness.cluster.ScaledClock;
+import raft.harness.explain.report.Parameters;
 import raft.harness.faults.Needs;
-import raft.harness.files.FileTools;
 import raft.harness.plan.SimOptions;
-import raft.harness.report.Parameters;
 import raft.harness.subject.Setup;
 import raft.harness.subject.Subject;
+import raft.harness.support.files.FileTools;
 import raft.shell.command.ExitStatus;
 
 import java.io.IOException;

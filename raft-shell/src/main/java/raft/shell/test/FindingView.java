@@ -4,15 +4,15 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine;
 
+import raft.harness.explain.report.Explained;
+import raft.harness.explain.report.Results;
+import raft.harness.explain.why.Inquiry;
 import raft.harness.judge.FindingKind;
 import raft.harness.plan.Scenario;
-import raft.harness.report.Explained;
-import raft.harness.report.Results;
 import raft.harness.search.Finding;
 import raft.harness.search.Precondition;
 import raft.harness.search.RunResult;
 import raft.harness.search.SavedFinding;
-import raft.harness.why.Inquiry;
 import raft.shell.view.DiagnosisView;
 import raft.shell.view.TextLines;
 

@@ -2,9 +2,9 @@ package raft.shell.test;
 
 import com.google.common.base.Splitter;
 
-import raft.harness.files.SecretVariables;
-import raft.harness.files.ShellWords;
-import raft.harness.shards.Shard;
+import raft.harness.search.shards.Shard;
+import raft.harness.support.files.SecretVariables;
+import raft.harness.support.files.ShellWords;
 import raft.shell.command.DurationOption;
 
 import tools.jackson.databind.json.JsonMapper;

@@ -1,6 +1,6 @@
 package raft.shell.test;
 
-import raft.harness.shards.Shard;
+import raft.harness.search.shards.Shard;
 
 import java.io.IOException;
 import java.io.InputStream;

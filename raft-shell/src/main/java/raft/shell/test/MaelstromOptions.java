@@ -9,10 +9,10 @@ import picocli.CommandLine.TypeConversionException;
 
 import raft.checker.model.Isolation;
 import raft.harness.faults.FaultChoice;
-import raft.harness.files.ShellWords;
-import raft.harness.files.UserText;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.SimOptions;
+import raft.harness.support.files.ShellWords;
+import raft.harness.support.files.UserText;
 import raft.harness.workload.Workloads;
 import raft.shell.command.DurationOption;
 import raft.shell.live.UsageException;

@@ -1,11 +1,11 @@
 package raft.shell.test;
 
-import raft.harness.files.ShellWords;
+import raft.harness.explain.report.Results;
+import raft.harness.explain.report.ShortPath;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
-import raft.harness.report.Results;
-import raft.harness.report.ShortPath;
 import raft.harness.subject.Programs;
+import raft.harness.support.files.ShellWords;
 
 import java.nio.file.Path;
 

@@ -2,17 +2,17 @@ package raft.shell.test;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.bin.ProgramRuns;
-import raft.harness.course.Course;
-import raft.harness.files.ShellWords;
+import raft.harness.clients.program.Abilities;
+import raft.harness.clients.program.ProgramFiles;
 import raft.harness.plan.Asked;
 import raft.harness.plan.Chapter;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
 import raft.harness.plan.SimOptions;
-import raft.harness.program.Abilities;
-import raft.harness.program.ProgramFiles;
+import raft.harness.search.course.Course;
 import raft.harness.subject.Programs;
+import raft.harness.support.files.ShellWords;
+import raft.harness.virtual.bin.ProgramRuns;
 import raft.harness.workload.Workloads;
 
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package raft.shell.test;
 
-import raft.harness.files.ShellWords;
+import raft.harness.explain.report.ShortPath;
 import raft.harness.plan.Seed;
-import raft.harness.report.ShortPath;
 import raft.harness.search.Original;
 import raft.harness.search.Reproduction;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
+import raft.harness.support.files.ShellWords;
 
 import java.io.IOException;
 import java.nio.file.Path;

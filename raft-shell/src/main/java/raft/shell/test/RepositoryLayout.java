@@ -2,7 +2,7 @@ package raft.shell.test;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.files.Git;
+import raft.harness.support.files.Git;
 import raft.shell.command.Home;
 
 import java.io.IOException;

@@ -1,16 +1,15 @@
 package raft.shell.test;
 
-import raft.harness.coverage.Coverage;
-import raft.harness.coverage.CoverageSummary;
+import raft.harness.explain.report.FirstWords;
+import raft.harness.explain.report.ShortPath;
+import raft.harness.explain.report.Summary;
 import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.Promise;
-import raft.harness.files.ShellWords;
 import raft.harness.judge.CoverageTotals;
+import raft.harness.plan.coverage.Coverage;
+import raft.harness.plan.coverage.CoverageSummary;
 import raft.harness.plan.episodes.EpisodeCoverage;
 import raft.harness.plan.episodes.SnapshotThreshold;
-import raft.harness.report.FirstWords;
-import raft.harness.report.ShortPath;
-import raft.harness.report.Summary;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.ClusterResults;
 import raft.harness.search.CoverageAdvisor;
@@ -19,7 +18,8 @@ import raft.harness.search.SavedFinding;
 import raft.harness.search.SearchResult;
 import raft.harness.search.SearchTotals;
 import raft.harness.search.SearchVerdict;
-import raft.harness.shards.ShardFolders;
+import raft.harness.search.shards.ShardFolders;
+import raft.harness.support.files.ShellWords;
 import raft.shell.view.TextLines;
 
 import tools.jackson.databind.json.JsonMapper;

@@ -2,9 +2,9 @@ package raft.shell.test;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.explain.report.SavedRun;
 import raft.harness.plan.Seed;
-import raft.harness.report.SavedRun;
-import raft.harness.search.ScenarioFile;
+import raft.harness.virtual.sim.ScenarioFile;
 
 import tools.jackson.databind.JsonNode;
 

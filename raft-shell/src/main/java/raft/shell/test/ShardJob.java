@@ -1,7 +1,7 @@
 package raft.shell.test;
 
-import raft.harness.files.SecretVariables;
-import raft.harness.files.ShellWords;
+import raft.harness.support.files.SecretVariables;
+import raft.harness.support.files.ShellWords;
 
 import tools.jackson.databind.json.JsonMapper;
 

@@ -10,11 +10,11 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-import raft.harness.files.ShellWords;
-import raft.harness.shards.Parcel;
-import raft.harness.shards.Shard;
-import raft.harness.shards.ShardFolders;
-import raft.harness.shards.Swarm;
+import raft.harness.search.shards.Parcel;
+import raft.harness.search.shards.Shard;
+import raft.harness.search.shards.ShardFolders;
+import raft.harness.search.shards.Swarm;
+import raft.harness.support.files.ShellWords;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
 import raft.shell.command.ProgressLine;

@@ -1,9 +1,9 @@
 package raft.shell.test;
 
-import raft.harness.files.FileTools;
+import raft.harness.explain.report.Results;
 import raft.harness.judge.Outcome;
-import raft.harness.report.Results;
 import raft.harness.run.RunFolder;
+import raft.harness.support.files.FileTools;
 
 import java.io.IOException;
 import java.nio.file.Path;

@@ -6,9 +6,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
 import raft.harness.run.PlantedBug;
-import raft.harness.sim.NodeCode;
 import raft.harness.subject.Simulated;
 import raft.harness.subject.Subjects;
+import raft.harness.virtual.sim.NodeCode;
 import raft.harness.workload.Workloads;
 import raft.shell.subject.LabFiles;
 

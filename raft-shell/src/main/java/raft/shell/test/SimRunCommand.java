@@ -14,7 +14,7 @@ import raft.harness.search.CampaignFolder;
 import raft.harness.search.Search;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.SearchResult;
-import raft.harness.shards.ShardFolders;
+import raft.harness.search.shards.ShardFolders;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Subject;
 import raft.shell.command.Candidates;

@@ -6,15 +6,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
+import raft.harness.explain.report.RepeatCommand;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.Scenario;
-import raft.harness.report.RepeatCommand;
 import raft.harness.search.Original;
 import raft.harness.search.Reproduction;
 import raft.harness.search.Shrinker;
 import raft.harness.search.Shrunk;
-import raft.harness.sim.NodeCode;
-import raft.harness.sim.SimRun;
+import raft.harness.virtual.sim.NodeCode;
+import raft.harness.virtual.sim.SimRun;
 import raft.shell.command.Consent;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.SecondsOption;

@@ -6,15 +6,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-import raft.harness.files.FileFormat;
-import raft.harness.files.ShellWords;
-import raft.harness.files.UserText;
-import raft.harness.sim.travel.Decision;
-import raft.harness.sim.travel.Decision.Act;
-import raft.harness.sim.travel.Journey;
-import raft.harness.sim.travel.JourneyFile;
-import raft.harness.sim.travel.Moment;
-import raft.harness.sim.travel.Travel;
+import raft.harness.support.files.FileFormat;
+import raft.harness.support.files.ShellWords;
+import raft.harness.support.files.UserText;
+import raft.harness.virtual.sim.travel.Decision;
+import raft.harness.virtual.sim.travel.Decision.Act;
+import raft.harness.virtual.sim.travel.Journey;
+import raft.harness.virtual.sim.travel.JourneyFile;
+import raft.harness.virtual.sim.travel.Moment;
+import raft.harness.virtual.sim.travel.Travel;
 import raft.shell.live.Session;
 import raft.shell.subject.ProgramOptions;
 

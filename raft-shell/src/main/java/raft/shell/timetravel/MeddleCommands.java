@@ -6,11 +6,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-import raft.harness.sim.Steppable;
-import raft.harness.sim.Steppable.Occurrence;
-import raft.harness.sim.Steppable.Sort;
-import raft.harness.sim.travel.Decision.Act;
-import raft.harness.sim.travel.Travel;
+import raft.harness.virtual.sim.Steppable;
+import raft.harness.virtual.sim.Steppable.Occurrence;
+import raft.harness.virtual.sim.Steppable.Sort;
+import raft.harness.virtual.sim.travel.Decision.Act;
+import raft.harness.virtual.sim.travel.Travel;
 import raft.shell.command.DurationOption;
 import raft.shell.live.UsageException;
 

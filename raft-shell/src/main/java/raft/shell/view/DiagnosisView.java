@@ -1,6 +1,6 @@
 package raft.shell.view;
 
-import raft.harness.why.Diagnosis;
+import raft.harness.explain.why.Diagnosis;
 
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -3,11 +3,11 @@ package raft.shell.view;
 import raft.checker.EventLine;
 import raft.checker.history.HistoryEvent;
 import raft.checker.txn.Anomaly;
-import raft.harness.report.Counterexample;
-import raft.harness.report.Explained;
-import raft.harness.report.OperationsPicture;
-import raft.harness.report.RawAnswers;
-import raft.harness.why.Diagnosis;
+import raft.harness.explain.report.Counterexample;
+import raft.harness.explain.report.Explained;
+import raft.harness.explain.report.OperationsPicture;
+import raft.harness.explain.report.RawAnswers;
+import raft.harness.explain.why.Diagnosis;
 
 import java.util.ArrayList;
 import java.util.List;

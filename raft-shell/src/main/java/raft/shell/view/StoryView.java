@@ -1,6 +1,6 @@
 package raft.shell.view;
 
-import raft.harness.sim.travel.Story;
+import raft.harness.virtual.sim.travel.Story;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -6,10 +6,10 @@ import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.HistoryReader;
 import raft.checker.history.Value;
+import raft.harness.explain.report.FaultFile;
+import raft.harness.explain.why.FaultSpan;
 import raft.harness.faults.FaultEffect;
-import raft.harness.follow.GrowingFile;
-import raft.harness.report.FaultFile;
-import raft.harness.why.FaultSpan;
+import raft.harness.subject.follow.GrowingFile;
 import raft.shell.watch.Snapshot.Fault;
 
 import java.io.IOException;

@@ -4,12 +4,12 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryIndex;
 import raft.checker.history.Reading;
-import raft.harness.follow.FollowedCluster;
-import raft.harness.follow.Playhead;
-import raft.harness.report.Counterexample;
-import raft.harness.report.Explained;
-import raft.harness.report.SavedRun;
-import raft.harness.why.Failure;
+import raft.harness.explain.report.Counterexample;
+import raft.harness.explain.report.Explained;
+import raft.harness.explain.report.SavedRun;
+import raft.harness.explain.why.Failure;
+import raft.harness.subject.follow.FollowedCluster;
+import raft.harness.subject.follow.Playhead;
 import raft.shell.live.LiveCluster;
 import raft.shell.view.TextLines;
 

@@ -6,9 +6,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import raft.harness.files.Git;
-import raft.harness.os.User;
 import raft.harness.plan.NodeChoice;
+import raft.harness.support.files.Git;
+import raft.harness.support.os.User;
 import raft.testing.NeedsPrograms;
 
 import java.io.IOException;

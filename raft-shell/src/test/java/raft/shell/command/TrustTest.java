@@ -8,7 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import raft.harness.os.User;
+import raft.harness.support.os.User;
 
 import java.io.IOException;
 import java.nio.file.Files;

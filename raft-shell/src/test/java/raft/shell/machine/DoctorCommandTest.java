@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import raft.harness.docker.Doctor;
-import raft.harness.docker.Doctor.Finding;
-import raft.harness.docker.Doctor.State;
+import raft.harness.real.docker.Doctor;
+import raft.harness.real.docker.Doctor.Finding;
+import raft.harness.real.docker.Doctor.State;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;

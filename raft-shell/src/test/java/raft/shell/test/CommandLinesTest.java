@@ -8,8 +8,8 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
-import raft.harness.files.ShellWords;
-import raft.harness.report.Parameters;
+import raft.harness.explain.report.Parameters;
+import raft.harness.support.files.ShellWords;
 import raft.shell.GoldenFile;
 import raft.shell.live.UsageException;
 import raft.testing.InstalledPrograms;

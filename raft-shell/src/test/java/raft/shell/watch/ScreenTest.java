@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import raft.harness.cluster.LogLine;
 import raft.harness.cluster.LogWindow;
-import raft.harness.earlier.OlderActions;
+import raft.harness.explain.earlier.OlderActions;
 import raft.shell.GoldenFile;
 import raft.shell.view.Paint;
 import raft.shell.watch.Snapshot.Event;

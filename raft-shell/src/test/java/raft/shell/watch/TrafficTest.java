@@ -10,7 +10,7 @@ import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryWriter;
 import raft.checker.history.Value;
-import raft.harness.earlier.OlderActions;
+import raft.harness.explain.earlier.OlderActions;
 import raft.shell.watch.Snapshot.Fault;
 
 import java.io.IOException;

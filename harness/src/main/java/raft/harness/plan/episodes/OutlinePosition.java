@@ -2,9 +2,9 @@ package raft.harness.plan.episodes;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.files.FileFormat;
-import raft.harness.files.FileTools;
-import raft.harness.files.NewerFormatException;
+import raft.harness.support.files.FileFormat;
+import raft.harness.support.files.FileTools;
+import raft.harness.support.files.NewerFormatException;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;

@@ -16,10 +16,10 @@ import raft.harness.plan.ScenarioGenerator;
 import raft.harness.plan.SimOptions;
 import raft.harness.plan.SimulatedFaults;
 import raft.harness.search.TestSubjects;
-import raft.harness.sim.NodeCode;
-import raft.harness.sim.SimRun;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
+import raft.harness.virtual.sim.NodeCode;
+import raft.harness.virtual.sim.SimRun;
 import raft.testing.NeedsPrograms;
 
 import java.io.IOException;

@@ -16,11 +16,11 @@ import raft.harness.faults.FaultPlan;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.RunRecord;
 import raft.harness.plan.ScenarioGenerator;
-import raft.harness.sim.NodeCode;
-import raft.harness.sim.SimRun;
-import raft.harness.sim.SimulatedCluster;
-import raft.harness.sim.Steppable;
-import raft.harness.sim.Steppable.NodeView;
+import raft.harness.virtual.sim.NodeCode;
+import raft.harness.virtual.sim.SimRun;
+import raft.harness.virtual.sim.SimulatedCluster;
+import raft.harness.virtual.sim.Steppable;
+import raft.harness.virtual.sim.Steppable.NodeView;
 
 import java.lang.reflect.Proxy;
 import java.util.Comparator;

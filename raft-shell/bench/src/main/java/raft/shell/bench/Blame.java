@@ -1,8 +1,8 @@
 package raft.shell.bench;
 
-import raft.harness.report.Explained;
-import raft.harness.report.NodeLogLines;
-import raft.harness.why.Diagnosis;
+import raft.harness.explain.report.Explained;
+import raft.harness.explain.report.NodeLogLines;
+import raft.harness.explain.why.Diagnosis;
 
 import java.io.IOException;
 import java.nio.file.Files;

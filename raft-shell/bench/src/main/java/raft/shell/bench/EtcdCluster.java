@@ -2,7 +2,7 @@ package raft.shell.bench;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.files.FileTools;
+import raft.harness.support.files.FileTools;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;

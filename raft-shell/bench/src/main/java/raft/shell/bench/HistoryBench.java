@@ -10,8 +10,8 @@ import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryWriter;
 import raft.checker.samples.HistoryGenerator;
-import raft.harness.files.FileTools;
-import raft.harness.report.SavedRun;
+import raft.harness.explain.report.SavedRun;
+import raft.harness.support.files.FileTools;
 import raft.shell.command.Home;
 
 import tools.jackson.databind.json.JsonMapper;

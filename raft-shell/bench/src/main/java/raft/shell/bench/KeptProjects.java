@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Option;
 
-import raft.harness.files.FileTools;
+import raft.harness.support.files.FileTools;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -5,10 +5,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-import raft.harness.docker.engine.FaultTools;
 import raft.harness.faults.Needs;
-import raft.harness.host.Tool;
-import raft.harness.launcher.Launcher;
+import raft.harness.real.docker.engine.FaultTools;
+import raft.harness.real.host.Tool;
+import raft.harness.real.launcher.Launcher;
 
 import tools.jackson.databind.json.JsonMapper;
 

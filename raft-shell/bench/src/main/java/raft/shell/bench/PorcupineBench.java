@@ -10,7 +10,7 @@ import raft.checker.history.HistoryWriter;
 import raft.checker.history.Value;
 import raft.checker.model.Models;
 import raft.checker.samples.RandomHistories;
-import raft.harness.files.FileTools;
+import raft.harness.support.files.FileTools;
 import raft.shell.live.UsageException;
 
 import java.io.IOException;

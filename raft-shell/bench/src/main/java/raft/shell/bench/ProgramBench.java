@@ -1,14 +1,14 @@
 package raft.shell.bench;
 
-import raft.harness.bin.ProgramSettings;
-import raft.harness.bin.RealTimeCluster;
-import raft.harness.bin.StepCluster;
+import raft.harness.clients.program.Abilities;
+import raft.harness.clients.program.Program;
 import raft.harness.cluster.ScaledClock;
 import raft.harness.faults.Needs;
-import raft.harness.files.FileTools;
 import raft.harness.plan.SimOptions;
-import raft.harness.program.Abilities;
-import raft.harness.program.Program;
+import raft.harness.support.files.FileTools;
+import raft.harness.virtual.bin.ProgramSettings;
+import raft.harness.virtual.bin.RealTimeCluster;
+import raft.harness.virtual.bin.StepCluster;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package raft.shell.bench;
 
-import raft.harness.files.FileTools;
+import raft.harness.support.files.FileTools;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;

@@ -1,14 +1,14 @@
 package raft.shell.bench;
 
-import raft.harness.bin.ProgramRuns;
+import raft.harness.clients.program.Abilities;
+import raft.harness.clients.program.Contact;
+import raft.harness.clients.program.Program;
 import raft.harness.faults.FaultPlan;
 import raft.harness.plan.Chapter;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.SimOptions;
-import raft.harness.program.Abilities;
-import raft.harness.program.Contact;
-import raft.harness.program.Program;
-import raft.harness.sim.SimRun;
+import raft.harness.virtual.bin.ProgramRuns;
+import raft.harness.virtual.sim.SimRun;
 import raft.shell.command.Home;
 
 import java.io.IOException;

@@ -3,7 +3,7 @@ package raft.shell.bench;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-import raft.harness.files.FileTools;
+import raft.harness.support.files.FileTools;
 import raft.shell.Verbs;
 import raft.shell.command.Verb;
 import raft.shell.live.Session;

@@ -5,18 +5,18 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
+import raft.harness.clients.program.ProcessGuard;
 import raft.harness.faults.FaultPlan;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.SimOptions;
 import raft.harness.plan.SimulatedFaults;
-import raft.harness.program.ProcessGuard;
 import raft.harness.search.Search;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.SearchTotals;
-import raft.harness.sim.NodeCode;
-import raft.harness.sim.SimRun;
 import raft.harness.subject.Subject;
+import raft.harness.virtual.sim.NodeCode;
+import raft.harness.virtual.sim.SimRun;
 import raft.shell.subject.RunOptions;
 import raft.shell.subject.SubjectOptions;
 

@@ -7,7 +7,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-import raft.harness.files.ShellWords;
+import raft.harness.support.files.ShellWords;
 import raft.shell.command.ClusterKind;
 import raft.shell.command.Home;
 

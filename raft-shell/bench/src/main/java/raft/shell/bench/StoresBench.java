@@ -7,7 +7,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-import raft.harness.report.SavedRun;
+import raft.harness.explain.report.SavedRun;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
 

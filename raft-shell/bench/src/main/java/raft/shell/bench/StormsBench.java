@@ -7,8 +7,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
+import raft.harness.explain.report.SavedRun;
 import raft.harness.plan.Policy;
-import raft.harness.report.SavedRun;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
 

@@ -1,6 +1,6 @@
 package raft.shell.bench;
 
-import raft.harness.files.FileTools;
+import raft.harness.support.files.FileTools;
 import raft.shell.command.Home;
 
 import tools.jackson.databind.JsonNode;

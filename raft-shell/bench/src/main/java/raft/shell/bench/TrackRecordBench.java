@@ -9,7 +9,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-import raft.harness.files.ShellWords;
+import raft.harness.support.files.ShellWords;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
 

@@ -5,7 +5,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-import raft.harness.files.FileTools;
+import raft.harness.support.files.FileTools;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
 

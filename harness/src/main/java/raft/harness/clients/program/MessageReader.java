@@ -1,0 +1,90 @@
+package raft.harness.clients.program;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+
+/** Reads the messages that a program prints. */
+public final class MessageReader {
+    /** Maximum length of a line. The reader gives up on a longer one, because it may never end. */
+    private static final int LINE_BYTES_MAX = 16 << 20;
+
+    private final InputStream in;
+    private final byte[] buffer = new byte[64 << 10];
+    private int from;
+    private int to;
+
+    /** Whether the reader waits for the rest of a line. Another thread may read this. */
+    private volatile boolean isInLine;
+
+    /** Messages of the current line that were not returned yet. */
+    private final ArrayDeque<Message> more = new ArrayDeque<>();
+
+    MessageReader(InputStream in) {
+        this.in = in;
+    }
+
+    /** Returns a clause for the message about a missing answer, or "". */
+    public String unfinishedLine() {
+        return isInLine
+                ? ": it printed a message without a newline; end each message with one"
+                : "";
+    }
+
+    /** Returns the next message, or null at the end of the output. */
+    public @Nullable Message next() throws IOException, Message.NotAMessageException {
+        while (more.isEmpty()) {
+            String line = line();
+            if (line == null) {
+                return null;
+            }
+            more.addAll(Message.read(line));
+        }
+        return more.removeFirst();
+    }
+
+    /**
+     * Returns the next line without its line break, or null at the end of the output.
+     *
+     * <p>An incomplete last line is dropped: the program was killed while it wrote the line.
+     */
+    private @Nullable String line() throws IOException, Message.NotAMessageException {
+        ByteArrayOutputStream begun = null;
+        while (true) {
+            for (int i = from; i < to; i++) {
+                if (buffer[i] == '\n') {
+                    String line = text(begun, i - from);
+                    from = i + 1;
+                    return line;
+                }
+            }
+            if (to > from) {
+                begun = begun == null ? new ByteArrayOutputStream() : begun;
+                begun.write(buffer, from, to - from);
+                if (begun.size() > LINE_BYTES_MAX) {
+                    throw new Message.NotAMessageException(
+                            begun.toString(StandardCharsets.UTF_8), "longer than 16 MB");
+                }
+            }
+            from = 0;
+            isInLine = begun != null;
+            to = Math.max(0, in.read(buffer));
+            isInLine = false;
+            if (to == 0) {
+                return null;
+            }
+        }
+    }
+
+    private String text(@Nullable ByteArrayOutputStream begun, int more) {
+        if (begun == null) {
+            return new String(buffer, from, more, StandardCharsets.UTF_8);
+        }
+        begun.write(buffer, from, more);
+        return begun.toString(StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,161 @@
+package raft.harness.clients.program;
+
+import raft.harness.judge.Traces;
+import raft.harness.support.os.Signal;
+
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One process of the program under test, with its input and output. Its standard error goes to the
+ * node's log file.
+ */
+public final class NodeProcess {
+    private static final long KILL_MILLIS = 5_000;
+    private static final int LOG_TAIL_BYTES = 64 << 10;
+
+    private final Process process;
+    private final Path log;
+    private final OutputStream input;
+    public final MessageReader output;
+
+    /** Starts the program for a node. */
+    public NodeProcess(Program program, String node, Path folder) throws IOException {
+        this(program, node, folder, withDisk(folder, node), log(folder, node));
+    }
+
+    private static Path withDisk(Path folder, String node) throws IOException {
+        Files.createDirectories(folder.resolve(Init.disk(node)));
+        return folder;
+    }
+
+    private NodeProcess(Program program, String node, Path folder, Path directory, Path log)
+            throws IOException {
+        this.log = log;
+        Files.createDirectories(log.getParent());
+        this.process =
+                ProcessGuard.LAB.start(
+                        new ProcessBuilder(program.launched())
+                                .directory(directory.toFile())
+                                .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile())),
+                        node,
+                        folder);
+        this.input = new BufferedOutputStream(process.getOutputStream(), 64 << 10);
+        this.output = new MessageReader(process.getInputStream());
+    }
+
+    /** Starts a client program for a node. It runs in the lab's working directory. */
+    static NodeProcess client(Program program, String node, Path folder) throws IOException {
+        return new NodeProcess(
+                program, node, folder, Path.of("").toAbsolutePath(), clientLog(folder, node));
+    }
+
+    /** Returns the file with everything that the clients of a node print on standard error. */
+    static Path clientLog(Path folder, String node) {
+        return folder.resolve(node + ".log");
+    }
+
+    /** Returns the file with everything that the processes of a node print on standard error. */
+    public static Path log(Path folder, String node) {
+        return folder.resolve("nodes/" + node + "/node.log");
+    }
+
+    public long pid() {
+        return process.pid();
+    }
+
+    public ProcessStates.Count states() {
+        return ProcessStates.of(process.toHandle());
+    }
+
+    public boolean isAlive() {
+        return process.isAlive();
+    }
+
+    /** Writes a line. It may stay in a buffer until {@link #flush}. */
+    public void write(String line) throws IOException {
+        input.write(line.getBytes(StandardCharsets.UTF_8));
+        input.write('\n');
+    }
+
+    public void flush() throws IOException {
+        input.flush();
+    }
+
+    public boolean signal(Signal signal) {
+        return Signals.sendToGroup(process.pid(), signal);
+    }
+
+    /** Kills the process and its group, and waits up to 5 s for the process to end. */
+    public void kill() {
+        // This is harmless if the process has just ended.
+        signal(Signal.KILL);
+        waitFor(KILL_MILLIS);
+    }
+
+    /** Returns whether the process ended in time. */
+    public boolean waitFor(long millis) {
+        try {
+            return process.waitFor(millis, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return !process.isAlive();
+        }
+    }
+
+    /**
+     * Describes an unexpected end of the process: its exit status and the log line that names the
+     * cause.
+     */
+    public String epitaph() {
+        boolean over = waitFor(1_000);
+        String how =
+                !over
+                        ? "closed its output"
+                        : process.exitValue() > 128
+                                ? "was ended by signal " + (process.exitValue() - 128)
+                                : "ended by itself with exit status " + process.exitValue();
+        String words = lastWords();
+        return words.isEmpty() ? how + ", with no output on stderr" : how + ": " + words;
+    }
+
+    /**
+     * Returns the log line that names the cause of a crash. A stack trace may follow that line, so
+     * this method looks for typical crash messages. If there is none, it returns the last line.
+     */
+    public static String cause(List<String> lines) {
+        Traces.Trace last = Traces.last(String.join("\n", lines));
+        // An exception that ended only a thread cannot have ended the process.
+        return last == null || last.reach() == Traces.Reach.THREAD ? lines.getLast() : last.words();
+    }
+
+    private String lastWords() {
+        List<String> lines =
+                tail(log, 0, log.toFile().length())
+                        .lines()
+                        .filter(line -> !line.isBlank())
+                        .toList();
+        return lines.isEmpty() ? "" : Excerpt.of(cause(lines));
+    }
+
+    /**
+     * Returns the text between two offsets of a log, or "" on errors. Longer text is cut to its
+     * last 64 KiB.
+     */
+    public static String tail(Path log, long from, long to) {
+        long start = Math.max(from, to - LOG_TAIL_BYTES);
+        try (InputStream in = Files.newInputStream(log)) {
+            in.skipNBytes(start);
+            return new String(in.readNBytes((int) (to - start)), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            return "";
+        }
+    }
+}

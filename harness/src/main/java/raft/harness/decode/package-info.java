@@ -1,9 +1,0 @@
-/**
- * Turns the bytes that nodes send to each other into messages, whatever their encoding. It knows
- * nothing about Raft, and never runs code from the data. Start reading at {@link
- * raft.harness.decode.Decoders}.
- */
-@NullMarked
-package raft.harness.decode;
-
-import org.jspecify.annotations.NullMarked;

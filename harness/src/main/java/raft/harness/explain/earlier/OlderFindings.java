@@ -1,0 +1,33 @@
+package raft.harness.explain.earlier;
+
+import raft.harness.support.files.ShellWords;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Converts the failures of a search that has no findings.jsonl. */
+public final class OlderFindings {
+    private OlderFindings() {}
+
+    /**
+     * Returns the failures in real time as lines of findings.jsonl. Each names its run as the last
+     * argument of the command that explains it.
+     */
+    public static List<JsonNode> ofFailures(List<JsonNode> failures) {
+        List<JsonNode> findings = new ArrayList<>();
+        for (JsonNode failure : failures) {
+            String explain = failure.path("explain").asString("");
+            if (failure.path("simulation").asString("").equals("none")
+                    && !explain.isBlank()
+                    && failure instanceof ObjectNode line) {
+                findings.add(
+                        line.put("run", ShellWords.split(explain).getLast())
+                                .put("words", line.path("what").asString("")));
+            }
+        }
+        return findings;
+    }
+}

@@ -1,0 +1,287 @@
+package raft.harness.explain.report;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.checker.Budget;
+import raft.checker.WrongAnswer;
+import raft.checker.WrongAnswers;
+import raft.checker.history.HistoryEvent;
+import raft.checker.history.HistoryHeader;
+import raft.checker.history.HistoryIndex;
+import raft.checker.model.Models;
+import raft.harness.cluster.MessageProgress;
+import raft.harness.cluster.ThreadDumps;
+import raft.harness.explain.why.Change;
+import raft.harness.explain.why.Diagnosis;
+import raft.harness.explain.why.Facts;
+import raft.harness.explain.why.Failure;
+import raft.harness.explain.why.Inquiry;
+import raft.harness.explain.why.Project;
+import raft.harness.explain.why.Role;
+import raft.harness.explain.why.Sent;
+import raft.harness.faults.ActiveFault;
+import raft.harness.faults.FaultKind;
+import raft.harness.judge.Rule;
+import raft.harness.judge.Rules;
+import raft.harness.real.mit.MitSolution;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/**
+ * A failed run with its diagnosis. This class reads the run's files for the {@link Inquiry}.
+ *
+ * @param failures what the judges found; the one that the diagnosis starts from comes first
+ * @param example the operations that show a wrong answer, or null
+ */
+public record Explained(
+        Diagnosis diagnosis, List<Failure> failures, @Nullable Counterexample example) {
+    /** About what an event or a message takes in memory, with all that is derived from it. */
+    private static final long ITEM_BYTES = 2_000;
+
+    /**
+     * Explains a run as it was judged. Returns null if it has no failure or no readable history.
+     */
+    public static @Nullable Explained of(Path runFolder) {
+        SavedRun run = new SavedRun(runFolder);
+        try (HistoryIndex history = HistoryIndex.open(run.history())) {
+            return of(run, history, history.header(), Counterexample.of(run, history));
+        } catch (IOException e) {
+            return null;
+        }
+    }
+
+    /**
+     * Returns null if the run has no failure.
+     *
+     * @param header names the model by which the history was judged
+     * @param example what the checker found, or null
+     */
+    public static @Nullable Explained of(
+            SavedRun run,
+            HistoryIndex history,
+            HistoryHeader header,
+            @Nullable Counterexample example) {
+        List<Failure> failures = failures(run, history, example);
+        if (failures.isEmpty()) {
+            return null;
+        }
+        Inquiry inquiry = new Inquiry(facts(run, history, header, example, failures));
+        Failure first = inquiry.failure();
+        List<Failure> ordered = new ArrayList<>(List.of(first));
+        failures.stream()
+                .filter(one -> !one.equals(first) && !one.rule().equals(Rules.NONE))
+                .forEach(ordered::add);
+        boolean isOther =
+                example != null
+                        && !inquiry.events().isEmpty()
+                        && first.toNanos() != example.toNanos();
+        return new Explained(
+                inquiry.diagnosis(),
+                ordered,
+                example != null && isOther
+                        ? example.instead(first, inquiry.events(), history)
+                        : example);
+    }
+
+    /** Returns the checker's proof in words, or "" if the diagnosis has said as much. */
+    public String proof() {
+        return example == null
+                        || !diagnosis.words().equals(example.headline())
+                        || !List.of(Diagnosis.Kind.WRONG_ANSWER, Diagnosis.Kind.APPLIED_TWICE)
+                                .contains(diagnosis.kind())
+                ? ""
+                : example.summary().substring(example.headline().length()).strip();
+    }
+
+    /** Returns the first finding of each rule that the diagnosis only counts, one sentence each. */
+    public List<String> otherFindings() {
+        Set<Rule> told = new HashSet<>(Set.of(failures.getFirst().rule()));
+        Diagnosis.WrongStep step = diagnosis.step();
+        return failures.stream()
+                .filter(
+                        one ->
+                                told.add(one.rule())
+                                        && (step == null || !step.words().equals(one.claim())))
+                .map(Failure::claim)
+                .toList();
+    }
+
+    /** Returns what the judges of a run have found. */
+    public static List<Failure> failures(
+            SavedRun run, HistoryIndex history, @Nullable Counterexample example) {
+        List<Failure> found = new ArrayList<>();
+        // A broken rule without a recorded time is placed at the end of the history.
+        long endNanos = history.size() == 0 ? 0 : history.timeNanos(history.size() - 1);
+        if (example != null) {
+            found.add(
+                    new Failure(
+                            Rules.NONE,
+                            example.headline(),
+                            example.node(),
+                            example.fromNanos(),
+                            example.toNanos(),
+                            List.of()));
+        }
+        for (Results.BrokenRule broken : run.results().brokenRules()) {
+            Rule rule = Rules.named(broken.rule());
+            long nanos = broken.millis() == -1 ? endNanos : broken.millis() * 1_000_000;
+            found.add(
+                    new Failure(
+                            rule,
+                            broken.finding(),
+                            broken.nodes().isEmpty() ? "" : broken.nodes().getFirst(),
+                            rule.equals(Rules.AVAILABILITY) ? 0 : nanos,
+                            nanos,
+                            broken.proof()));
+        }
+        return found;
+    }
+
+    /** Reads all that a run has recorded. */
+    public static Facts facts(
+            SavedRun run,
+            HistoryIndex history,
+            HistoryHeader header,
+            @Nullable Counterexample example,
+            List<Failure> failures) {
+        int countMax =
+                (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / ITEM_BYTES);
+        List<HistoryEvent> events =
+                history.size() > countMax
+                        ? List.of()
+                        : IntStream.range(0, history.size()).mapToObj(history::event).toList();
+        long failureMicros = failures.stream().mapToLong(Failure::toNanos).min().orElse(0) / 1000;
+        List<NodeLane> lanes =
+                NodeLane.read(run.folder(), failureMicros, Integer.MAX_VALUE, _ -> {});
+        SortedMap<String, List<Role>> roles = new TreeMap<>();
+        header.nodes().forEach(node -> roles.put(node, List.of()));
+        Map<String, List<Change>> changes = new TreeMap<>();
+        Map<String, List<Long>> starts = new TreeMap<>();
+        for (NodeLane lane : lanes) {
+            roles.put(lane.id(), lane.roles());
+            starts.put(lane.id(), lane.startNanos());
+            if (lane.changes().items().stream().anyMatch(change -> change.topic().equals("log"))) {
+                changes.put(lane.id(), List.copyOf(lane.changes().items()));
+            }
+        }
+        NearFailure<Sent> messages =
+                NodeMessages.read(
+                        run.folder(),
+                        List.copyOf(roles.keySet()),
+                        history,
+                        new NearFailure<>(failureMicros, countMax),
+                        _ -> {});
+        List<Sent> sent = List.copyOf(messages.items());
+        boolean isProgram = run.parameters().cluster().equals("bin");
+        // Logs that a client has sampled are late and have gaps.
+        boolean prefersMessages =
+                !isProgram
+                        && sent.stream()
+                                .anyMatch(
+                                        one -> one.gist() != null && !one.gist().terms().isEmpty());
+        long lastNanos = sent.isEmpty() ? 0 : sent.getLast().nanos();
+        return new Facts(
+                failures,
+                events,
+                example == null ? List.of() : wrongAnswers(events, header),
+                example == null ? null : example.wrongAnswer(),
+                run.faults(history),
+                withoutLeader(run),
+                roles,
+                sent,
+                prefersMessages ? Map.of() : changes,
+                starts,
+                lanes.stream()
+                        .flatMap(
+                                lane ->
+                                        lane.logs().stream()
+                                                .map(
+                                                        line ->
+                                                                new Facts.Printed(
+                                                                        line.micros() * 1000,
+                                                                        lane.id(),
+                                                                        line.text())))
+                        .toList(),
+                lanes.stream().flatMap(lane -> lane.exceptions().stream()).toList(),
+                ThreadDumps.read(run.folder(), roles.keySet()),
+                new Facts.Coverage(
+                        !messages.startsLate() && lastNanos > failureMicros * 1000 - 1_000_000_000,
+                        isProgram && !changes.isEmpty() && run.results().messages() == null,
+                        !lanes.isEmpty(),
+                        roles.keySet().stream()
+                                .anyMatch(
+                                        node ->
+                                                NodeOutput.file(run.folder(), node)
+                                                                .toFile()
+                                                                .length()
+                                                        > 0),
+                        messages.endsEarly()
+                                || run.folder().resolve(NodeMessages.FILE).toFile().length()
+                                        > MessageProgress.RECORDED_CHARS_MAX),
+                project(run.parameters().source()));
+    }
+
+    private static List<WrongAnswer> wrongAnswers(List<HistoryEvent> events, HistoryHeader header) {
+        try {
+            return WrongAnswers.of(
+                    events,
+                    Models.startingWith(Models.named(header.model()), header.initial()),
+                    Budget.DEFAULT);
+        } catch (IllegalArgumentException e) {
+            return List.of(); // The model is the user's own, or the history is damaged.
+        }
+    }
+
+    /** Returns null unless the nodes are a program of the user. */
+    static @Nullable Project project(Parameters.@Nullable Source source) {
+        if (source == null) {
+            return null;
+        }
+        List<String> arguments = source.arguments();
+        Path folder = Path.of(source.folder().replace("\0", ""));
+        if (arguments.contains("--bin")) {
+            return Project.ofProgram(folder, value(arguments, "--bin"));
+        }
+        if (!arguments.contains("--run") && !arguments.contains("--compose")) {
+            return null;
+        }
+        Path work = folder.resolve(value(arguments, "--workdir"));
+        String command = value(arguments, "--run");
+        try {
+            MitSolution solution = MitSolution.namedIn(command, work);
+            return solution == null
+                    ? Project.of(work, command, value(arguments, "--client"))
+                    : Project.ofFiles(work, solution.files());
+        } catch (IOException e) {
+            return Project.ofFiles(work, List.of()); // The source is gone.
+        }
+    }
+
+    private static String value(List<String> arguments, String option) {
+        int at = arguments.indexOf(option);
+        return at < 0 || at + 1 == arguments.size() ? "" : arguments.get(at + 1).replace("\0", "");
+    }
+
+    /** Returns the faults that were meant for the leader, but began while no leader was known. */
+    private static Set<String> withoutLeader(SavedRun run) {
+        Set<String> names = new HashSet<>();
+        for (Results.FaultResult fault : run.results().faults()) {
+            String kind = fault.kind();
+            boolean forLeader =
+                    FaultKind.forLeader().stream().anyMatch(one -> one.label().equals(kind));
+            if (forLeader && fault.leaderBefore() == null) {
+                names.add(ActiveFault.name(kind, fault.id()));
+            }
+        }
+        return names;
+    }
+}

@@ -1,0 +1,91 @@
+package raft.harness.explain.report;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+
+/** Helpers for the HTML pages: escaping, verdict labels, resources and templates. */
+public final class Html {
+    private Html() {}
+
+    /** Escapes text for use as content or as a quoted attribute. */
+    public static String text(String text) {
+        StringBuilder out = new StringBuilder(text.length() + 16);
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            switch (c) {
+                case '<' -> out.append("&lt;");
+                case '>' -> out.append("&gt;");
+                case '&' -> out.append("&amp;");
+                case '"' -> out.append("&quot;");
+                case '\'' -> out.append("&#39;");
+                default -> out.append(c < ' ' && c != '\n' && c != '\t' ? '\ufffd' : c);
+            }
+        }
+        return out.toString();
+    }
+
+    /** Returns the name of a verdict that people see on a page. */
+    static String verdictName(String verdict) {
+        return switch (verdict) {
+            case "valid" -> "Valid";
+            case "violation" -> "Violation";
+            case "unknown" -> "Unknown";
+            case "insufficient-evidence" -> "Not enough evidence";
+            case "error" -> "Error";
+            case RunSummary.UNFINISHED -> "Unfinished";
+            case RunSummary.UNREADABLE -> "Unreadable";
+            default -> verdict;
+        };
+    }
+
+    /** Returns a verdict as a coloured label. */
+    public static String verdict(String verdict, boolean small) {
+        return "<span class=\"verdict "
+                + text(verdict)
+                + (small ? " s" : "")
+                + "\">"
+                + text(verdictName(verdict))
+                + "</span>";
+    }
+
+    /** Reads a resource file from this class's package. */
+    static String resource(String name) {
+        try (InputStream in = Html.class.getResourceAsStream(name)) {
+            if (in == null) {
+                throw new IllegalStateException("the resource " + name + " is missing");
+            }
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new IllegalStateException("the resource " + name + " cannot be read: " + e, e);
+        }
+    }
+
+    /**
+     * Replaces {@code {{NAME}}} placeholders. Inserted text is not searched for placeholders again.
+     */
+    static String fill(String template, java.util.Map<String, String> parts) {
+        StringBuilder out = new StringBuilder();
+        int at = 0;
+        while (true) {
+            int open = template.indexOf("{{", at);
+            int close = open < 0 ? -1 : template.indexOf("}}", open);
+            if (close < 0) {
+                return out.append(template, at, template.length()).toString();
+            }
+            String part = parts.get(template.substring(open + 2, close));
+            if (part == null) {
+                throw new IllegalStateException(
+                        "no value for " + template.substring(open, close + 2));
+            }
+            out.append(template, at, open).append(part);
+            at = close + 2;
+        }
+    }
+
+    /** Returns a command with a button that copies it. */
+    public static String command(String command) {
+        return "<div class=\"command\"><pre>%1$s</pre><button type=\"button\" class=\"noprint\" data-copy=\"%1$s\">Copy</button></div>"
+                .formatted(text(command));
+    }
+}

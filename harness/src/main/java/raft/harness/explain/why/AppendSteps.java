@@ -1,0 +1,257 @@
+package raft.harness.explain.why;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.cluster.Gist.Kind;
+import raft.harness.explain.why.Exchanges.Exchange;
+import raft.harness.explain.why.Logs.Event;
+import raft.harness.judge.Rules;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Looks for an append that one node should have handled otherwise. Its messages do not show whether
+ * it did, so only a later harm on that node makes the append a suspect.
+ */
+final class AppendSteps {
+    /** An exception is stamped at most this long after the message that caused it. */
+    private static final long CRASH_LAG_NANOS = 200_000_000;
+
+    private final Facts facts;
+    private final Exchanges messages;
+    private final Logs logs;
+    private final long untilNanos;
+
+    AppendSteps(Evidence evidence, long untilNanos) {
+        this.facts = evidence.facts();
+        this.messages = evidence.messages();
+        this.logs = evidence.logs();
+        this.untilNanos = untilNanos + 1_000_000;
+    }
+
+    /** Returns a step that may have left a node in the state in which it crashed, or null. */
+    @Nullable Step beforeCrash(String node) {
+        Step unchecked = isComplete(node) ? crashedAtMismatch(node) : null;
+        if (unchecked != null) {
+            return unchecked;
+        }
+        // A wrong commit index gives wrong answers, but no crash.
+        Step append = ofFollower(node);
+        Step follower = append != null && append.rule().equals(Rules.LOG_MATCHING) ? append : null;
+        Role role = facts.role(node, untilNanos - 2_000_000);
+        if (follower != null || role == null || !role.isLeader()) {
+            return follower;
+        }
+        Sent late =
+                messages.lastReceived(
+                        node,
+                        untilNanos,
+                        sent ->
+                                sent.is(Kind.APPEND_ANSWER)
+                                        && sent.isYes()
+                                        && sent.term() > 0
+                                        && sent.term() < role.term()
+                                        && sent.arrivedNanos() > role.micros() * 1000);
+        if (late == null) {
+            return null;
+        }
+        String words =
+                "%s led term %d when it got a success of term %d, which says nothing about its present log."
+                        .formatted(node, role.term(), late.term());
+        return Step.likely(
+                        node,
+                        late.arrivedNanos(),
+                        Rules.COMMITTED_ON_MAJORITY,
+                        words,
+                        Concern.APPEND_ANSWER)
+                .shownBy(List.of(late));
+    }
+
+    private @Nullable Step crashedAtMismatch(String node) {
+        Map<Entry, Long> arrivals = arrivals(node);
+        List<Sent> unanswered =
+                messages.stream()
+                        .filter(sent -> sent.to().equals(node) && sent.is(Kind.APPEND))
+                        .filter(
+                                sent ->
+                                        sent.arrivedNanos() > untilNanos - CRASH_LAG_NANOS
+                                                && sent.arrivedNanos() < untilNanos)
+                        .filter(
+                                sent ->
+                                        messages.stream()
+                                                .noneMatch(
+                                                        answer ->
+                                                                sent.equals(
+                                                                        messages.requestOf(
+                                                                                answer))))
+                        .toList();
+        for (Sent append : unanswered.reversed()) {
+            Entry unknown = unknownPrevious(append, append.arrivedNanos(), arrivals);
+            if (unknown != null) {
+                String words =
+                        "%s got an append behind %s, which had not reached it, and crashed instead of rejecting it."
+                                .formatted(node, unknown);
+                return Step.likely(
+                                node,
+                                append.arrivedNanos(),
+                                Rules.LOG_MATCHING,
+                                words,
+                                Concern.MATCH_CHECK)
+                        .shownBy(List.of(append));
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Returns the last append that may have made a node commit a wrong entry in its present life,
+     * or null.
+     */
+    @Nullable Step ofFollower(String node) {
+        return isComplete(node) ? suspect(node, arrivals(node), Long.MIN_VALUE) : null;
+    }
+
+    /**
+     * As {@link #ofFollower}, but only for a recent commit index. A snapshot does not hide that.
+     */
+    @Nullable Step uncheckedCommit(String node) {
+        return suspect(node, null, untilNanos - RuleSteps.DELIVERY_LAG_NANOS);
+    }
+
+    /**
+     * @param arrivals null if they are not complete
+     */
+    private @Nullable Step suspect(
+            String node, @Nullable Map<Entry, Long> arrivals, long sinceNanos) {
+        List<Event> own = logs.events().filter(event -> event.node().equals(node)).toList();
+        NavigableMap<Long, Long> log = new TreeMap<>();
+        Set<Entry> checked = new HashSet<>();
+        Step suspect = null;
+        int next = 0;
+        for (Exchange exchange : messages.accepted()) {
+            Sent answer = exchange.answer();
+            if (!answer.from().equals(node)
+                    || answer.nanos() >= untilNanos
+                    || answer.nanos() < sinceNanos
+                    || !answer.isSure()) {
+                continue;
+            }
+            for (; next < own.size() && own.get(next).nanos() <= answer.nanos(); next++) {
+                own.get(next).applyTo(log);
+            }
+            Step step = arrivals == null ? null : mismatch(exchange, arrivals);
+            step = step != null ? step : beyond(exchange, log, checked);
+            if (step != null
+                    && (suspect == null || !Objects.equals(suspect.entry(), step.entry()))
+                    && !facts.restarted(node, answer.nanos(), untilNanos)) {
+                suspect =
+                        suspect != null && suspect.rule().equals(Rules.LOG_MATCHING)
+                                ? suspect
+                                : step;
+            }
+        }
+        return suspect;
+    }
+
+    /** Returns whether the recorded appends show all entries that have reached a node. */
+    private boolean isComplete(String node) {
+        return facts.coverage().hasAllMessages()
+                && messages.lastReceived(node, untilNanos, sent -> sent.is(Kind.SNAPSHOT)) == null;
+    }
+
+    /** Returns when each entry first reached a node. */
+    private Map<Entry, Long> arrivals(String node) {
+        Map<Entry, Long> arrivals = new HashMap<>();
+        messages.stream()
+                .filter(sent -> sent.to().equals(node))
+                .forEach(
+                        sent ->
+                                sent.entries()
+                                        .forEach(
+                                                entry ->
+                                                        arrivals.merge(
+                                                                entry,
+                                                                sent.arrivedNanos(),
+                                                                Math::min)));
+        return arrivals;
+    }
+
+    /** Returns the previous entry of an append, if its receiver cannot have it at a moment. */
+    private @Nullable Entry unknownPrevious(Sent append, long nanos, Map<Entry, Long> arrivals) {
+        String node = append.to();
+        Entry previous = append.named();
+        boolean mayHaveIt =
+                previous == null
+                        || !append.isSure()
+                        || !logs.wasSent(previous)
+                        || arrivals.getOrDefault(previous, Sent.LOST) <= nanos
+                        || messages.stream()
+                                .filter(
+                                        sent ->
+                                                sent.is(Kind.APPEND)
+                                                        && sent.term() == previous.term())
+                                .findFirst()
+                                .map(sent -> sent.from().equals(node))
+                                .orElse(true);
+        return mayHaveIt ? null : previous;
+    }
+
+    /** The node accepts an append although it cannot have the previous entry. */
+    private @Nullable Step mismatch(Exchange exchange, Map<Entry, Long> arrivals) {
+        String node = exchange.answer().from();
+        Entry previous = unknownPrevious(exchange.request(), exchange.answer().nanos(), arrivals);
+        if (previous == null) {
+            return null;
+        }
+        String words =
+                "%s accepted an append behind %s, which had never reached it."
+                        .formatted(node, previous);
+        return Step.likely(
+                        node,
+                        exchange.answer().nanos(),
+                        Rules.LOG_MATCHING,
+                        words,
+                        Concern.MATCH_CHECK)
+                .shownBy(exchange.both())
+                .about(previous);
+    }
+
+    /**
+     * The append's commit index covers a wrong entry of the node, which the append does not reach.
+     */
+    private @Nullable Step beyond(
+            Exchange exchange, NavigableMap<Long, Long> log, Set<Entry> checked) {
+        Sent append = exchange.request();
+        var after = log.higherEntry(append.end());
+        if (append.end() == Sent.NONE || after == null || after.getKey() > append.commit()) {
+            return null;
+        }
+        for (var place : log.subMap(append.end(), false, append.commit(), true).entrySet()) {
+            Entry entry = new Entry(place.getKey(), place.getValue());
+            if (!logs.isCommitted(entry)
+                    && checked.add(entry)
+                    && logs.rivals(entry).anyMatch(logs::isCommitted)) {
+                String node = exchange.answer().from();
+                String words =
+                        "%s held %s, which was never committed. An append told it the commit index %d, but confirmed its log only up to index %d."
+                                .formatted(node, entry, append.commit(), append.end());
+                return Step.likely(
+                                node,
+                                exchange.answer().nanos(),
+                                Rules.COMMIT_INDEX,
+                                words,
+                                Concern.FOLLOWER_COMMIT)
+                        .shownBy(exchange.both())
+                        .about(entry);
+            }
+        }
+        return null;
+    }
+}

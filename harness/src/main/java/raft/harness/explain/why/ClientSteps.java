@@ -1,0 +1,320 @@
+package raft.harness.explain.why;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.checker.WrongAnswer;
+import raft.checker.WrongAnswer.Call;
+import raft.harness.cluster.Gist.Kind;
+import raft.harness.explain.why.Logs.Deed;
+import raft.harness.judge.Rules;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Goes from a client's wrong answer to the step behind it, if no judge has found a broken rule. */
+final class ClientSteps {
+    private final Evidence evidence;
+    private final Facts facts;
+    private final Logs logs;
+    private final Writes writes;
+
+    /** The operation with the wrong answer. */
+    private final Call answer;
+
+    private final String node;
+    private final long nanos;
+
+    /** Null if the history does not show which write the answer lacks. */
+    private final @Nullable WrongAnswer wrong;
+
+    ClientSteps(Evidence evidence, Call answer, @Nullable WrongAnswer wrong) {
+        this.evidence = evidence;
+        this.facts = evidence.facts();
+        this.logs = evidence.logs();
+        this.writes = evidence.writes();
+        this.answer = answer;
+        this.node = answer.node();
+        this.nanos = answer.end().timeNanos();
+        this.wrong = wrong;
+    }
+
+    /** Tries the suspects in the order of how much the facts prove. Returns null if none fits. */
+    @Nullable Step find() {
+
+        return suspects().map(Supplier::get).filter(Objects::nonNull).findFirst().orElse(null);
+    }
+
+    private Stream<Supplier<@Nullable Step>> suspects() {
+        Call write = write();
+        Membership members =
+                new Membership(
+                        evidence,
+                        (write == null ? answer : write).invocation().timeNanos(),
+                        (write == null ? answer : write).end().timeNanos());
+        if (members.isChanging() && wrong != null && wrong.kind() == WrongAnswer.Kind.LOST_WRITE) {
+            // The other suspects count majorities, which are unknown while the members change.
+            return Stream.of(this::writeAtSnapshot, members::overlappingChanges);
+        }
+        ReadSteps reads = new ReadSteps(evidence, answer, wrong, entry());
+        return Stream.of(
+                this::refusedWrite,
+                this::uncommittedWrite,
+                this::writeAtSnapshot,
+                this::repeatedWrite,
+                new LogSteps(evidence, nanos)::find,
+                this::isolatedWrite,
+                this::forgottenWrite,
+                () -> answeredAtSnapshot(answer, "answered the " + answer.invocation().f()),
+                this::answeredAfterDeposition,
+                reads::readOfSoleVoter,
+                reads::unconfirmedRead,
+                reads::readBeforeReplay,
+                this::earlyAcknowledgement,
+                () -> new AppendSteps(evidence, nanos).ofFollower(node),
+                reads::unappliedWrite,
+                reads::localAnswer);
+    }
+
+    private @Nullable Step writeAtSnapshot() {
+        Call write = write();
+        return write != null
+                        && wrong != null
+                        && write.isAcknowledged()
+                        && wrong.kind() == WrongAnswer.Kind.LOST_WRITE
+                ? answeredAtSnapshot(write, "acknowledged " + Writes.words(write))
+                : null;
+    }
+
+    /** A request was waiting when a snapshot came, and got its answer right away. */
+    private @Nullable Step answeredAtSnapshot(Call call, String deed) {
+        long at = call.end().timeNanos();
+        Sent snapshot =
+                evidence.messages().lastReceived(call.node(), at, sent -> sent.is(Kind.SNAPSHOT));
+        if (snapshot == null
+                || snapshot.arrivedNanos() < call.invocation().timeNanos()
+                || at - snapshot.arrivedNanos() > RuleSteps.DELIVERY_LAG_NANOS) {
+            return null;
+        }
+        String words =
+                "%s %s just after it got a snapshot of %s, or a part of one. That message says nothing about the entries that %1$s had before."
+                        .formatted(call.node(), deed, snapshot.from());
+        return Step.likely(
+                        call.node(),
+                        at,
+                        Rules.COMMIT_INDEX,
+                        words,
+                        Concern.FOLLOWER_COMMIT,
+                        Concern.INSTALL_SNAPSHOT)
+                .shownBy(List.of(snapshot));
+    }
+
+    private @Nullable Call write() {
+        return wrong == null ? null : wrong.write();
+    }
+
+    private @Nullable Entry entry() {
+        Call write = write();
+        List<Entry> entries = write == null ? List.of() : writes.entriesOf(write.invocation());
+        return entries.isEmpty() ? null : entries.getFirst();
+    }
+
+    private @Nullable Step refusedWrite() {
+        Call write = write();
+        if (wrong == null
+                || write == null
+                || wrong.kind() != WrongAnswer.Kind.FAILED_WRITE
+                || write.node().isEmpty()) {
+            return null;
+        }
+        // A cas that fails its comparison was not refused: its entry is in the log.
+        if (write.end().refusedCas() && answer.isRead()) {
+            String dirty =
+                    "%s returned the new value of %s, whose comparison failed. Either the read saw an entry that was not applied, or the answer to the cas was wrong."
+                            .formatted(node, Writes.words(write));
+            return Step.likely(node, nanos, Rules.ANSWERS, dirty, Concern.READ, Concern.APPLY)
+                    .about(entry());
+        }
+        String error = write.end().error();
+        String words =
+                "The client recorded that %s refused %s%s."
+                        .formatted(
+                                write.node(),
+                                Writes.words(write),
+                                error == null ? "" : " (" + Words.harmless(error) + ")");
+        return Step.likely(
+                        write.node(),
+                        write.end().timeNanos(),
+                        Rules.REFUSED_MEANS_NEVER,
+                        words,
+                        Concern.REFUSE_CLIENT,
+                        Concern.ANSWER_CLIENT)
+                .proven()
+                .about(entry());
+    }
+
+    /** Returns the first write on the key that was acknowledged, but never got into the log. */
+    private @Nullable Step uncommittedWrite() {
+        for (Call write : writes.acknowledged()) {
+            if (write.end().timeNanos() > nanos
+                    || !write.invocation().key().equals(answer.invocation().key())) {
+                continue;
+            }
+            String fate = evidence.uncommitted(write);
+            if (!fate.isEmpty()) {
+                Step snapshot = answeredAtSnapshot(write, "acknowledged " + Writes.words(write));
+                if (snapshot != null) {
+                    return snapshot;
+                }
+                // A deposed leader that accepts an unchecked append commits its own entries.
+                Step append =
+                        new AppendSteps(evidence, write.end().timeNanos()).ofFollower(write.node());
+                if (append != null && append.rule().equals(Rules.LOG_MATCHING)) {
+                    return append;
+                }
+                List<Entry> entries = writes.entriesOf(write.invocation());
+                return acknowledged(write, fate)
+                        .about(entries.isEmpty() ? null : entries.getFirst());
+            }
+        }
+        return null;
+    }
+
+    private Step acknowledged(Call write, String although) {
+        String words =
+                "%s acknowledged %s, but %s."
+                        .formatted(write.node(), Writes.words(write), although);
+        boolean hasCommitted =
+                writes.entriesOf(write.invocation()).stream()
+                        .anyMatch(
+                                entry ->
+                                        logs.first(
+                                                        entry,
+                                                        event ->
+                                                                event.deed() == Deed.COMMITS
+                                                                        && event.node()
+                                                                                .equals(
+                                                                                        write
+                                                                                                .node())
+                                                                        && event.nanos()
+                                                                                < write.end()
+                                                                                                .timeNanos()
+                                                                                        + 1_000_000_000)
+                                                != null);
+        long at = write.end().timeNanos();
+        return hasCommitted
+                ? Step.likely(
+                        write.node(),
+                        at,
+                        Rules.COMMITTED_ON_MAJORITY,
+                        words,
+                        Concern.COMMIT,
+                        Concern.APPEND_ANSWER)
+                : Step.likely(
+                        write.node(),
+                        at,
+                        Rules.ANSWERS_AFTER_COMMIT,
+                        words,
+                        Concern.ANSWER_CLIENT,
+                        Concern.COMMIT);
+    }
+
+    private @Nullable Step repeatedWrite() {
+        Entry second = wrong == null ? null : evidence.cameBack(wrong);
+        if (second == null) {
+            return null;
+        }
+        String words =
+                "The log has that write a second time, as %s, and %s applied it."
+                        .formatted(second, node);
+        return Step.likely(node, nanos, Rules.ONCE, words, Concern.APPLY).about(second);
+    }
+
+    private @Nullable Step isolatedWrite() {
+        Call write = write();
+        return write != null && evidence.wasIsolated(write)
+                ? acknowledged(write, "could not reach a majority").about(entry())
+                : null;
+    }
+
+    /** A leader lacks a write that was acknowledged, but not yet committed. */
+    private @Nullable Step earlyAcknowledgement() {
+        Call write = write();
+        Entry entry = entry();
+        Role role = facts.role(node, nanos);
+        if (write == null
+                || entry == null
+                || !write.isAcknowledged()
+                || role == null
+                || !role.isLeader()
+                || logs.has(node, entry, nanos)) {
+            return null;
+        }
+        return logs.first(entry, event -> event.deed() == Deed.COMMITS && event.nanos() <= nanos)
+                        == null
+                ? acknowledged(write, "no node had called it committed").about(entry)
+                : null;
+    }
+
+    private @Nullable Step forgottenWrite() {
+        Call write = write();
+        if (wrong == null || write == null || wrong.kind() != WrongAnswer.Kind.LOST_WRITE) {
+            return null;
+        }
+        FaultSpan ending = evidence.wipedOut(write, answer);
+        Entry entry = entry();
+        if (ending == null || (entry != null && logs.has(node, entry, nanos))) {
+            return null;
+        }
+        Concern first = ending.isPowerLoss() ? Concern.UNSYNCED : Concern.LOAD;
+        return Step.likely(
+                        node,
+                        nanos,
+                        Rules.PERSISTENT_STATE,
+                        node
+                                + " lacked the write after a restart."
+                                + (evidence.restartBeforeReplay(write, answer) == null
+                                        ? ""
+                                        : " Either it has lost the write, or it read before it had"
+                                                + " applied its log."),
+                        first,
+                        Concern.SAVE,
+                        Concern.FRESH_STATE)
+                .about(entry)
+                .after(ending);
+    }
+
+    /** A request that waited for its entry got the result of the entry that replaced it. */
+    private @Nullable Step answeredAfterDeposition() {
+        long began = answer.invocation().timeNanos();
+        Role then = facts.role(node, began);
+        if (then == null || !then.isLeader() || then.sampled()) {
+            return null;
+        }
+        Exchanges.Exchange accepted =
+                evidence.messages().accepted().stream()
+                        .filter(
+                                one ->
+                                        one.answer().from().equals(node)
+                                                && one.request().term() > then.term())
+                        .filter(
+                                one ->
+                                        one.request().arrivedNanos() > began
+                                                && one.request().arrivedNanos() <= nanos)
+                        .reduce((_, last) -> last)
+                        .orElse(null);
+        if (accepted == null) {
+            return null;
+        }
+        String words =
+                "%s took the request as the leader of term %d, and answered it after an append of %s, the leader of term %d."
+                        .formatted(
+                                node,
+                                then.term(),
+                                accepted.request().from(),
+                                accepted.request().term());
+        return Step.likely(node, nanos, Rules.ANSWERS_AFTER_COMMIT, words, Concern.ANSWER_CLIENT)
+                .shownBy(List.of(accepted.request()));
+    }
+}

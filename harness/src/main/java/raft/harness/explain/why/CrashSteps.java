@@ -1,0 +1,101 @@
+package raft.harness.explain.why;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.cluster.Gist.Kind;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Finds the last step of a node that crashed, or an earlier one that may have caused the crash. */
+final class CrashSteps {
+    private static final Pattern BAD_INDEX =
+            Pattern.compile("(?i)out ?of ?(?:range|bounds)|IndexError");
+
+    private final Evidence evidence;
+    private final Exchanges messages;
+    private final Failure crash;
+    private final String node;
+    private final Facts.@Nullable Thrown exception;
+    private final long nanos;
+
+    CrashSteps(Evidence evidence, Failure crash) {
+        this.evidence = evidence;
+        this.messages = evidence.messages();
+        this.crash = crash;
+        this.node = crash.node();
+        this.exception = fatalException(evidence.facts(), crash);
+        this.nanos = exception == null ? crash.toNanos() : exception.nanos();
+    }
+
+    /** The lab notices the end of a process later than its exception, and perhaps not the first. */
+    private static Facts.@Nullable Thrown fatalException(Facts facts, Failure crash) {
+        List<Facts.Thrown> thrown =
+                facts.exceptions().stream()
+                        .filter(one -> one.node().equals(crash.node()) && one.isUncaught())
+                        .filter(one -> one.nanos() != Facts.Thrown.UNKNOWN_TIME)
+                        .filter(one -> one.nanos() < crash.toNanos() + Inquiry.JUDGES_LAG_NANOS)
+                        .toList();
+        return thrown.stream()
+                .filter(one -> one.words().equals(thrown.getLast().words()))
+                .findFirst()
+                .orElse(null);
+    }
+
+    Step find() {
+        long workedNanos = evidence.lastWorkNanos(node, nanos);
+        FaultSpan ending = evidence.facts().ending(node, workedNanos, nanos);
+        Step hidden = new AppendSteps(evidence, nanos).beforeCrash(node);
+        if (hidden != null) {
+            return hidden;
+        }
+        // A node that has sent nothing since its restart has not handled a message either.
+        boolean isStarting =
+                ending != null
+                        && messages.lastSent(
+                                        node, nanos, sent -> sent.nanos() > ending.healAskedNanos())
+                                == null;
+        Sent last = isStarting ? null : messages.lastReceived(node, nanos, this::isRecent);
+        return Step.likely(
+                        node,
+                        nanos,
+                        crash.rule(),
+                        crash.claim(),
+                        indexSources().toArray(Concern[]::new))
+                .proven()
+                .shownBy(Stream.ofNullable(last).toList())
+                .after(ending);
+    }
+
+    private boolean isRecent(Sent sent) {
+        return sent.arrivedNanos() > nanos - Inquiry.JUDGES_LAG_NANOS;
+    }
+
+    /** A bad index is often set long before its use. Returns the code that has set indexes last. */
+    private List<Concern> indexSources() {
+        if (exception == null
+                || !BAD_INDEX.matcher(exception.words()).find()
+                || !messages.areUnderstood()) {
+            return List.of();
+        }
+        List<Concern> concerns = new ArrayList<>();
+        Sent accepted =
+                messages.lastSent(node, nanos, sent -> sent.is(Kind.APPEND_ANSWER) && sent.isYes());
+        if (evidence.facts().restarted(node, accepted == null ? 0 : accepted.nanos(), nanos)) {
+            concerns.add(Concern.LOAD);
+        }
+        if (messages.lastReceived(node, nanos, sent -> sent.is(Kind.SNAPSHOT) && isRecent(sent))
+                != null) {
+            concerns.add(Concern.INSTALL_SNAPSHOT);
+        }
+        Sent last = messages.lastSent(node, nanos, _ -> true);
+        if (last != null && (last.is(Kind.APPEND) || last.is(Kind.SNAPSHOT))) {
+            concerns.add(Concern.APPEND_ANSWER);
+        } else if (accepted != null) {
+            concerns.addAll(List.of(Concern.TRUNCATE, Concern.FOLLOWER_COMMIT));
+        }
+        return concerns;
+    }
+}

@@ -1,0 +1,286 @@
+package raft.harness.explain.why;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.checker.WrongAnswer.Call;
+import raft.checker.history.HistoryEvent;
+import raft.harness.explain.why.Diagnosis.Message;
+import raft.harness.explain.why.Diagnosis.Pointer;
+import raft.harness.judge.Rules;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Finds the symptom of a failed run and the step behind it, and puts the diagnosis together. */
+public final class Inquiry {
+    public static final String DURING_START = "This happened during the start, without any fault.";
+
+    private static final int RULES_NAMED = 2;
+    private static final int MESSAGES_AROUND = 8;
+
+    /** A judge may see a broken rule only in a message that follows the wrong answer. */
+    static final long JUDGES_LAG_NANOS = 1_000_000_000;
+
+    private final Facts facts;
+    private final Evidence evidence;
+    private final Symptom symptom;
+    private final Failure failure;
+    private final @Nullable Step step;
+    private final @Nullable Pointers pointers;
+
+    /**
+     * @param facts must have a failure
+     */
+    public Inquiry(Facts facts) {
+        this.facts = facts;
+        this.evidence = Evidence.of(facts);
+        this.symptom = Symptom.of(evidence);
+        this.failure = symptom.failure();
+
+        this.pointers =
+                facts.project() == null
+                        ? null
+                        : new Pointers(facts.project(), evidence.messages().names());
+        this.step = findStep();
+    }
+
+    /** Returns the failure that the diagnosis starts from. */
+    public Failure failure() {
+        return failure;
+    }
+
+    /** Returns the events that prove the wrong answer; none if only the checker knows them. */
+    public List<HistoryEvent> events() {
+        return symptom.wrong() == null ? List.of() : symptom.wrong().events();
+    }
+
+    private @Nullable Step findStep() {
+        Failure broken =
+                facts.failures().stream()
+                        .filter(one -> one.isOfRaft() && !one.node().isEmpty())
+                        .filter(one -> !one.isOfDelivery() || failure.isOfDelivery())
+                        .min(Comparator.comparingLong(Failure::toNanos))
+                        .orElse(null);
+        Call answer = symptom.answer();
+        if (broken == null || broken.toNanos() > failure.toNanos() + JUDGES_LAG_NANOS) {
+            Step step =
+                    answer != null && !answer.node().isEmpty()
+                            ? new ClientSteps(evidence, answer, symptom.wrong()).find()
+                            : failure.rule().isLiveness()
+                                    ? new StallSteps(evidence, failure.toNanos())
+                                            .find(this::stacksOf)
+                                    : failure.isOfProcess() ? beforeCrash() : null;
+            if (step != null || broken == null) {
+                return step;
+            }
+        }
+        Step earlier =
+                RuleSteps.mayBeConsequence(broken)
+                        ? new LogSteps(evidence, broken.toNanos()).find()
+                        : null;
+        earlier = earlier != null ? earlier : beforeWrongCommand(broken);
+        return earlier != null ? earlier : RuleSteps.of(evidence, broken);
+    }
+
+    /**
+     * Returns an append after which a follower may have applied an entry that was not committed.
+     */
+    private @Nullable Step beforeWrongCommand(Failure broken) {
+        return broken.rule().equals(Rules.STATE_MACHINE_SAFETY)
+                        && broken.proof().isEmpty()
+                        && !facts.coverage().reportsLog()
+                ? new AppendSteps(evidence, broken.toNanos()).uncheckedCommit(broken.node())
+                : null;
+    }
+
+    private @Nullable Step beforeCrash() {
+        return failure.node().isEmpty() || failure.rule().equals(Rules.LOG_LINE)
+                ? null
+                : new CrashSteps(evidence, failure).find();
+    }
+
+    /** Returns the explanation. */
+    public Diagnosis diagnosis() {
+        List<Exceptions.Found> exceptions = new Exceptions(evidence, failure, node()).all(pointers);
+        List<Diagnosis.Stack> stacks =
+                step != null && step.behaviour() == Diagnosis.Behaviour.SILENT
+                        ? stacksOf(step.node())
+                        : List.of();
+        Background background = new Background(evidence, failure, step);
+        boolean usesLibrary =
+                pointers != null
+                        && (!facts.messages().isEmpty()
+                                || !Leadership.upTo(facts.roles(), Long.MAX_VALUE).isEmpty())
+                        && !pointers.hasRaft();
+        long nanos = step == null ? failure.toNanos() : step.nanos();
+        Entry entry = entry();
+        List<Pointer> places =
+                pointers == null
+                        ? List.of()
+                        : new Leads(pointers, failure, step, usesLibrary).best(exceptions, stacks);
+        return new Diagnosis(
+                symptom.kind(),
+                symptom.words(),
+                (symptom.others() + " " + otherRules()).strip(),
+                step == null ? null : wrongStep(step),
+                background.words(),
+                entry == null
+                        ? null
+                        : EntryLife.of(evidence, entry, Math.max(nanos, failure.toNanos())),
+                messages(nanos),
+                failure.hasMoment() ? OwnWords.around(facts, involved(), nanos) : List.of(),
+                exceptions.stream().map(Exceptions.Found::trace).toList(),
+                stacks,
+                places,
+                Surroundings.of(facts, failure, background.ending()),
+                missing(places, usesLibrary));
+    }
+
+    /**
+     * Returns the node in question, or "". The finding of a stall names the nodes that were cut
+     * off.
+     */
+    private String node() {
+        return step != null
+                ? step.node()
+                : failure.rule().equals(Rules.LIVENESS) ? "" : failure.node();
+    }
+
+    private List<Diagnosis.Stack> stacksOf(String node) {
+        return pointers == null
+                ? List.of()
+                : Stacks.of(facts.threadDumps().getOrDefault(node, ""), pointers);
+    }
+
+    private String otherRules() {
+        List<String> names =
+                facts.failures().stream()
+                        .filter(one -> !one.isOfHistory() && !one.rule().equals(failure.rule()))
+                        .filter(
+                                one ->
+                                        step == null
+                                                || !(one.claim().equals(step.words())
+                                                        || one.rule()
+                                                                .name()
+                                                                .equals(step.rule().name())))
+                        .map(one -> one.rule().name())
+                        .distinct()
+                        .toList();
+        if (names.size() > RULES_NAMED) {
+            return "Also broken: " + names.size() + " other rules.";
+        }
+        return names.isEmpty() ? "" : "Also broken: " + String.join("; ", names) + ".";
+    }
+
+    private Diagnosis.WrongStep wrongStep(Step step) {
+        return new Diagnosis.WrongStep(
+                step.node(),
+                step.nanos() / 1e9,
+                step.rule().name(),
+                Rules.speaksForItself(step.rule()) ? "" : step.rule().requirement(),
+                step.isProven(),
+                step.words().equals(symptom.words()) ? "" : step.words(),
+                step.isAboutClient() ? "" : KnownState.before(evidence, step),
+                step.behaviour());
+    }
+
+    /** Returns the entry of the write that a client misses, or else that of the step. */
+    private @Nullable Entry entry() {
+        Call write = symptom.wrong() == null ? null : symptom.wrong().write();
+        Stream<Entry> ofWrite =
+                write == null
+                        ? Stream.empty()
+                        : evidence.writes().entriesOf(write.invocation()).stream();
+        return Stream.concat(Stream.ofNullable(step == null ? null : step.entry()), ofWrite)
+                .filter(entry -> !evidence.logs().of(entry).isEmpty())
+                .findFirst()
+                .orElse(null);
+    }
+
+    private Set<String> involved() {
+        Set<String> nodes = new TreeSet<>(List.of(node()));
+        if (step != null) {
+            step.messages().forEach(sent -> nodes.addAll(List.of(sent.from(), sent.to())));
+        }
+        Call write = symptom.wrong() == null ? null : symptom.wrong().write();
+        nodes.addAll(write == null ? List.of() : List.of(write.node(), failure.node()));
+        nodes.remove("");
+        return nodes.isEmpty() || failure.rule().isLiveness() ? Set.copyOf(facts.nodes()) : nodes;
+    }
+
+    /** Returns the messages that show the step, and the node's last ones before it. */
+    private List<Message> messages(long nanos) {
+        String node = node();
+        List<Sent> proof = step == null ? List.of() : step.messages();
+        Set<String> seen = new HashSet<>();
+        Stream<Sent> before =
+                facts.messages().reversed().stream()
+                        .filter(
+                                sent ->
+                                        failure.hasMoment()
+                                                && sent.nanos() <= nanos + 999_999
+                                                && sent.nanos() > nanos - JUDGES_LAG_NANOS)
+                        .filter(
+                                sent ->
+                                        node.isEmpty()
+                                                || sent.from().equals(node)
+                                                || sent.to().equals(node))
+                        .filter(sent -> seen.add(sent.from() + sent.to() + sent.words()))
+                        .limit(MESSAGES_AROUND);
+        return Stream.concat(proof.stream(), before)
+                .distinct()
+                .sorted(Comparator.comparingLong(Sent::nanos).thenComparingLong(Sent::arrivedNanos))
+                .map(
+                        sent ->
+                                new Message(
+                                        sent.nanos() / 1e9,
+                                        sent.arrivedNanos() == Sent.LOST
+                                                ? null
+                                                : sent.arrivedNanos() / 1e9,
+                                        sent.from(),
+                                        sent.to(),
+                                        sent.words(),
+                                        Words.harmless(sent.content()),
+                                        proof.contains(sent)))
+                .toList();
+    }
+
+    private List<String> missing(List<Pointer> places, boolean usesLibrary) {
+        List<String> hints = new ArrayList<>();
+        if (!facts.coverage().isOwnRun()) {
+            return List.of(
+                    "A history alone cannot show which step went wrong. A run of 'raft test' also"
+                            + " records the nodes' messages and output.");
+        }
+        if (facts.project() != null
+                && !evidence.messages().areUnderstood()
+                && facts.changes().isEmpty()
+                && (step == null || !step.isProven())) {
+            hints.add(
+                    "With the messages between the nodes, the lab could follow each entry and vote."
+                            + " It has understood none; see docs/messages.md.");
+        }
+        if (pointers != null && places.isEmpty() && step != null && !step.concerns().isEmpty()) {
+            hints.add(
+                    pointers.hasSource()
+                            ? "No place in the source has the usual names for this step."
+                                    + (usesLibrary
+                                            ? " If a library does the work, put its source into the"
+                                                    + " test's working folder."
+                                            : "")
+                            : "With the source of the nodes in the test's working folder, the lab"
+                                    + " could point into it.");
+        }
+        if (facts.project() != null && !facts.coverage().hasOutput()) {
+            hints.add(
+                    "If the nodes printed their decisions, the lines around this moment would be"
+                            + " here.");
+        }
+        return hints;
+    }
+}

@@ -1,0 +1,298 @@
+package raft.harness.explain.why;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.cluster.Gist.Kind;
+import raft.harness.explain.why.Logs.Deed;
+import raft.harness.explain.why.Logs.Event;
+import raft.harness.judge.Rules;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * Looks for the step after which logs or states differ. No judge may hold these steps against a
+ * node, because a correct Raft can look the same from outside. After a violation, they are the best
+ * suspects.
+ */
+final class LogSteps {
+    private final Facts facts;
+    private final Exchanges messages;
+    private final Logs logs;
+    private final long untilNanos;
+
+    LogSteps(Evidence evidence, long untilNanos) {
+        this.facts = evidence.facts();
+        this.messages = evidence.messages();
+        this.logs = evidence.logs();
+        this.untilNanos = untilNanos + 1_000_000;
+    }
+
+    /** Returns the first step that explains why logs or states differ, or null. */
+    @Nullable Step find() {
+        return Stream.of(
+                        forgotten(),
+                        exchanged(),
+                        returned(),
+                        committedUnchecked(),
+                        votedForOlderLog())
+                .filter(Objects::nonNull)
+                .min(Comparator.comparingLong(Step::nanos))
+                .orElse(null);
+    }
+
+    private Stream<Event> events(Deed deed) {
+        return logs.events().filter(event -> event.deed() == deed && event.nanos() < untilNanos);
+    }
+
+    /** A node has restarted without a committed entry that it had. */
+    private @Nullable Step forgotten() {
+        Event event =
+                events(Deed.FORGETS)
+                        .filter(
+                                one ->
+                                        logs.first(
+                                                        one.entry(),
+                                                        other ->
+                                                                other.deed() == Deed.COMMITS
+                                                                        && other.nanos()
+                                                                                < one.nanos())
+                                                != null)
+                        .findFirst()
+                        .orElse(null);
+        if (event == null) {
+            return null;
+        }
+        String words =
+                "%s had the committed %s, but restarted without it."
+                        .formatted(event.node(), event.entry());
+        long aliveNanos =
+                logs.events()
+                        .filter(
+                                one ->
+                                        one.node().equals(event.node())
+                                                && one.nanos() < event.nanos())
+                        .mapToLong(Event::nanos)
+                        .max()
+                        .orElse(0);
+        FaultSpan ending = facts.ending(event.node(), aliveNanos, event.nanos() + 1_000_000);
+        boolean lostPower = ending != null && ending.isPowerLoss();
+        return Step.likely(
+                        event.node(),
+                        event.nanos(),
+                        Rules.PERSISTENT_STATE,
+                        words,
+                        lostPower ? Concern.UNSYNCED : Concern.SAVE,
+                        lostPower ? Concern.SAVE : Concern.LOAD)
+                .about(event.entry())
+                .after(ending);
+    }
+
+    /**
+     * After a restart, a leader sends an older entry in the place of a committed one that it had.
+     */
+    private @Nullable Step exchanged() {
+        for (Event drop :
+                events(Deed.DROPS).filter(event -> logs.isCommitted(event.entry())).toList()) {
+            String node = drop.node();
+            Event gain =
+                    logs.first(drop.entry(), event -> event.gains() && event.node().equals(node));
+            Entry rival =
+                    logs.rivals(drop.entry())
+                            .filter(
+                                    other ->
+                                            other.term() < drop.entry().term()
+                                                    && logs.of(other)
+                                                            .contains(
+                                                                    new Event(
+                                                                            drop.nanos(),
+                                                                            node,
+                                                                            Deed.SHOWS,
+                                                                            other)))
+                            .findFirst()
+                            .orElse(null);
+            if (gain != null
+                    && rival != null
+                    && facts.restarted(node, gain.nanos(), drop.nanos())) {
+                String words =
+                        "%s had the committed %s, but one of term %d in its place after a restart."
+                                .formatted(node, drop.entry(), rival.term());
+                return wronglyRestored(gain, drop, words);
+            }
+        }
+        return null;
+    }
+
+    /** After a restart, a node has an entry that it had removed and that nobody has sent again. */
+    private @Nullable Step returned() {
+        return events(Deed.DROPS)
+                .map(this::returned)
+                .filter(Objects::nonNull)
+                .min(Comparator.comparingLong(Step::nanos))
+                .orElse(null);
+    }
+
+    private @Nullable Step returned(Event drop) {
+        String node = drop.node();
+        Event again =
+                logs.first(
+                        drop.entry(),
+                        event ->
+                                event.gains()
+                                        && event.node().equals(node)
+                                        && event.nanos() > drop.nanos());
+        if (again == null
+                || again.nanos() >= untilNanos
+                || !facts.restarted(node, drop.nanos(), again.nanos())) {
+            return null;
+        }
+        Sent resent =
+                messages.lastReceived(
+                        node,
+                        again.nanos() + 1_000_000,
+                        sent ->
+                                sent.arrivedNanos() >= drop.nanos()
+                                        && (sent.is(Kind.SNAPSHOT)
+                                                || sent.entries().contains(drop.entry())));
+        if (resent != null || !messages.areUnderstood() || !facts.coverage().hasAllMessages()) {
+            return null;
+        }
+        String words =
+                "%s had removed %s at %s, but has it again after a restart."
+                        .formatted(node, drop.entry(), Words.time(drop.nanos()));
+        return wronglyRestored(drop, again, words);
+    }
+
+    /** A restart between two events of a node has undone the first of them. */
+    private Step wronglyRestored(Event before, Event after, String words) {
+        return Step.likely(
+                        after.node(),
+                        after.nanos(),
+                        Rules.PERSISTENT_STATE,
+                        words,
+                        Concern.LOAD,
+                        Concern.SAVE,
+                        Concern.TRUNCATE)
+                .about(before.entry())
+                .after(facts.ending(after.node(), before.nanos(), after.nanos()));
+    }
+
+    /** A node has a committed entry, and elects a leader that lacks it. */
+    private @Nullable Step votedForOlderLog() {
+        Entry entry = logs.firstContradicted();
+        if (entry == null) {
+            return null;
+        }
+        for (Sent vote :
+                messages.stream()
+                        .filter(
+                                sent ->
+                                        sent.is(Kind.VOTE_ANSWER)
+                                                && sent.isYes()
+                                                && sent.nanos() < untilNanos)
+                        .toList()) {
+            String candidate = vote.to();
+            Sent request =
+                    messages.lastReceived(
+                            vote.from(),
+                            vote.nanos(),
+                            sent -> sent.is(Kind.VOTE_REQUEST) && sent.from().equals(candidate));
+            FaultSpan ending =
+                    facts.ending(vote.from(), logs.of(entry).getFirst().nanos(), vote.nanos());
+            if (request == null
+                    || !logs.has(vote.from(), entry, vote.nanos())
+                    || (ending != null && ending.isPowerLoss())) {
+                continue;
+            }
+            var last = logs.before(candidate, vote.nanos()).lastEntry();
+            boolean wins =
+                    messages.lastSent(
+                                    candidate,
+                                    untilNanos,
+                                    sent -> sent.is(Kind.APPEND) && sent.term() == request.term())
+                            != null;
+            boolean hasRival =
+                    logs.rivals(entry)
+                            .anyMatch(
+                                    rival ->
+                                            logs.first(
+                                                            rival,
+                                                            event -> event.node().equals(candidate))
+                                                    != null);
+            // A snapshot gives the candidate entries that no append has shown.
+            boolean hadSnapshot =
+                    messages.lastReceived(candidate, vote.nanos(), sent -> sent.is(Kind.SNAPSHOT))
+                            != null;
+            Entry claimed = request.named();
+            if (claimed == null ? hadSnapshot : Entry.BY_AGE.compare(claimed, entry) >= 0) {
+                continue;
+            }
+            if (wins
+                    && hasRival
+                    && request.term() > entry.term()
+                    && last != null
+                    && Entry.BY_AGE.compare(new Entry(last.getKey(), last.getValue()), entry) < 0
+                    && !logs.has(candidate, entry, Long.MAX_VALUE)) {
+                String words =
+                        "%s had the committed %s, but voted for %s, which lacked it.%s"
+                                .formatted(
+                                        vote.from(),
+                                        entry,
+                                        candidate,
+                                        request.named() == null
+                                                ? " The lab saw no last entry in the request."
+                                                : "");
+                return Step.likely(
+                                vote.from(),
+                                vote.nanos(),
+                                Rules.UP_TO_DATE,
+                                words,
+                                Concern.COMPARE_LOGS,
+                                Concern.GRANT_VOTE,
+                                Concern.HANDLE_VOTE)
+                        .shownBy(List.of(request, vote))
+                        .about(entry);
+            }
+        }
+        return null;
+    }
+
+    /** A follower reports the commit of an entry that no leader had committed. */
+    private @Nullable Step committedUnchecked() {
+        if (!facts.coverage().reportsLog()) {
+            return null;
+        }
+        for (Event commit : events(Deed.COMMITS).toList()) {
+            Role role = facts.role(commit.node(), commit.nanos());
+            if (!commit.equals(logs.first(commit.entry(), event -> event.deed() == Deed.COMMITS))
+                    || role == null
+                    || role.isLeader()) {
+                continue;
+            }
+            Sent append =
+                    messages.lastReceived(
+                            commit.node(),
+                            commit.nanos() + 999_999,
+                            sent -> sent.is(Kind.APPEND) && sent.arrivedNanos() >= commit.nanos());
+            if (append != null
+                    && append.end() != Sent.NONE
+                    && append.end() < commit.entry().index()) {
+                String words =
+                        "%s committed %s, but the leader's append confirmed its log only up to index %d."
+                                .formatted(commit.node(), commit.entry(), append.end());
+                return Step.likely(
+                                commit.node(),
+                                commit.nanos(),
+                                Rules.COMMIT_INDEX,
+                                words,
+                                Concern.FOLLOWER_COMMIT)
+                        .proven()
+                        .shownBy(List.of(append))
+                        .about(commit.entry());
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,243 @@
+package raft.harness.explain.why;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.explain.why.Diagnosis.Pointer;
+import raft.harness.explain.why.SourceFile.Line;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Finds the places in a project that have a {@link Concern}, or that a stack trace names. */
+final class Pointers {
+    /** In a long function, only so many lines before and after a candidate belong to it. */
+    private static final int REACH = 30;
+
+    /** A line that acts comes before the line that saves. */
+    private static final int SAVING_REACH = 6;
+
+    private static final int HELPER_LINES_MAX = 15;
+
+    /** A folder may hold several programs. */
+    private static final double NAMED_BONUS = 2.5;
+
+    private static final Pattern LOCK = Pattern.compile(Clue.LOCKS);
+    private static final Pattern UNLOCK = Pattern.compile(Clue.UNLOCKS);
+
+    private record Place(SourceFile file, Line line, double score) {}
+
+    /** Source without any of these only wraps a library. */
+    private static final List<Concern> CORE =
+            List.of(
+                    Concern.START_ELECTION,
+                    Concern.COMPARE_LOGS,
+                    Concern.GRANT_VOTE,
+                    Concern.COUNT_VOTES,
+                    Concern.MATCH_CHECK,
+                    Concern.APPEND_ANSWER,
+                    Concern.SEND_APPEND,
+                    Concern.COMMIT);
+
+    private final Project project;
+    private final Map<String, Set<String>> names;
+    private final List<Path> files;
+    private final List<SourceFile> sources;
+    private final Map<Path, SourceFile> parsed = new HashMap<>();
+
+    /**
+     * @param names the program's own words for each of the paper's
+     */
+    Pointers(Project project, Map<String, Set<String>> names) {
+        this.project = project;
+        this.names = names;
+        this.files = project.files();
+        this.sources = project.sources(files);
+    }
+
+    boolean hasSource() {
+        return !sources.isEmpty();
+    }
+
+    /** Returns whether the source seems to implement Raft itself. */
+    boolean hasRaft() {
+        return project.hasOnlyNamed() || CORE.stream().anyMatch(concern -> of(concern) != null);
+    }
+
+    /** Returns the best place of a concern, or null if none is good enough. */
+    @Nullable Pointer of(Concern concern) {
+        List<Pattern> patterns = concern.clues.stream().map(clue -> clue.compile(names)).toList();
+        List<Place> places = new ArrayList<>();
+        for (SourceFile file : sources) {
+            for (Line line : file.lines()) {
+                if (!line.function().isEmpty()
+                        && line.number() != line.head()
+                        && patterns.getFirst().matcher(line.code()).find()) {
+                    double score = score(concern, patterns, file, line);
+                    if (score >= concern.scoreMin) {
+                        places.add(
+                                new Place(
+                                        file,
+                                        line,
+                                        score
+                                                + (project.named().contains(file.path())
+                                                        ? NAMED_BONUS
+                                                        : 0)));
+                    }
+                }
+            }
+        }
+        return places.stream()
+                .max(Comparator.comparingDouble(Place::score))
+                .map(best -> pointer(best.file, best.line, concern.words))
+                .orElse(null);
+    }
+
+    /** A clue counts a little more on the line itself, so that the best line of a function wins. */
+    private static double score(
+            Concern concern, List<Pattern> patterns, SourceFile file, Line line) {
+        double score = 0;
+        for (int i = 0; i < patterns.size(); i++) {
+            Clue clue = concern.clues.get(i);
+            Pattern pattern = patterns.get(i);
+            boolean fits =
+                    clue.scope() == Clue.Scope.FUNCTION_NAME
+                            ? pattern.matcher(SourceFile.plain(line.function())).find()
+                            : within(clue.scope(), file, line).stream()
+                                    .anyMatch(other -> pattern.matcher(other.code()).find());
+            score += fits ? clue.weight() : 0;
+            score +=
+                    fits && clue.weight() > 0 && pattern.matcher(line.code()).find()
+                            ? clue.weight() / 100.0
+                            : 0;
+        }
+        return score;
+    }
+
+    private static List<Line> within(Clue.Scope scope, SourceFile file, Line line) {
+        return switch (scope) {
+            case FUNCTION_NAME, SAME_LINE -> List.of(line);
+            case NEAR -> near(file, line, REACH, REACH);
+            case BEFORE -> near(file, line, 2 * REACH, 0);
+            case ENCLOSING -> enclosing(file, line);
+            case JUST_AFTER -> near(file, line, 0, SAVING_REACH);
+            case CRITICAL_SECTION ->
+                    Stream.concat(
+                                    until(LOCK, near(file, line, 2 * REACH, 0).reversed()),
+                                    until(UNLOCK, near(file, line, 0, SAVING_REACH)))
+                            .toList();
+        };
+    }
+
+    private static List<Line> enclosing(SourceFile file, Line line) {
+        List<Line> heads = new ArrayList<>(List.of(line));
+        for (Line other : near(file, line, 2 * REACH, 0).reversed()) {
+            if (!other.code().isEmpty() && other.indent() < heads.getLast().indent()) {
+                heads.add(other);
+            }
+        }
+        return heads;
+    }
+
+    private static Stream<Line> until(Pattern end, List<Line> lines) {
+        return lines.stream().takeWhile(line -> !end.matcher(line.code()).find());
+    }
+
+    private static List<Line> near(SourceFile file, Line line, int before, int after) {
+        return file
+                .lines()
+                .subList(
+                        Math.max(0, line.number() - 1 - before),
+                        Math.min(file.lines().size(), line.number() + after))
+                .stream()
+                .filter(other -> other.head() == line.head())
+                .toList();
+    }
+
+    /**
+     * Returns the innermost frame of a stack trace that lies in the project, if there is one. A
+     * short function mostly fails because of its arguments, so the first longer caller follows it,
+     * or else the direct one.
+     */
+    List<Pointer> of(List<Frames.Frame> frames) {
+        List<Pointer> found = new ArrayList<>();
+        for (Place place : places(frames)) {
+            SourceFile file = place.file;
+            Line line = place.line;
+            String reason = found.isEmpty() ? "threw the exception" : "is further up its stack";
+            found.add(pointer(file, line, reason));
+            if (!isInHelper(file, line)) {
+                return Stream.of(found.getFirst(), found.getLast()).distinct().toList();
+            }
+        }
+        return found.stream().limit(2).toList();
+    }
+
+    /** Returns all frames of a stack that lie in the project. */
+    List<Pointer> all(List<Frames.Frame> frames) {
+        return places(frames).stream().map(place -> pointer(place.file, place.line, "")).toList();
+    }
+
+    /** Returns whether a function of a stack seems to have taken a lock before its present line. */
+    boolean holdsLock(List<Frames.Frame> frames) {
+        return places(frames).stream().anyMatch(place -> isLocked(place.file, place.line));
+    }
+
+    /** Only the lines on the way to this one count, and not those of a finished block. */
+    private static boolean isLocked(SourceFile file, Line line) {
+        int indent = line.indent();
+        for (Line other : near(file, line, line.number(), -1).reversed()) {
+            String code = other.code();
+            if (code.isEmpty() || other.indent() > indent) {
+                continue;
+            }
+            boolean encloses = other.indent() < indent;
+            if (UNLOCK.matcher(code).find() || (encloses && code.startsWith("go func"))) {
+                return false;
+            }
+            if (LOCK.matcher(code).find() && (encloses || !code.matches(".*[:{]"))) {
+                return true;
+            }
+            indent = other.indent();
+        }
+        return false;
+    }
+
+    private List<Place> places(List<Frames.Frame> frames) {
+        List<Place> places = new ArrayList<>();
+        for (Frames.Frame frame : frames) {
+            Path path = frame.isOfLibrary() ? null : frame.among(files, project.root());
+            SourceFile file =
+                    path == null
+                            ? null
+                            : parsed.computeIfAbsent(
+                                    path, one -> SourceFile.of(one, Project.text(one)));
+            if (file != null && frame.line() <= file.lines().size()) {
+                places.add(new Place(file, file.lines().get(frame.line() - 1), 0));
+            }
+        }
+        return places;
+    }
+
+    private static boolean isInHelper(SourceFile file, Line line) {
+        return file.lines().stream()
+                        .filter(other -> other.head() == line.head() && !other.code().isEmpty())
+                        .count()
+                <= HELPER_LINES_MAX;
+    }
+
+    private Pointer pointer(SourceFile file, Line line, String reason) {
+        return new Pointer(
+                project.shown(file.path()),
+                line.number(),
+                line.function(),
+                Words.harmless(line.text()),
+                reason);
+    }
+}

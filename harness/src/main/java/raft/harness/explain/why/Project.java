@@ -1,0 +1,175 @@
+package raft.harness.explain.why;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Where the source code of the user's nodes is. The lab only reads it.
+ *
+ * @param named the files that the command of a node names
+ * @param clients the files that the command of the client names
+ * @param hasOnlyNamed whether the named files are known to be all of the Raft
+ */
+public record Project(Path folder, List<Path> named, List<Path> clients, boolean hasOnlyNamed) {
+    private static final int VISITS_MAX = 20_000;
+    private static final int DEPTH_MAX = 14;
+    private static final long FILE_BYTES_MAX = 1 << 20;
+    private static final long BYTES_MAX = 8 << 20;
+
+    private static final Pattern SOURCE =
+            Pattern.compile(
+                    ".*\\.(?:py|go|java|kt|scala|[cm]?js|ts|rs|c|cc|cpp|h|hpp|cs|rb|exs?|swift|zig|lua)");
+
+    /** Tests, generated code, and what others wrote. */
+    private static final Pattern OTHER =
+            Pattern.compile(
+                    "\\..*|node_modules|vendor|target|build|dist|histories|venv|site-packages|__pycache__|tests?|examples?"
+                        + "|test_.*|.*(?:[_.](?:test|spec|pb|pb2|pb2_grpc|min|d)|Tests?)\\.\\w+");
+
+    private static final Pattern OF_RAFT = Pattern.compile("(?i)leader|vote|commit");
+
+    /**
+     * @param folder the working folder of the commands
+     * @param command starts a node
+     * @param client starts the client, or is ""
+     */
+    public static Project of(Path folder, String command, String client) {
+        return new Project(folder, files(folder, command), files(folder, client), false);
+    }
+
+    /** Returns a project whose Raft is exactly these files. */
+    public static Project ofFiles(Path folder, List<Path> files) {
+        return new Project(folder, files, List.of(), true);
+    }
+
+    /**
+     * Returns the project of a program that may lie anywhere. A script has its source beside it.
+     */
+    public static Project ofProgram(Path folder, String command) {
+        List<Path> named = files(folder, command);
+        Path home =
+                named.stream()
+                        .filter(Project::isSource)
+                        .map(Path::getParent)
+                        .findFirst()
+                        .orElse(folder);
+        return new Project(home, named, List.of(), false);
+    }
+
+    private static List<Path> files(Path folder, String command) {
+        try {
+            return Stream.concat(Stream.of(command), Stream.of(command.split("[\\s'\";]+")))
+                    .map(word -> folder.resolve(word).toAbsolutePath().normalize())
+                    .filter(Files::isRegularFile)
+                    .distinct()
+                    .toList();
+        } catch (InvalidPathException e) {
+            return List.of();
+        }
+    }
+
+    private static boolean isSource(Path file) {
+        return SOURCE.matcher(file.toString()).matches();
+    }
+
+    /** Returns all files of source code, the named ones first. */
+    List<Path> files() {
+        return hasOnlyNamed
+                ? named
+                : Stream.concat(named.stream(), walk().stream()).distinct().toList();
+    }
+
+    /** Reads the files that may hold a part of Raft. Those that cannot be read are left out. */
+    List<SourceFile> sources(List<Path> files) {
+        List<SourceFile> sources = new ArrayList<>();
+        long bytes = 0;
+        for (Path file : files) {
+            String text =
+                    bytes > BYTES_MAX || (clients.contains(file) && !named.contains(file))
+                            ? ""
+                            : text(file);
+            if (hasOnlyNamed
+                    || ((isSource(file) || text.startsWith("#!"))
+                            && OF_RAFT.matcher(text).find())) {
+                sources.add(SourceFile.of(file, text));
+                bytes += text.length();
+            }
+        }
+        return sources;
+    }
+
+    static String text(Path file) {
+        try {
+            return Files.size(file) > FILE_BYTES_MAX
+                    ? ""
+                    : new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            return "";
+        }
+    }
+
+    private Set<Path> walk() {
+        Set<Path> files = new TreeSet<>();
+        try {
+            Files.walkFileTree(root().resolve("."), Set.of(), DEPTH_MAX, new Collector(files));
+        } catch (IOException e) {
+            // The files that were found so far still count.
+        }
+        return files;
+    }
+
+    private static final class Collector extends SimpleFileVisitor<Path> {
+        private final Set<Path> files;
+        private int visitCount;
+
+        Collector(Set<Path> files) {
+            this.files = files;
+        }
+
+        @Override
+        public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
+            return visitCount++ > 0 && isOther(folder)
+                    ? FileVisitResult.SKIP_SUBTREE
+                    : FileVisitResult.CONTINUE;
+        }
+
+        @Override
+        public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+            if (attributes.isRegularFile() && isSource(file) && !isOther(file)) {
+                files.add(file.normalize());
+            }
+            return visitCount++ < VISITS_MAX ? FileVisitResult.CONTINUE : FileVisitResult.TERMINATE;
+        }
+
+        @Override
+        public FileVisitResult visitFileFailed(Path file, IOException cause) {
+            return FileVisitResult.CONTINUE;
+        }
+
+        private static boolean isOther(Path path) {
+            return OTHER.matcher(String.valueOf(path.getFileName())).matches();
+        }
+    }
+
+    Path root() {
+        return folder.toAbsolutePath().normalize();
+    }
+
+    /** Returns a file's path as the user knows it. */
+    String shown(Path file) {
+        Path root = root();
+        return (file.startsWith(root) ? root.relativize(file) : file).toString();
+    }
+}

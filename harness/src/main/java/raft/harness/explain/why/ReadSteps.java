@@ -1,0 +1,187 @@
+package raft.harness.explain.why;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.checker.WrongAnswer;
+import raft.checker.WrongAnswer.Call;
+import raft.harness.cluster.Gist.Kind;
+import raft.harness.explain.why.Logs.Deed;
+import raft.harness.explain.why.Logs.Event;
+import raft.harness.judge.Rules;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The suspects of {@link ClientSteps} for a node that has answered from an old or wrong state. */
+final class ReadSteps {
+    private final Evidence evidence;
+    private final Facts facts;
+    private final Logs logs;
+    private final Call answer;
+    private final String node;
+    private final long nanos;
+    private final @Nullable WrongAnswer wrong;
+
+    /** The entry of the write that the answer lacks. */
+    private final @Nullable Entry entry;
+
+    ReadSteps(Evidence evidence, Call answer, @Nullable WrongAnswer wrong, @Nullable Entry entry) {
+        this.evidence = evidence;
+        this.facts = evidence.facts();
+        this.logs = evidence.logs();
+        this.answer = answer;
+        this.node = answer.node();
+        this.nanos = answer.end().timeNanos();
+        this.wrong = wrong;
+        this.entry = entry;
+    }
+
+    private boolean isStaleRead() {
+        return answer.isRead() && wrong != null && wrong.kind() == WrongAnswer.Kind.STALE_READ;
+    }
+
+    /** A node has answered right after a restart of the majority. */
+    @Nullable Step readBeforeReplay() {
+        Call write = wrong == null ? null : wrong.write();
+        FaultSpan ending =
+                write == null || !isStaleRead()
+                        ? null
+                        : evidence.restartBeforeReplay(write, answer);
+        if (wrong == null || ending == null) {
+            return null;
+        }
+        String words =
+                node
+                        + " answered the read after its restart, before any new write had"
+                        + " succeeded. "
+                        + (wrong.seenAgain() == null
+                                ? "Either it had not applied its log yet, or it has lost the write."
+                                : "It may not have applied its log yet.");
+        return Step.likely(node, nanos, Rules.READS, words, Concern.READ, Concern.LOAD)
+                .about(entry)
+                .after(ending);
+    }
+
+    @Nullable Step readOfSoleVoter() {
+        List<String> staying = new ArrayList<>(facts.nodes());
+        boolean hasLeft = staying.removeAll(new Membership(evidence, nanos, nanos).leaving());
+        return isStaleRead() && hasLeft && staying.equals(List.of(node))
+                ? read(
+                        node
+                                + " answered from an old state, while it became the only voter. A"
+                                + " sole voter too must first commit an entry of its own term.")
+                : null;
+    }
+
+    /** A leader has answered although it was deposed, or before it knew what is committed. */
+    @Nullable Step unconfirmedRead() {
+        Role role = facts.role(node, nanos);
+        // An old state has only values that were written.
+        boolean isInvented = wrong != null && wrong.kind() == WrongAnswer.Kind.INVENTED_VALUE;
+        if (!answer.isRead() || isInvented || role == null || !role.isLeader()) {
+            return null;
+        }
+        if (evidence.isOutOfTouch(answer)) {
+            List<Sent> last = lastConfirmation();
+            long began = answer.invocation().timeNanos();
+            boolean isOutdated =
+                    last.stream()
+                            .anyMatch(sent -> sent.nanos() < began && sent.arrivedNanos() > began);
+            return read(node
+                            + " answered the read as if it were still the leader."
+                            + (isOutdated
+                                    ? " Its last confirmation was sent before the read began."
+                                    : ""))
+                    .shownBy(last);
+        }
+        boolean hasCommitted =
+                logs.events()
+                        .anyMatch(
+                                event ->
+                                        event.deed() == Deed.COMMITS
+                                                && event.node().equals(node)
+                                                && event.entry().term() == role.term()
+                                                && event.nanos()
+                                                        <= answer.invocation().timeNanos());
+
+        boolean lacksEntry = entry != null && !logs.has(node, entry, nanos);
+        return hasCommitted || lacksEntry || logs.events().findAny().isEmpty() || knewOfCommit()
+                ? null
+                : read(
+                        "%s got the read before it had shown the commit of any entry of its term %d. Until then, a leader may lag behind."
+                                .formatted(node, role.term()));
+    }
+
+    private List<Sent> lastConfirmation() {
+        return Stream.ofNullable(
+                        evidence.messages()
+                                .lastReceived(node, nanos, sent -> sent.is(Kind.APPEND_ANSWER)))
+                .toList();
+    }
+
+    /** Returns whether the node had committed the write in its present life, before the request. */
+    private boolean knewOfCommit() {
+
+        Event commit =
+                entry == null
+                        ? null
+                        : logs.first(
+                                entry,
+                                event -> event.deed() == Deed.COMMITS && event.node().equals(node));
+        return commit != null
+                && commit.nanos() < answer.invocation().timeNanos()
+                && !facts.restarted(node, commit.nanos(), nanos);
+    }
+
+    @Nullable Step unappliedWrite() {
+
+        if (entry == null || !knewOfCommit()) {
+            return null;
+        }
+        String words =
+                "%s had committed the write as %s, but its answer lacks the effect."
+                        .formatted(node, entry);
+        return Step.likely(node, nanos, Rules.APPLY, words, Concern.APPLY, Concern.READ)
+                .about(entry);
+    }
+
+    /** The last suspect is the node that gave the answer. */
+    @Nullable Step localAnswer() {
+        Role role = facts.role(node, nanos);
+        if (role == null || role.role().isEmpty() || role.isSilence()) {
+            return null;
+        }
+        if (!role.isLeader()) {
+            return isStaleRead() ? read(ofFollower()) : null;
+        }
+        // An answer that lacks a lost write is right for the log that the node has.
+        if (logs.events().findAny().isEmpty() || (entry != null && !logs.has(node, entry, nanos))) {
+            return null;
+        }
+        String words =
+                "%s gave the wrong answer to this %s, and the logs show no cause."
+                        .formatted(node, answer.invocation().f());
+        return Step.likely(node, nanos, Rules.ANSWERS, words, Concern.APPLY, Concern.READ);
+    }
+
+    /** A follower may pass a read on, in messages that the lab does not understand. */
+    private String ofFollower() {
+        for (String other : facts.nodes()) {
+            Role role = facts.role(other, answer.invocation().timeNanos());
+            if (role != null
+                    && role.isLeader()
+                    && !other.equals(node)
+                    && !facts.maySeparate(node, other, nanos)
+                    && facts.mayLackMajority(other, nanos)) {
+                return "%s either read its own state, or asked %s, which still led without a majority."
+                        .formatted(node, other);
+            }
+        }
+        return node + " answered the read from an old state.";
+    }
+
+    private Step read(String words) {
+        return Step.likely(node, nanos, Rules.READS, words, Concern.READ).about(entry);
+    }
+}

@@ -1,0 +1,437 @@
+package raft.harness.explain.why;
+
+import static raft.harness.explain.why.Concern.ADOPT_TERM;
+import static raft.harness.explain.why.Concern.APPEND_ANSWER;
+import static raft.harness.explain.why.Concern.APPLY;
+import static raft.harness.explain.why.Concern.CLEAR_VOTE;
+import static raft.harness.explain.why.Concern.COMMIT;
+import static raft.harness.explain.why.Concern.COUNT_VOTES;
+import static raft.harness.explain.why.Concern.FOLLOWER_COMMIT;
+import static raft.harness.explain.why.Concern.GRANT_VOTE;
+import static raft.harness.explain.why.Concern.LOAD;
+import static raft.harness.explain.why.Concern.MATCH_CHECK;
+import static raft.harness.explain.why.Concern.SAVE;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.cluster.Gist.Kind;
+import raft.harness.judge.Rule;
+import raft.harness.judge.Rules;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Turns a rule that a judge found broken into a step, and decides where such mistakes are made. */
+final class RuleSteps {
+    private static final long MILLI = 1_000_000;
+
+    /** A node delivers what a message has brought within about this time. */
+    static final long DELIVERY_LAG_NANOS = 500 * MILLI;
+
+    /** A race lets a deposed leader send a few appends to each node. */
+    private static final int STRAY_APPENDS_PER_NODE = 2;
+
+    private static final Map<Rule, List<Concern>> USUAL =
+            Map.ofEntries(
+                    Map.entry(
+                            Rules.UP_TO_DATE,
+                            List.of(Concern.COMPARE_LOGS, GRANT_VOTE, Concern.HANDLE_VOTE)),
+                    Map.entry(
+                            Rules.ONE_VOTE,
+                            List.of(
+                                    CLEAR_VOTE,
+                                    Concern.UNRECORDED_VOTE,
+                                    Concern.UNGUARDED_CLEAR,
+                                    GRANT_VOTE,
+                                    Concern.START_ELECTION)),
+                    Map.entry(Rules.ONE_LEADER, List.of(COUNT_VOTES, GRANT_VOTE)),
+                    Map.entry(Rules.ELECTION, List.of(COUNT_VOTES, Concern.MAJORITY, ADOPT_TERM)),
+                    Map.entry(Rules.ELECTION_TIMER, List.of(Concern.START_ELECTION)),
+                    Map.entry(Rules.TERMS, List.of(ADOPT_TERM)),
+                    Map.entry(Rules.LOG_MATCHING, List.of(MATCH_CHECK, Concern.TRUNCATE)),
+                    Map.entry(Rules.ACKNOWLEDGED_ARE_KEPT, List.of(Concern.TRUNCATE, MATCH_CHECK)),
+                    Map.entry(Rules.COMMITTED_STAY, List.of(Concern.TRUNCATE, FOLLOWER_COMMIT)),
+                    Map.entry(Rules.COMMIT_INDEX, List.of(FOLLOWER_COMMIT, COMMIT)),
+                    Map.entry(Rules.COMMIT_RULE, List.of(COMMIT)),
+                    Map.entry(Rules.COMMITTED_ON_MAJORITY, List.of(COMMIT, APPEND_ANSWER)),
+                    Map.entry(
+                            Rules.LEADER_COMPLETENESS,
+                            List.of(Concern.COMPARE_LOGS, GRANT_VOTE, COMMIT)),
+                    Map.entry(
+                            Rules.STATE_MACHINE_SAFETY,
+                            List.of(Concern.COMPARE_LOGS, FOLLOWER_COMMIT, COMMIT)),
+                    Map.entry(
+                            Rules.SNAPSHOT,
+                            List.of(
+                                    Concern.DROPPED_SNAPSHOT,
+                                    Concern.DELIVER_SNAPSHOT,
+                                    Concern.INSTALL_SNAPSHOT,
+                                    Concern.SNAPSHOT)),
+                    Map.entry(Rules.SAME_STATE, List.of(APPLY, Concern.SNAPSHOT)),
+                    Map.entry(Rules.ENTRY_IN_EACH_TERM, List.of(Concern.BECOME_LEADER)),
+                    Map.entry(Rules.ANSWERS_AFTER_COMMIT, List.of(Concern.ANSWER_CLIENT)),
+                    Map.entry(Rules.PERSISTENT_STATE, List.of(LOAD, SAVE)));
+
+    /** These rules break on one node because of a step that may have been another node's. */
+    private static final List<Rule> CONSEQUENCES =
+            List.of(
+                    Rules.STATE_MACHINE_SAFETY,
+                    Rules.LEADER_COMPLETENESS,
+                    Rules.SAME_STATE,
+                    Rules.COMMITTED_STAY,
+                    Rules.ACKNOWLEDGED_WRITES);
+
+    /** The side of {@link Rules#ELECTION} that a leader without a candidacy has broken. */
+    private static final Rule STEP_DOWN =
+            new Rule(
+                    Rules.ELECTION.name(),
+                    "A leader that adopts a higher term must step down. It may send appends of that"
+                        + " term only if it wins its election (Raft paper, sections 5.1 and 5.2).",
+                    false);
+
+    private final Evidence evidence;
+    private final Facts facts;
+    private final Exchanges messages;
+    private final Failure failure;
+    private final String node;
+    private final List<Sent> shown;
+
+    /** The end of the millisecond in which the rule broke. */
+    private final long nanos;
+
+    private RuleSteps(Evidence evidence, Failure failure) {
+        this.evidence = evidence;
+        this.facts = evidence.facts();
+        this.messages = evidence.messages();
+        this.failure = failure;
+        this.node = failure.node();
+        List<Sent> proof = messages.numbered(failure.proof());
+        this.nanos = (proof.isEmpty() ? failure.toNanos() : proof.getLast().nanos()) + MILLI - 1;
+        this.shown =
+                failure.isOfDelivery()
+                        ? Stream.ofNullable(recentSnapshot()).toList()
+                        : failure.proof().isEmpty()
+                                ? messages.handledIn(node, failure.toNanos(), nanos)
+                                : proof;
+    }
+
+    private @Nullable Sent recentSnapshot() {
+        return messages.lastReceived(
+                node,
+                nanos,
+                sent -> sent.is(Kind.SNAPSHOT) && sent.arrivedNanos() > nanos - DELIVERY_LAG_NANOS);
+    }
+
+    static Step of(Evidence evidence, Failure failure) {
+        return new RuleSteps(evidence, failure).step();
+    }
+
+    /** Returns whether an earlier step may be the cause of this failure. */
+    static boolean mayBeConsequence(Failure failure) {
+        return mayBeConsequence(failure.rule())
+                || (failure.rule().equals(Rules.LOG_MATCHING) && failure.proof().isEmpty());
+    }
+
+    static boolean mayBeConsequence(Rule rule) {
+        return CONSEQUENCES.contains(rule);
+    }
+
+    private Step step() {
+        long since = promisedAt();
+        FaultSpan ending = facts.ending(node, since, nanos);
+        boolean forgot =
+                failure.rule().equals(Rules.PERSISTENT_STATE)
+                        || (facts.restarted(node, since, nanos) && isForgetting(ending));
+        // After a power loss, a wrong vote may be right for what is left of the log.
+        boolean mayHaveLost =
+                failure.rule().equals(Rules.UP_TO_DATE) && ending != null && ending.isPowerLoss();
+        long at =
+                shown.isEmpty()
+                        ? failure.toNanos()
+                        : Math.max(
+                                shown.getLast().nanos(),
+                                failure.proof().isEmpty() ? failure.toNanos() : Long.MIN_VALUE);
+        Sent earlier = appendBeforeAdoption();
+        if (earlier != null) {
+            String words =
+                    "%s never asked for votes in term %d. It had led term %d, adopted the new term, and %s."
+                            .formatted(
+                                    node,
+                                    ledTerm(),
+                                    earlier.term(),
+                                    hasStopped(ledTerm())
+                                            ? "still sent an append"
+                                            : "did not step down");
+            return new Step(node, at, STEP_DOWN, words, true, shown, concerns(), null, null, null);
+        }
+        return new Step(
+                node,
+                at,
+                forgot ? Rules.PERSISTENT_STATE : failure.rule(),
+                failure.claim(),
+                true,
+                shown,
+                forgot
+                        ? ofForgetting(ending)
+                        : mayHaveLost
+                                ? List.of(Concern.COMPARE_LOGS, Concern.UNSYNCED, SAVE)
+                                : concerns(),
+                entry(),
+                forgot || failure.rule().equals(Rules.UP_TO_DATE) ? ending : null,
+                null);
+    }
+
+    /**
+     * Returns the last append of the node's earlier term, if it leads now without a candidacy; or
+     * null.
+     */
+    private @Nullable Sent appendBeforeAdoption() {
+        long term = ledTerm();
+        return isUnelected()
+                ? messages.lastSent(node, nanos, sent -> sent.is(Kind.APPEND) && sent.term() < term)
+                : null;
+    }
+
+    private boolean isUnelected() {
+        return failure.rule().equals(Rules.ELECTION)
+                && messages.areUnderstood()
+                && sentIn(ledTerm(), Kind.VOTE_REQUEST) == 0;
+    }
+
+    private long ledTerm() {
+        Role role = facts.role(node, nanos);
+        return !shown.isEmpty() && shown.getLast().is(Kind.APPEND)
+                ? shown.getLast().term()
+                : role == null ? Sent.NONE : role.term();
+    }
+
+    private boolean hasStopped(long term) {
+        return sentIn(term, Kind.APPEND) <= (long) STRAY_APPENDS_PER_NODE * facts.nodes().size();
+    }
+
+    /** Returns when the node made the promise that it broke; the breach, if that is unknown. */
+    private long promisedAt() {
+        if (!failure.proof().isEmpty()) {
+            return shown.stream()
+                    .filter(sent -> sent.from().equals(node))
+                    .findFirst()
+                    .map(Sent::nanos)
+                    .orElse(nanos);
+        }
+        return failure.rule().equals(Rules.TERMS) ? facts.higherTermAt(node, nanos) : nanos;
+    }
+
+    /** Returns whether a restart between a promise and its breach explains the breach. */
+    private boolean isForgetting(@Nullable FaultSpan ending) {
+        Rule rule = failure.rule();
+        if (rule.equals(Rules.ACKNOWLEDGED_ARE_KEPT)) {
+            return (ending != null && ending.isPowerLoss()) || !showsShorterAppend();
+        }
+        if (rule.equals(Rules.UP_TO_DATE)) {
+            // The vote is right for a shorter log. Only a report or another finding shows that.
+            Entry entry = entry();
+            boolean isReported =
+                    entry != null
+                            && evidence.logs()
+                                            .first(
+                                                    entry,
+                                                    event ->
+                                                            event.deed() == Logs.Deed.FORGETS
+                                                                    && event.node().equals(node))
+                                    != null;
+            return isReported
+                    || facts.failures().stream()
+                            .anyMatch(
+                                    other ->
+                                            other.node().equals(node)
+                                                    && other.rule()
+                                                            .equals(Rules.ACKNOWLEDGED_ARE_KEPT));
+        }
+        return rule.equals(Rules.ONE_VOTE) || rule.equals(Rules.TERMS);
+    }
+
+    private boolean showsShorterAppend() {
+        return shown.stream().filter(sent -> sent.is(Kind.APPEND)).count()
+                > shown.stream().filter(sent -> sent.is(Kind.APPEND_ANSWER)).count();
+    }
+
+    private List<Concern> ofForgetting(@Nullable FaultSpan ending) {
+        Concern unsaved =
+                failure.rule().equals(Rules.TERMS)
+                        ? Concern.UNSAVED_TERM
+                        : failure.rule().equals(Rules.ONE_VOTE) || !lostEntries()
+                                ? Concern.UNSAVED_VOTE
+                                : Concern.UNSAVED_ENTRIES;
+        List<Concern> concerns = new ArrayList<>(List.of(Concern.RESET_AFTER_LOAD, unsaved));
+        if (ending != null && ending.isPowerLoss()) {
+            concerns.addAll(List.of(Concern.UNSYNCED, SAVE));
+        }
+        concerns.add(LOAD);
+        // The restart between two votes may be chance.
+        if (failure.rule().equals(Rules.ONE_VOTE)) {
+            concerns.add(CLEAR_VOTE);
+        }
+        concerns.addAll(List.of(Concern.FRESH_STATE, SAVE));
+        return concerns;
+    }
+
+    private boolean lostEntries() {
+        return !failure.proof().isEmpty()
+                || evidence.logs().events().anyMatch(event -> event.deed() == Logs.Deed.FORGETS);
+    }
+
+    private List<Concern> concerns() {
+        Rule rule = failure.rule();
+        Role role = facts.role(node, nanos);
+        long term = role == null ? Sent.NONE : role.term();
+        if (isUnelected()) {
+            return ofUnelected(ledTerm());
+        }
+        if ((rule.equals(Rules.ONE_LEADER) || mayBeConsequence(failure))
+                && new Membership(evidence, nanos, nanos).isChanging()) {
+            return List.of(Concern.CHANGE_MEMBERS, Concern.MAJORITY, COUNT_VOTES);
+        }
+        if (rule.equals(Rules.UP_TO_DATE) && mayHaveTruncated()) {
+            return facts.failures().stream()
+                            .anyMatch(other -> other.rule().equals(Rules.ACKNOWLEDGED_ARE_KEPT))
+                    ? List.of(Concern.TRUNCATE, Concern.COMPARE_LOGS, GRANT_VOTE)
+                    : List.of(Concern.COMPARE_LOGS, Concern.TRUNCATE, GRANT_VOTE);
+        }
+        if (rule.equals(Rules.LEADER_COMPLETENESS) && hadLostEntry()) {
+            return List.of(Concern.TRUNCATE, MATCH_CHECK, Concern.COMPARE_LOGS);
+        }
+        if (failure.isOfDelivery()) {
+            return ofDelivery();
+        }
+        if (rule.equals(Rules.STATE_MACHINE_SAFETY) && isUnseenInMessages()) {
+            return List.of(
+                    FOLLOWER_COMMIT,
+                    Concern.TRUNCATE,
+                    Concern.DELIVER_COMMAND,
+                    Concern.SEND_APPEND);
+        }
+        if (rule.equals(Rules.TERMS) && shown.stream().anyMatch(sent -> sent.is(Kind.APPEND))) {
+            return List.of(MATCH_CHECK, ADOPT_TERM);
+        }
+        if (rule.equals(Rules.COMMITTED_ON_MAJORITY)) {
+            return ofEarlyCommit(term);
+        }
+        if (rule.equals(Rules.SAME_STATE)
+                && facts.restarted(node, failure.toNanos() - MILLI, nanos)) {
+            return List.of(LOAD, APPLY);
+        }
+        return USUAL.getOrDefault(rule, List.of());
+    }
+
+    /**
+     * Returns whether a shorter append may have cut the voter's log, so that its vote was right.
+     */
+    private boolean mayHaveTruncated() {
+        Sent acknowledged =
+                shown.stream().filter(sent -> sent.is(Kind.APPEND)).findFirst().orElse(null);
+        return acknowledged != null
+                && messages.lastReceived(
+                                node,
+                                nanos,
+                                sent ->
+                                        sent.is(Kind.APPEND)
+                                                && sent.term() == acknowledged.term()
+                                                && sent.arrivedNanos()
+                                                        >= acknowledged.arrivedNanos()
+                                                && sent.end() < acknowledged.end())
+                        != null;
+    }
+
+    /** Returns whether the leader once had the committed entry, so that it must have removed it. */
+    private boolean hadLostEntry() {
+        Entry entry = entry();
+        return entry != null
+                && evidence.logs()
+                                .first(
+                                        entry,
+                                        event ->
+                                                event.gains()
+                                                        && event.node().equals(node)
+                                                        && event.nanos() < nanos)
+                        != null;
+    }
+
+    private long sentIn(long term, Kind kind) {
+        return messages.stream()
+                .filter(sent -> sent.from().equals(node) && sent.is(kind) && sent.term() == term)
+                .count();
+    }
+
+    /** A node that leads without a candidacy has a faulty sender, or has not stepped down. */
+    private List<Concern> ofUnelected(long term) {
+        return hasStopped(term)
+                ? List.of(
+                        Concern.UNCHECKED_SENDER,
+                        Concern.KEPT_ROLE,
+                        Concern.SEND_APPEND,
+                        ADOPT_TERM)
+                : List.of(Concern.KEPT_ROLE, Concern.UNCHECKED_SENDER, ADOPT_TERM, COUNT_VOTES);
+    }
+
+    private List<Concern> ofDelivery() {
+        if (!shown.isEmpty()) {
+            return List.of(
+                    Concern.DELIVER_SNAPSHOT, Concern.DELIVER_COMMAND, Concern.INSTALL_SNAPSHOT);
+        }
+        return facts.restarted(node, nanos - 4 * DELIVERY_LAG_NANOS, nanos)
+                ? List.of(LOAD, Concern.DROPPED_SNAPSHOT, Concern.SNAPSHOT, Concern.DELIVER_COMMAND)
+                : List.of(Concern.DELIVER_COMMAND, FOLLOWER_COMMIT, Concern.DELIVER_SNAPSHOT);
+    }
+
+    /** Wrong votes and a leader's wrong commits would have shown in the messages. */
+    private boolean isUnseenInMessages() {
+        return failure.proof().isEmpty()
+                && messages.areUnderstood()
+                && !facts.coverage().reportsLog();
+    }
+
+    /** A leader counts wrongly, or believes too much of a follower. */
+    private List<Concern> ofEarlyCommit(long term) {
+        Sent last =
+                messages.lastReceived(
+                        node, nanos, sent -> sent.is(Kind.APPEND_ANSWER) && sent.isYes());
+        Role then =
+                last == null || last.term() == Sent.NONE || last.term() >= term
+                        ? null
+                        : facts.role(node, last.arrivedNanos());
+        boolean ledBefore =
+                messages.lastSent(node, nanos, sent -> sent.is(Kind.APPEND) && sent.term() < term)
+                        != null;
+        boolean cameLate = then != null && then.isLeader() && then.term() == term;
+        List<Concern> concerns =
+                new ArrayList<>(ledBefore ? List.of(Concern.KEPT_MATCH) : List.of());
+        concerns.add(Concern.GUESSED_MATCH);
+        concerns.addAll(cameLate ? List.of(APPEND_ANSWER, COMMIT) : List.of(COMMIT, APPEND_ANSWER));
+        concerns.add(Concern.MAJORITY);
+        return concerns;
+    }
+
+    /** Returns the entry that was committed too early, acknowledged, or lost after its commit. */
+    private @Nullable Entry entry() {
+        Logs logs = evidence.logs();
+        Rule rule = failure.rule();
+        if (rule.equals(Rules.COMMIT_RULE) || rule.equals(Rules.COMMITTED_ON_MAJORITY)) {
+            return logs.events()
+                    .filter(event -> event.deed() == Logs.Deed.COMMITS && event.node().equals(node))
+                    .filter(event -> event.nanos() <= nanos + MILLI)
+                    .map(Logs.Event::entry)
+                    .reduce((_, last) -> last)
+                    .orElse(null);
+        }
+        if (rule.equals(Rules.UP_TO_DATE) || rule.equals(Rules.ACKNOWLEDGED_ARE_KEPT)) {
+            return shown.stream()
+                    .filter(sent -> !sent.entries().isEmpty())
+                    .findFirst()
+                    .map(Sent::last)
+                    .orElse(null);
+        }
+        return mayBeConsequence(failure) ? logs.firstContradicted() : null;
+    }
+}

@@ -1,0 +1,148 @@
+package raft.harness.explain.why;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.cluster.Gist;
+import raft.harness.cluster.Gist.Kind;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.IntStream;
+
+/**
+ * A message between two nodes. One that arrived twice has two of these records.
+ *
+ * @param nanos when it was sent, since the start of the run
+ * @param arrivedNanos {@link #LOST} if it never arrived
+ * @param type the program's own word for it
+ * @param content its fields in the program's own words, shortened
+ * @param gist null if the lab has not read it
+ */
+public record Sent(
+        long nanos,
+        long arrivedNanos,
+        String from,
+        String to,
+        String type,
+        String content,
+        @Nullable Gist gist) {
+    public static final long LOST = Long.MAX_VALUE;
+
+    /** The value of a number that the message does not have. */
+    static final long NONE = Long.MIN_VALUE;
+
+    boolean is(Kind kind) {
+        return gist != null && gist.kind() == kind;
+    }
+
+    boolean isYes() {
+        return gist != null && Boolean.TRUE.equals(gist.yes());
+    }
+
+    boolean isNo() {
+        return gist != null && Boolean.FALSE.equals(gist.yes());
+    }
+
+    boolean isSure() {
+        return gist != null && gist.isSure();
+    }
+
+    long term() {
+        return gist == null ? NONE : number(gist.term());
+    }
+
+    /** See {@link Gist#index}. */
+    long index() {
+        return gist == null ? NONE : number(gist.index());
+    }
+
+    /** See {@link Gist#next}. */
+    long next() {
+        return gist == null ? NONE : number(gist.next());
+    }
+
+    boolean isHeartbeat() {
+        return is(Kind.APPEND) && end() == index();
+    }
+
+    boolean hasArrived() {
+        return arrivedNanos != LOST;
+    }
+
+    long commit() {
+        return gist == null ? NONE : number(gist.commit());
+    }
+
+    private static long number(@Nullable Long value) {
+        return value == null ? NONE : value;
+    }
+
+    /** Returns the previous entry of an append, or the last entry of a candidate. */
+    @Nullable Entry named() {
+        long term = gist == null ? NONE : number(gist.indexTerm());
+        return index() == NONE || term <= 0 ? null : new Entry(index(), term);
+    }
+
+    /** Returns the entries of an append whose terms are known. */
+    List<Entry> entries() {
+        List<Long> terms = gist == null || index() == NONE ? List.of() : gist.terms();
+        return IntStream.range(0, terms.size())
+                .filter(i -> terms.get(i) > 0)
+                .mapToObj(i -> new Entry(index() + 1 + i, terms.get(i)))
+                .toList();
+    }
+
+    /** Returns the index at which an append ends. */
+    long end() {
+        return gist == null || index() == NONE ? NONE : index() + gist.terms().size();
+    }
+
+    /** Returns the last entry that an append carries or names. */
+    @Nullable Entry last() {
+        return end() == index()
+                ? named()
+                : entries().stream().reduce((_, last) -> last).orElse(null);
+    }
+
+    /** Says what it means, in a few words. */
+    String words() {
+        if (gist == null || gist.kind() == Kind.OTHER || gist.kind() == Kind.PRE_VOTE) {
+            return Words.harmless(type + " " + content);
+        }
+        List<String> parts = new ArrayList<>();
+        if (is(Kind.SNAPSHOT) && !type.toLowerCase(Locale.ROOT).contains("snap")) {
+            parts.add("a snapshot");
+        }
+        if (gist.yes() != null) {
+            parts.add(isYes() ? "yes" : "no");
+        }
+        if (term() != NONE) {
+            parts.add("term " + term());
+        }
+        if (index() != NONE) {
+            parts.add(place(gist));
+        }
+        if (next() != NONE && index() == NONE) {
+            parts.add("next index " + next());
+        }
+        if (commit() != NONE) {
+            parts.add("commit " + commit());
+        }
+        return Words.harmless(type) + ": " + String.join(", ", parts);
+    }
+
+    private String place(Gist read) {
+        Entry entry = named();
+        String place = index() + (entry == null ? "" : "/" + entry.term());
+        int count = read.terms().size();
+        return switch (read.kind()) {
+            case VOTE_REQUEST -> "last entry " + place;
+            case APPEND ->
+                    (count == 1 ? "1 entry" : (count == 0 ? "no" : count) + " entries")
+                            + " after "
+                            + place;
+            default -> "index " + place;
+        };
+    }
+}

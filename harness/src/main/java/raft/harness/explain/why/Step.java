@@ -1,0 +1,67 @@
+package raft.harness.explain.why;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.judge.Rule;
+import raft.harness.judge.Rules;
+
+import java.util.List;
+
+/**
+ * A step in which a node broke a rule.
+ *
+ * @param words what the node did, in sentences that the records prove
+ * @param isProven whether these facts break the rule. Otherwise they only suggest it
+ * @param messages those that show it
+ * @param concerns the parts of a Raft that can have this mistake, the most likely first
+ * @param entry the entry in question, if there is one
+ * @param ending a fault after which the node had forgotten something
+ * @param behaviour null unless a stuck cluster waits for the node
+ */
+record Step(
+        String node,
+        long nanos,
+        Rule rule,
+        String words,
+        boolean isProven,
+        List<Sent> messages,
+        List<Concern> concerns,
+        @Nullable Entry entry,
+        @Nullable FaultSpan ending,
+        Diagnosis.@Nullable Behaviour behaviour) {
+    static Step likely(String node, long nanos, Rule rule, String words, Concern... concerns) {
+        return new Step(
+                node, nanos, rule, words, false, List.of(), List.of(concerns), null, null, null);
+    }
+
+    Step stalling(Diagnosis.Behaviour instead) {
+        return new Step(
+                node, nanos, rule, words, isProven, messages, concerns, entry, ending, instead);
+    }
+
+    /** For such a step, the node's role and the faults say more than its log. */
+    boolean isAboutClient() {
+        return List.of(Rules.READS, Rules.ANSWERS_AFTER_COMMIT, Rules.REFUSED_MEANS_NEVER)
+                .contains(rule);
+    }
+
+    Step proven() {
+        return new Step(
+                node, nanos, rule, words, true, messages, concerns, entry, ending, behaviour);
+    }
+
+    Step shownBy(List<Sent> shown) {
+        return new Step(
+                node, nanos, rule, words, isProven, shown, concerns, entry, ending, behaviour);
+    }
+
+    Step about(@Nullable Entry other) {
+        return new Step(
+                node, nanos, rule, words, isProven, messages, concerns, other, ending, behaviour);
+    }
+
+    Step after(@Nullable FaultSpan fault) {
+        return new Step(
+                node, nanos, rule, words, isProven, messages, concerns, entry, fault, behaviour);
+    }
+}

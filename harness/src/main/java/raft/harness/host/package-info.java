@@ -1,8 +1,0 @@
-/**
- * Injects and proves faults on Linux nodes, whoever started them. A {@link NodeHost} is all that a
- * fault needs from a node.
- */
-@NullMarked
-package raft.harness.host;
-
-import org.jspecify.annotations.NullMarked;

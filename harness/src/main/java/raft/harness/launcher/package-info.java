@@ -1,8 +1,0 @@
-/**
- * The lab's side of docker/faults/launcher, which gives any program wrong clocks and slow or
- * failing syncs.
- */
-@NullMarked
-package raft.harness.launcher;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** What differs between the operating systems on which the lab itself runs. */
-@NullMarked
-package raft.harness.os;
-
-import org.jspecify.annotations.NullMarked;

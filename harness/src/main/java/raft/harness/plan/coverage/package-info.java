@@ -1,0 +1,5 @@
+/** Counts which situations the runs of a search have reached. */
+@NullMarked
+package raft.harness.plan.coverage;
+
+import org.jspecify.annotations.NullMarked;

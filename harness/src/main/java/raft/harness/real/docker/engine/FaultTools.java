@@ -1,0 +1,124 @@
+package raft.harness.real.docker.engine;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.real.host.Shell;
+import raft.harness.real.host.Tool;
+import raft.harness.support.files.FileTools;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * The fault tools as programs of this machine, for nodes without containers. A release has them. A
+ * clone builds them once, with this machine's compiler or else in Docker.
+ */
+public final class FaultTools {
+    private static final List<String> PROGRAMS =
+            List.of("launcher", "packets", "powercut", "relay", "tap");
+    private static final long BUILD_SECONDS = 120;
+
+    private static @Nullable Tool<Path> found;
+
+    private FaultTools() {}
+
+    /** Returns the folder with the programs of docker/faults. */
+    public static synchronized Tool<Path> find(Consumer<String> progress) {
+        found = found == null ? look(progress) : found;
+        return found;
+    }
+
+    private static Tool<Path> look(Consumer<String> progress) {
+        if (!System.getProperty("os.name").equals("Linux")) {
+            return Tool.missing("without containers, this fault needs Linux");
+        }
+        try {
+            Path project = ProjectFolder.find();
+            Path released = FaultSources.folder(project).resolve("lib");
+            Path cached = ProjectFolder.cache().resolve("faults-" + FaultSources.version(project));
+            if (Files.exists(project.resolve("COMMIT"))
+                    && Files.isExecutable(released.resolve("launcher"))) {
+                return Tool.of(released);
+            }
+            if (!Files.isDirectory(cached)) {
+                build(project, cached, progress);
+            }
+            return Tool.of(cached);
+        } catch (IOException e) {
+            return Tool.missing(
+                    "this fault needs a small program, which the lab builds once with Docker or"
+                            + " gcc; neither worked ("
+                            + e.getMessage()
+                            + ")");
+        }
+    }
+
+    private static void build(Path project, Path folder, Consumer<String> progress)
+            throws IOException {
+        Path fresh =
+                Files.createTempDirectory(Files.createDirectories(folder.getParent()), "link.");
+        try {
+            if (!compile(project, fresh)) {
+                copyFromImage(fresh, progress);
+            }
+            Files.move(fresh, folder, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            // Another run may have been faster.
+            if (!Files.isDirectory(folder)) {
+                throw e;
+            }
+        } finally {
+            FileTools.deleteTree(fresh);
+        }
+    }
+
+    private static boolean compile(Path project, Path into) throws IOException {
+        Process make =
+                new ProcessBuilder(
+                                "sh",
+                                FaultSources.folder(project).resolve("make").toString(),
+                                into.toString())
+                        .redirectErrorStream(true)
+                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                        .start();
+        try {
+            return make.waitFor(BUILD_SECONDS, TimeUnit.SECONDS) && make.exitValue() == 0;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", e);
+        }
+    }
+
+    private static void copyFromImage(Path into, Consumer<String> progress) throws IOException {
+        try (Engine engine = Engine.connect()) {
+            if (!engine.runsProgramsOfThisMachine()) {
+                throw new IOException("the engine has another kind of processor");
+            }
+            Errands errands =
+                    new Errands(
+                            engine,
+                            Images.tools(engine, progress),
+                            Owner.here("tools-" + ProcessHandle.current().pid()).labels());
+            for (String program : PROGRAMS) {
+                Shell.Answer encoded =
+                        errands.run(List.of("base64", "/opt/faults/lib/" + program), Map.of());
+                if (!encoded.ok()) {
+                    throw new IOException(encoded.output().strip());
+                }
+                Files.setPosixFilePermissions(
+                        Files.write(
+                                into.resolve(program),
+                                Base64.getMimeDecoder().decode(encoded.output())),
+                        PosixFilePermissions.fromString("rwxr-xr-x"));
+            }
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package raft.harness.real.docker.engine;
+
+import com.github.dockerjava.api.async.ResultCallback;
+import com.github.dockerjava.api.model.Frame;
+
+import raft.harness.real.host.Shell;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * One long-lived shell in a pod's network container. A command costs about 3 ms this way. A new
+ * {@code docker exec} for each command would cost 100 ms, and a partition takes about thirty
+ * commands.
+ */
+public final class PodShell extends Shell {
+
+    private final ChunkQueue input = new ChunkQueue();
+    private final ResultCallback.Adapter<Frame> session;
+
+    public PodShell(Engine engine, String container) {
+        super(container);
+        String exec =
+                engine.commands()
+                        .execCreateCmd(container)
+                        .withAttachStdin(true)
+                        .withAttachStdout(true)
+                        .withAttachStderr(true)
+                        .withCmd("bash", "--norc", "--noprofile")
+                        .exec()
+                        .getId();
+        this.session =
+                engine.streams()
+                        .execStartCmd(exec)
+                        .withStdIn(input)
+                        .exec(
+                                new ResultCallback.Adapter<Frame>() {
+                                    @Override
+                                    public void onNext(Frame frame) {
+                                        // The library reuses this array for the next frame.
+                                        received(frame.getPayload().clone());
+                                    }
+
+                                    @Override
+                                    public void onError(Throwable failure) {
+                                        ended();
+                                        super.onError(failure);
+                                    }
+
+                                    @Override
+                                    public void onComplete() {
+                                        ended();
+                                        super.onComplete();
+                                    }
+                                });
+    }
+
+    @Override
+    protected void send(String text) {
+        input.add(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns the standard input of a program that has replaced this shell. */
+    OutputStream programInput() {
+        return new ByteArrayOutputStream() {
+            @Override
+            public void flush() {
+                if (size() > 0) {
+                    input.add(toByteArray());
+                    reset();
+                }
+            }
+
+            @Override
+            public void close() {
+                input.close();
+            }
+        };
+    }
+
+    @Override
+    public void close() {
+        input.close();
+        try {
+            session.close();
+        } catch (IOException e) {
+            // The container is removed next, and its shell with it.
+            ended();
+        }
+    }
+}

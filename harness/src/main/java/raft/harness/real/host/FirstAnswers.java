@@ -1,0 +1,131 @@
+package raft.harness.real.host;
+
+import com.google.common.base.Throwables;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.cluster.ClientSide;
+import raft.harness.cluster.ScaledClock;
+import raft.harness.cluster.UnservedException;
+import raft.harness.system.SystemClients;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+
+/**
+ * Waits until a new cluster serves its clients. Meanwhile it watches for two causes that the
+ * clients cannot see: nodes that have ended, and nodes that never talk to each other.
+ */
+final class FirstAnswers {
+    private static final long LOOK_MILLIS = 100;
+    private static final long NOTICE_NANOS = 3_000_000_000L;
+
+    private final Hosts hosts;
+    private final List<String> members;
+    private final Eavesdropper eavesdropper;
+    private final ScaledClock clock;
+    private final Consumer<String> progress;
+
+    /** The engine may restart the containers of other clusters. */
+    private final boolean endsAreFinal;
+
+    FirstAnswers(
+            Hosts hosts,
+            List<String> members,
+            HostCluster.Settings settings,
+            Consumer<String> progress) {
+        this.hosts = hosts;
+        this.members = members;
+        this.eavesdropper = settings.equipment().eavesdropper();
+        this.clock = settings.equipment().clock();
+        this.endsAreFinal = settings.presence() == HostCluster.Presence.LISTENS;
+        this.progress = progress;
+    }
+
+    /**
+     * @param millis the true time that the clients get. Silent nodes get as much on their own
+     *     clocks, which may run fast
+     * @throws IOException with one sentence for the user
+     */
+    void await(SystemClients clients, ClientSide programs, long millis)
+            throws IOException, InterruptedException {
+        Future<@Nullable Void> answers =
+                hosts.workers()
+                        .submit(
+                                () -> {
+                                    clients.awaitAnswers(millis);
+                                    return null;
+                                });
+        try {
+            watch(answers, programs, millis);
+        } catch (ExecutionException e) {
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            if (cause instanceof UnservedException unserved
+                    && unserved.mayLackLeader()
+                    && eavesdropper.hearsSilence()) {
+                throw UnservedException.ofSilence(unserved.failure());
+            }
+            Throwables.throwIfInstanceOf(cause, IOException.class);
+            Throwables.throwIfUnchecked(cause);
+            throw new IOException(Failures.rootMessage(e), e);
+        } finally {
+            answers.cancel(true);
+        }
+    }
+
+    private void watch(Future<@Nullable Void> answers, ClientSide programs, long millis)
+            throws IOException, InterruptedException, ExecutionException {
+        long trueBegin = System.nanoTime();
+        long nodesBegin = clock.nanoTime();
+        boolean hasTold = false;
+        while (!endsSoon(answers)) {
+            requireMajority();
+            // Some stores stay silent until a step of their client has initiated them.
+            if (!programs.isProbing() || !eavesdropper.hearsSilence()) {
+                trueBegin = System.nanoTime();
+                nodesBegin = clock.nanoTime();
+                continue;
+            }
+            if (!hasTold && System.nanoTime() - trueBegin > NOTICE_NANOS) {
+                hasTold = true;
+                progress.accept("no node has sent a message so far, so there are no elections yet");
+            }
+            if (clock.speed() > 1 && clock.nanoTime() - nodesBegin > millis * 1_000_000) {
+                throw UnservedException.ofSilence("");
+            }
+        }
+    }
+
+    private static boolean endsSoon(Future<@Nullable Void> answers)
+            throws InterruptedException, ExecutionException {
+        try {
+            answers.get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        }
+    }
+
+    /** With a majority, the run begins, and reports the end of the others as a crash. */
+    private void requireMajority() throws IOException {
+        List<String> ended =
+                members.stream()
+                        .filter(
+                                node ->
+                                        endsAreFinal
+                                                && !hosts.named(node).process().state().running())
+                        .toList();
+        if (2 * ended.size() > members.size()) {
+            throw new IOException(
+                    "the node "
+                            + ended.getFirst()
+                            + " ended during startup"
+                            + hosts.whatItSaid(ended.getFirst()));
+        }
+    }
+}

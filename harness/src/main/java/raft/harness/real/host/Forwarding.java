@@ -1,0 +1,249 @@
+package raft.harness.real.host;
+
+import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+
+/**
+ * Lets nodes that expect each other on 127.0.0.1 run on separate hosts. It watches on which ports
+ * each node listens, and forwards these ports from the loopback addresses of all other hosts. So
+ * the packets cross real links, which faults can cut.
+ */
+public final class Forwarding implements AutoCloseable {
+    /** The kernel settings that each host needs. */
+    public static final Map<String, String> SETTINGS =
+            Map.of(
+                    "net.ipv4.conf.all.route_localnet",
+                    "1",
+                    "net.ipv4.ip_local_port_range",
+                    OpenPort.FIRST_TEMPORARY + " 65535");
+
+    /** How nodes address each other. */
+    public enum Mode {
+        /**
+         * As on one machine. A node then also sees 127.0.0.1 as the source of its peers' packets
+         * and its clients' connections.
+         */
+        LOOPBACK,
+        /** By the addresses of their hosts. */
+        HOSTS
+    }
+
+    private static final long COMMAND_MILLIS = 10_000;
+    private static final long EAGER_MILLIS = 20;
+    private static final long CALM_MILLIS = 500;
+
+    /**
+     * The kernel walks a large table for each look, so each look without a change lengthens the
+     * pause.
+     */
+    private static final long BACKOFF_MILLIS = 4;
+
+    private final Hosts hosts;
+    private final Mode mode;
+
+    /**
+     * All ports that each node has ever had. A dead node keeps them, so that its own kernel refuses
+     * the connections.
+     */
+    private final Map<String, Set<OpenPort>> known = new TreeMap<>();
+
+    private final Map<String, Set<OpenPort>> forwarded = new ConcurrentHashMap<>();
+    private final Thread thread =
+            Thread.ofPlatform().name("forwarding").daemon(true).unstarted(this::watch);
+    private volatile boolean closed;
+    private volatile String problem = "";
+
+    public Forwarding(Hosts hosts, Mode mode) {
+        this.hosts = hosts;
+        this.mode = mode;
+        hosts.all().forEach(host -> known.put(host.node(), new LinkedHashSet<>()));
+        thread.start();
+    }
+
+    /** Returns whether a port of a node can be reached from the other hosts. */
+    public boolean reaches(String node, int port) {
+        return forwarded.getOrDefault(node, Set.of()).stream()
+                .anyMatch(open -> open.port() == port);
+    }
+
+    boolean isReady() {
+        return !forwarded.isEmpty();
+    }
+
+    /** Returns why ports could not be forwarded, or "". */
+    public String problem() {
+        return problem;
+    }
+
+    private void watch() {
+        boolean due = true;
+        long pauseMillis = EAGER_MILLIS;
+        while (!closed) {
+            pauseMillis = Math.min(CALM_MILLIS, pauseMillis + BACKOFF_MILLIS);
+            try {
+                for (NodeHost host : hosts.all()) {
+                    due |= Objects.requireNonNull(known.get(host.node())).addAll(host.openPorts());
+                }
+                if (due) {
+                    apply();
+                    due = false;
+                    pauseMillis = EAGER_MILLIS;
+                    problem = "";
+                }
+            } catch (IOException e) {
+                problem = "the nodes' ports could not be forwarded: " + e.getMessage();
+                pauseMillis = CALM_MILLIS;
+            } catch (RejectedExecutionException e) {
+                return; // The cluster was closed during this look.
+            }
+            try {
+                Thread.sleep(forwarded.containsValue(Set.of()) ? EAGER_MILLIS : pauseMillis);
+            } catch (InterruptedException e) {
+                return;
+            }
+        }
+    }
+
+    private void apply() throws IOException {
+        new EveryHost(hosts.all(), hosts.workers())
+                .check(
+                        host ->
+                                host.shell()
+                                        .check(
+                                                command(host.node(), host.address()),
+                                                COMMAND_MILLIS));
+        Hosts.Outside outside = hosts.outside();
+        if (outside != null) {
+            outside.shell().check(command("", outside.address()), COMMAND_MILLIS);
+        }
+        known.forEach((node, ports) -> forwarded.put(node, Set.copyOf(ports)));
+    }
+
+    /**
+     * Returns the command that replaces the rules of one host. It leaves the rules of others, such
+     * as Docker, alone.
+     */
+    private String command(String node, String address) {
+        StringBuilder nat =
+                new StringBuilder(
+"""
+*nat
+:RAFTIN - [0:0]
+:RAFTOUT - [0:0]
+:RAFTFROM - [0:0]
+:RAFTSEEN - [0:0]
+""");
+        StringBuilder raw = new StringBuilder("*raw\n:RAFTUDP - [0:0]\n");
+        Set<OpenPort> own = known.getOrDefault(node, Set.of());
+        for (OpenPort open : own) {
+            if (open.isLoopback()) {
+                for (String chain : List.of("RAFTIN", "RAFTOUT")) {
+                    nat.append(rule(chain, address, open))
+                            .append(" -j DNAT --to-destination ")
+                            .append(open.address())
+                            .append('\n');
+                }
+            }
+            raw.append(tracked(open));
+        }
+        for (NodeHost other : hosts.all()) {
+            for (OpenPort open : Objects.requireNonNull(known.get(other.node()))) {
+                if (!other.node().equals(node) && isOnlyAt(other.node(), open)) {
+                    nat.append(
+                                    rule(
+                                            "RAFTOUT",
+                                            open.isLoopback() ? open.address() : "127.0.0.0/8",
+                                            open))
+                            .append(" -j DNAT --to-destination ")
+                            .append(other.address())
+                            .append('\n');
+                    raw.append(tracked(open));
+                }
+            }
+            if (mode == Mode.LOOPBACK && !node.isEmpty() && !other.node().equals(node)) {
+                nat.append("-A RAFTSEEN -s ")
+                        .append(other.address())
+                        .append(" -j SNAT --to-source 127.0.0.1\n");
+            }
+        }
+        Hosts.Outside clients = hosts.outside();
+        if (mode == Mode.LOOPBACK && !node.isEmpty() && clients != null) {
+            // Valkey and PostgreSQL refuse clients from other addresses by default.
+            nat.append("-A RAFTSEEN -p tcp -s ")
+                    .append(clients.address())
+                    .append(" -j SNAT --to-source 127.0.0.1\n");
+        }
+        nat.append("-A RAFTFROM -s 127.0.0.0/8 ! -d 127.0.0.0/8 -j SNAT --to-source ")
+                .append(address)
+                .append('\n');
+        // The kernel would remember a datagram that was sent before its port is forwarded, and
+        // treat all later ones alike.
+        raw.append(
+"""
+-A RAFTUDP -d 127.0.0.11 -j RETURN
+-A RAFTUDP -s 127.0.0.11 -j RETURN
+-A RAFTUDP -d 127.0.0.0/8 -p udp --dport 1:\
+""")
+                .append(OpenPort.FIRST_TEMPORARY - 1)
+                .append(" -j CT --notrack\n");
+        if (forwarded.isEmpty()) {
+            nat.append(
+"""
+-A PREROUTING -j RAFTIN
+-A OUTPUT -j RAFTOUT
+-A POSTROUTING -j RAFTFROM
+-A INPUT -j RAFTSEEN
+""");
+            raw.append("-A OUTPUT -j RAFTUDP\n");
+        }
+        return "iptables-restore -w --noflush <<'RULES'\n"
+                + nat
+                + "COMMIT\n"
+                + raw
+                + "COMMIT\nRULES";
+    }
+
+    private static String rule(String chain, String destination, OpenPort open) {
+        return "-A "
+                + chain
+                + " -d "
+                + destination
+                + " -p "
+                + open.protocol()
+                + " --dport "
+                + open.port();
+    }
+
+    private static String tracked(OpenPort open) {
+        return open.protocol().equals("udp")
+                ? "-A RAFTUDP -p udp --dport " + open.port() + " -j RETURN\n"
+                : "";
+    }
+
+    /** A port that several nodes have, such as one for debugging, is each node's own. */
+    private boolean isOnlyAt(String node, OpenPort open) {
+        return (open.isLoopback() || open.address().equals(OpenPort.ANY))
+                && known.entrySet().stream()
+                        .filter(other -> !other.getKey().equals(node))
+                        .flatMap(other -> other.getValue().stream())
+                        .noneMatch(
+                                other ->
+                                        other.protocol().equals(open.protocol())
+                                                && other.port() == open.port()
+                                                && (other.address().equals(open.address())
+                                                        || other.address().equals(OpenPort.ANY)
+                                                        || open.address().equals(OpenPort.ANY)));
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * The lab's side of docker/faults/launcher, which gives any program wrong clocks and slow or
+ * failing syncs.
+ */
+@NullMarked
+package raft.harness.real.launcher;
+
+import org.jspecify.annotations.NullMarked;

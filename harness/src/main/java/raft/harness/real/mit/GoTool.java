@@ -1,0 +1,145 @@
+package raft.harness.real.mit;
+
+import raft.harness.support.files.FileTools;
+import raft.harness.support.os.UserHome;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Runs the command {@code go} in a folder of the user, so that it changes nothing there. */
+final class GoTool {
+    private static final String REMEDY = "install Go 1.22 or later from https://go.dev/dl";
+
+    /** Go's installer uses this folder, but sudo leaves it out of PATH. */
+    private static final String USUAL_FOLDER = "/usr/local/go/bin";
+
+    private static final int MINOR_MIN = 18;
+
+    /** From this version on, Go fetches the version that a module asks for, or refuses to build. */
+    private static final int MINOR_OF_TOOLCHAINS = 21;
+
+    /** From this version on, each turn of a loop has its own variables. */
+    private static final int MINOR_OF_LOOP_VARIABLES = 22;
+
+    private static final Pattern VERSION =
+            Pattern.compile("(?m)^\\s*(?:go version )?go *1\\.(\\d{1,4})");
+
+    /** The command has failed. The message is what it printed. */
+    static final class FailedException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        FailedException(String output) {
+            super(output);
+        }
+    }
+
+    private final Path program;
+    private final Path folder;
+    private final Path errors;
+
+    /** The variables that turn modules on or off. Labs before 2021 have no go.mod. */
+    private final Map<String, String> modules;
+
+    /**
+     * @param searchPath the folders in which the command may be
+     * @param scratch a folder of the lab
+     * @throws IOException with one sentence, if no fitting Go is installed
+     */
+    GoTool(String searchPath, Path folder, Path scratch, boolean hasRelativeImports)
+            throws IOException {
+        this.folder = folder;
+        this.errors = scratch.resolve("errors");
+        this.program =
+                FileTools.program("go", searchPath)
+                        .orElseThrow(
+                                () ->
+                                        new IOException(
+                                                "the lab builds your Raft with Go, but 'go' is not"
+                                                        + " in PATH; "
+                                                        + REMEDY))
+                        .toAbsolutePath();
+        Path module = folder;
+        while (module != null && !Files.isRegularFile(module.resolve("go.mod"))) {
+            module = module.getParent();
+        }
+        // GOPATH holds the folder src, unless the imports are relative: Go forbids those there.
+        Path goPath = hasRelativeImports ? scratch : folder.resolve("../..").normalize();
+        this.modules =
+                module == null || hasRelativeImports
+                        ? Map.of("GO111MODULE", "off", "GOPATH", goPath.toString())
+                        : Map.of("GO111MODULE", "on");
+        requireVersion(
+                module == null || hasRelativeImports
+                        ? 0
+                        : minor(
+                                Files.readString(
+                                        module.resolve("go.mod"), StandardCharsets.ISO_8859_1)));
+    }
+
+    static String usualSearchPath() {
+        return System.getenv().getOrDefault("PATH", "") + File.pathSeparator + USUAL_FOLDER;
+    }
+
+    /** An older Go would compile the user's loops with another meaning, and so add races. */
+    private void requireVersion(int ofModule) throws IOException {
+        int installed = minor(run("version"));
+        if (installed > 0
+                && (installed < MINOR_MIN
+                        || (installed < MINOR_OF_TOOLCHAINS
+                                && ofModule >= MINOR_OF_LOOP_VARIABLES))) {
+            throw new IOException(
+                    "your Raft needs Go 1.%d, but %s is Go 1.%d; %s, and put it first in PATH"
+                            .formatted(Math.max(MINOR_MIN, ofModule), program, installed, REMEDY));
+        }
+    }
+
+    private static int minor(String text) {
+        Matcher version = VERSION.matcher(text);
+        return version.find() ? Integer.parseInt(version.group(1)) : 0;
+    }
+
+    /** Returns the standard output. */
+    String run(String... arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of(program.toString()));
+        command.addAll(List.of(arguments));
+        ProcessBuilder builder =
+                new ProcessBuilder(command)
+                        .directory(folder.toFile())
+                        .redirectError(errors.toFile());
+        Map<String, String> environment = builder.environment();
+        environment.putAll(modules);
+        // This also replaces a -mod=mod of the user, with which Go would rewrite go.mod.
+        environment.put("GOFLAGS", "-buildvcs=false " + BuildConstraints.ofUser().flag());
+        environment.put("CGO_ENABLED", "0");
+        environment.put("PWD", folder.toString());
+        environment.keySet().removeAll(List.of("GOOS", "GOARCH"));
+        if (environment.containsKey("SUDO_UID")) {
+            // Files of root would break the user's caches.
+            environment.keySet().removeAll(List.of("HOME", "XDG_CACHE_HOME", "GOCACHE"));
+        }
+        environment.put("HOME", UserHome.folder(environment).toString());
+        Process go = builder.start();
+        try {
+            go.getOutputStream().close();
+            String output = new String(go.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            if (go.waitFor() != 0) {
+                throw new FailedException(
+                        new String(Files.readAllBytes(errors), StandardCharsets.UTF_8).strip());
+            }
+            return output;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while Go built the nodes", e);
+        } finally {
+            go.destroyForcibly();
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package raft.harness.real.netns;
+
+import raft.harness.cluster.ClusterReport;
+import raft.harness.real.host.Equipment;
+import raft.harness.real.host.Forwarding;
+import raft.harness.real.host.HostCluster;
+import raft.harness.system.SystemUnderTest;
+
+import java.io.IOException;
+import java.util.function.Consumer;
+
+/** A cluster of processes of this machine, each in namespaces of its own. */
+public final class LocalCluster extends HostCluster {
+    /** The name that a run's results use for such a cluster. */
+    public static final String KIND = "run";
+
+    private final LocalHosts hosts;
+
+    private LocalCluster(LocalHosts hosts, Settings settings) throws IOException {
+        super(hosts, settings);
+        this.hosts = hosts;
+    }
+
+    /**
+     * Starts the nodes, and waits until they answer.
+     *
+     * @throws IOException with one sentence for the user; the caller must then close the hosts
+     */
+    public static LocalCluster start(
+            LocalHosts hosts,
+            SystemUnderTest system,
+            Forwarding.Mode mode,
+            long startupMillis,
+            Equipment equipment,
+            Consumer<String> progress)
+            throws IOException {
+        LocalCluster cluster =
+                new LocalCluster(
+                        hosts,
+                        new Settings(
+                                system, null, startupMillis, Presence.LISTENS, mode, equipment));
+        cluster.awaitForwarding();
+        hosts.startNodes(equipment.eavesdropper());
+        cluster.awaitStart(progress);
+        return cluster;
+    }
+
+    @Override
+    public String kind() {
+        return KIND;
+    }
+
+    @Override
+    public ClusterReport report() {
+        return super.report()
+                .plus(
+                        hosts.hindrances().flatMap(node -> node.fatal(exits())),
+                        hosts.hindrances().flatMap(node -> node.warning(exits())));
+    }
+}

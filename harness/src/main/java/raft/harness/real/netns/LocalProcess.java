@@ -1,0 +1,306 @@
+package raft.harness.real.netns;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.clients.program.NodeProcess;
+import raft.harness.clients.program.Signals;
+import raft.harness.cluster.ScaledClock;
+import raft.harness.real.host.Limits;
+import raft.harness.real.host.NodeControl;
+import raft.harness.support.files.OutputTimes;
+import raft.harness.support.os.OperatingSystem;
+import raft.harness.support.os.Signal;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/**
+ * The processes of one node. They have a process namespace of their own, so none of them can get
+ * away.
+ */
+final class LocalProcess implements NodeControl {
+    /** Between the lab and the node's own processes are nsenter, unshare and {@link #FIRST}. */
+    private static final int DEPTH = 2;
+
+    private static final long KILLED = 137;
+    private static final long END_MILLIS = 10_000;
+
+    /**
+     * The first process of the namespace. It outlives a command that leaves its server in the
+     * background, or that was asked to stop.
+     */
+    private static final String FIRST =
+"""
+cd "$1" || exit; shift
+exec 3>&2 2>/dev/null
+"$@" 2>&3 3>&-; status=$?
+case $status in 0 | 143) while kill -0 -1; do sleep 0.05; done ;; esac
+exit $status\
+""";
+
+    private final LocalNode node;
+    private final List<String> command = new ArrayList<>();
+    private final Path log;
+    private final ScaledClock clock;
+    private final NodeUser user;
+
+    // Guarded by this.
+    private @Nullable Process process;
+    private int startCount;
+    private boolean killed;
+    private List<ProcessHandle> stopped = List.of();
+
+    /**
+     * @param entry the command that enters the node's namespaces
+     * @param launcher the words to put before the node's command
+     */
+    LocalProcess(
+            LocalNode node,
+            List<String> entry,
+            List<String> launcher,
+            Layout layout,
+            Path log,
+            ScaledClock clock)
+            throws IOException {
+        this.node = node;
+        this.clock = clock;
+        this.log = log;
+        this.user = layout.user();
+        Files.createDirectories(log.getParent());
+        command.addAll(entry);
+        command.addAll(
+                List.of(
+                        "unshare",
+                        "--pid",
+                        "--fork",
+                        "--kill-child",
+                        "--mount-proc",
+                        "bash",
+                        "--norc",
+                        "-c",
+                        FIRST,
+                        node.name(),
+                        layout.work().toString()));
+        command.addAll(user.forNodes());
+        command.addAll(launcher);
+        command.addAll(List.of("bash", "--norc", "-c", node.command()));
+    }
+
+    @Override
+    public synchronized void start() {
+        ProcessBuilder builder =
+                new ProcessBuilder(OperatingSystem.current().inOwnSession(command))
+                        .redirectErrorStream(true)
+                        .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+        // Otherwise a kill loses the last lines of a Python program.
+        builder.environment().putIfAbsent("PYTHONUNBUFFERED", "1");
+        builder.environment().putAll(user.variables());
+        builder.environment().putAll(node.environment());
+        builder.environment()
+                .merge(
+                        "PYTHONPATH",
+                        LocalDisk.TOOLS + "/python",
+                        (own, hook) -> own.isEmpty() ? hook : hook + ":" + own);
+        try {
+            process = builder.start();
+            OutputTimes.follow(log, clock::utcNanos, process::isAlive);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        startCount++;
+        killed = false;
+        stopped = List.of();
+    }
+
+    @Override
+    public synchronized State state() {
+        Process last = Objects.requireNonNull(process);
+        boolean running = last.isAlive();
+        boolean frozen =
+                running && !stopped.isEmpty() && stopped.stream().allMatch(LocalProcess::isStopped);
+        return new State(
+                running,
+                frozen,
+                running ? null : Long.valueOf(killed ? KILLED : last.exitValue()),
+                last.pid(),
+                Integer.toString(startCount),
+                false,
+                frozen ? "it is paused" : running ? "it is running" : "it has ended");
+    }
+
+    /** Returns the node's own processes. */
+    private synchronized List<ProcessHandle> own() {
+        List<ProcessHandle> level = List.of(Objects.requireNonNull(process).toHandle());
+        List<ProcessHandle> own = new ArrayList<>();
+        for (int depth = 1; !level.isEmpty(); depth++) {
+            level = level.stream().flatMap(LocalProcess::children).toList();
+            if (depth > DEPTH) {
+                level.stream().filter(one -> !isTracer(one)).forEach(own::add);
+            }
+        }
+        return own;
+    }
+
+    /**
+     * Java would read the state of every process of the machine, which takes too long for fast
+     * clocks.
+     */
+    private static Stream<ProcessHandle> children(ProcessHandle parent) {
+        List<ProcessHandle> children = new ArrayList<>();
+        try (var threads =
+                Files.newDirectoryStream(Path.of("/proc", Long.toString(parent.pid()), "task"))) {
+            for (Path thread : threads) {
+                for (String id : Files.readString(thread.resolve("children")).split(" ", -1)) {
+                    if (!id.isEmpty()) {
+                        ProcessHandle.of(Long.parseLong(id)).ifPresent(children::add);
+                    }
+                }
+            }
+            return children.stream();
+        } catch (IOException | DirectoryIteratorException e) {
+            // A thread has ended, or the kernel lacks these files.
+            return parent.children();
+        }
+    }
+
+    /**
+     * The launcher's tracer must get no signal: it passes a pause on to all threads of the node.
+     */
+    private static boolean isTracer(ProcessHandle process) {
+        try {
+            return Files.readString(
+                            Path.of("/proc", Long.toString(process.pid()), "cmdline"),
+                            StandardCharsets.ISO_8859_1)
+                    .startsWith(LocalDisk.TOOLS + "/launcher\0");
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static boolean isStopped(ProcessHandle process) {
+        try {
+            String stat = Files.readString(Path.of("/proc", Long.toString(process.pid()), "stat"));
+            return "TtZX".indexOf(stat.charAt(stat.lastIndexOf(')') + 2)) >= 0;
+        } catch (IOException e) {
+            return true; // It has ended.
+        }
+    }
+
+    /**
+     * Repeats a signal until it has had its effect, because a process may have started another one
+     * meanwhile.
+     */
+    private void signalUntil(Signal signal, BooleanSupplier done) {
+        long deadline = System.nanoTime() + END_MILLIS * 1_000_000;
+        do {
+            own().forEach(one -> Signals.send(one.pid(), signal));
+        } while (!holdsWithin(done, 20) && System.nanoTime() < deadline);
+    }
+
+    private static boolean holdsWithin(BooleanSupplier condition, long millis) {
+        long deadline = System.nanoTime() + millis * 1_000_000;
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() > deadline) {
+                return false;
+            }
+            LockSupport.parkNanos(2_000_000);
+        }
+        return true;
+    }
+
+    @Override
+    public void kill() {
+        synchronized (this) {
+            killed = true;
+        }
+        signalUntil(Signal.KILL, () -> !state().running());
+    }
+
+    @Override
+    public void stop(int seconds) {
+        own().forEach(one -> Signals.send(one.pid(), Signal.TERM));
+        if (!holdsWithin(() -> !state().running(), seconds * 1_000L)) {
+            kill();
+        }
+    }
+
+    @Override
+    public void pause() {
+        signalUntil(Signal.STOP, () -> own().stream().allMatch(LocalProcess::isStopped));
+        synchronized (this) {
+            stopped = own();
+        }
+    }
+
+    @Override
+    public synchronized void resume() {
+        own().forEach(one -> Signals.send(one.pid(), Signal.CONT));
+        stopped = List.of();
+    }
+
+    @Override
+    public boolean askForStacks() {
+        List<ProcessHandle> able = own().stream().filter(LocalProcess::handlesQuit).toList();
+        able.forEach(one -> Signals.send(one.pid(), Signal.QUIT));
+        return !able.isEmpty();
+    }
+
+    private static boolean handlesQuit(ProcessHandle process) {
+        try {
+            return Files.readAllLines(
+                            Path.of("/proc", Long.toString(process.pid()), "status"),
+                            StandardCharsets.ISO_8859_1)
+                    .stream()
+                    .anyMatch(line -> line.matches(HANDLES_QUIT));
+        } catch (IOException e) {
+            return false; // It has ended.
+        }
+    }
+
+    @Override
+    public String pauseEvidence() {
+        List<ProcessHandle> all = own();
+        return ", the kernel shows "
+                + all.stream().filter(LocalProcess::isStopped).count()
+                + " of its "
+                + all.size()
+                + " processes as stopped";
+    }
+
+    @Override
+    public long outputBytes(boolean complete) {
+        return log.toFile().length();
+    }
+
+    @Override
+    public @Nullable Limits limits() {
+        return null;
+    }
+
+    /**
+     * Returns the last line of the node's output, or the exception of a stack trace there, and the
+     * path of its log, to append to an error message.
+     */
+    String lastWords() {
+        List<String> lines =
+                NodeProcess.tail(log, 0, log.toFile().length())
+                        .lines()
+                        .filter(line -> !line.isBlank())
+                        .toList();
+        String last = lines.isEmpty() ? "" : NodeProcess.cause(lines).strip();
+        return (last.isEmpty() ? "; it printed nothing" : "; its last log line: " + last)
+                + " (log: "
+                + log
+                + ")";
+    }
+}

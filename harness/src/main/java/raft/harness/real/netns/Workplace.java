@@ -1,0 +1,14 @@
+package raft.harness.real.netns;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.file.Path;
+
+/**
+ * Where the nodes of a cluster work.
+ *
+ * @param folder the folder in which they start
+ * @param data a further folder in which they keep files, or null
+ * @param limitBytes how much each node may write, or null for a share of the machine's memory
+ */
+public record Workplace(Path folder, @Nullable Path data, @Nullable Long limitBytes) {}

@@ -1,0 +1,61 @@
+package raft.harness.search.nightly;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * What the earlier nights of the same subject have found and tested. Only nights whose folders
+ * still exist count.
+ */
+final class EarlierNights {
+    private final Set<Finding> failures = new HashSet<>();
+
+    // The name of the last night that has done this for each cell.
+    private final Map<String, String> lastTest = new HashMap<>();
+    private final Map<String, String> lastSearch = new HashMap<>();
+
+    /**
+     * @param night name of this night's folder, which begins with its start time
+     */
+    EarlierNights(Path root, String night, NightOptions.Tested subject) throws IOException {
+        for (Path earlier : NightFolder.nights(root)) {
+            String name = earlier.getFileName().toString();
+            if (name.compareTo(night) < 0 && NightFolder.at(earlier).hasSubject(subject)) {
+                add(name, NightFolder.at(earlier).done());
+            }
+        }
+    }
+
+    private void add(String night, List<NightRun> runs) {
+        failures.addAll(Finding.byFailure(runs).keySet());
+        for (NightRun run : runs) {
+            lastTest.put(run.cell(), night);
+            if (run.searchedSeeds() > 0) {
+                lastSearch.put(run.cell(), night);
+            }
+        }
+    }
+
+    /** Returns whether an earlier night had the failure of this test. */
+    boolean know(NightRun run) {
+        Finding failure = run.failure();
+        return failure != null
+                && (failures.contains(failure) || failures.contains(OlderNight.named(failure)));
+    }
+
+    /** Returns the cells, beginning with those that have waited longest for a test or a search. */
+    List<Cell> longestWaitingFirst(List<Cell> cells) {
+        List<Cell> ordered = new ArrayList<>(cells);
+        ordered.sort(
+                Comparator.comparing((Cell cell) -> lastTest.getOrDefault(cell.id(), ""))
+                        .thenComparing(cell -> lastSearch.getOrDefault(cell.id(), "")));
+        return ordered;
+    }
+}

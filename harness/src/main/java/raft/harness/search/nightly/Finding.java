@@ -1,0 +1,50 @@
+package raft.harness.search.nightly;
+
+import raft.harness.judge.FindingSignature;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The key of a failure, which is equal for the same failure in another test or night. An
+ * inconclusive test is not a failure.
+ */
+sealed interface Finding {
+    /** Returns what is wrong, in a few words. */
+    String title();
+
+    /**
+     * A violation, which is the same in every {@link Cell}.
+     *
+     * @param preconditions the rare circumstances under which a search has found it
+     */
+    record Violation(FindingSignature signature, List<String> preconditions) implements Finding {
+        @Override
+        public String title() {
+            return signature.words(preconditions);
+        }
+    }
+
+    /**
+     * A test that could not run, or a violation of an older night, which has no signature.
+     *
+     * @param combination {@link Cell#id}; "" for a finding of a search
+     */
+    record Named(String combination, String title) implements Finding {}
+
+    /** Returns each failure with the tests that found it. New failures come first. */
+    static Map<Finding, List<NightRun>> byFailure(List<NightRun> runs) {
+        Map<Finding, List<NightRun>> found = new LinkedHashMap<>();
+        for (boolean known : new boolean[] {false, true}) {
+            for (NightRun run : runs) {
+                Finding failure = run.failure();
+                if (failure != null && run.known() == known) {
+                    found.computeIfAbsent(failure, _ -> new ArrayList<>()).add(run);
+                }
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,280 @@
+package raft.harness.search.nightly;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.explain.report.Durations;
+import raft.harness.faults.GoalCounts;
+import raft.harness.judge.CoverageTotals;
+import raft.harness.judge.FaultTotals;
+import raft.harness.judge.Outcome;
+import raft.harness.search.shards.Shard;
+import raft.harness.search.shards.ShardFolders;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The results of a nightly run (a "night"), saved in summary.json and compared with later nights.
+ *
+ * <p>A night tests a matrix: all combinations of workload, faults and cluster ({@link Cell}). It
+ * also tests canaries: planted bugs that the lab must find.
+ *
+ * @param verdict the worst {@link Outcome} of the tests. An entry in {@code problems} counts as an
+ *     error, and an incomplete night as too little evidence
+ * @param night the name of the night's folder
+ * @param source what was tested, for example "commit 1a2b3c4", or "" if unknown
+ * @param finished false if the night still runs or was interrupted
+ * @param combinations number of combinations in the matrix
+ * @param tested number of combinations that were tested at least once
+ * @param secondsForAll estimated time to test each combination once
+ * @param newFailures number of failures that no earlier night had; see {@link Finding}
+ * @param knownFailures number of failures that an earlier night had too
+ * @param runs number of tests. Canaries do not count as tests in any of these numbers
+ * @param counts number of tests with each verdict
+ * @param flakeRate share of tests whose verdict differs from the most frequent verdict of their
+ *     combination
+ * @param canary "found" if all canaries were found, "missed" if one was missed in all of its tries,
+ *     "pending" if one still has tries left, "none" if there were none
+ * @param score number of planted bugs caught in the simulation, out of {@code scoreOf}; both are 0
+ *     if the score was not measured
+ * @param throughput successful operations per second: the median of the tests on each kind of
+ *     cluster
+ * @param unavailableMillis longest time without a successful operation: the median of the tests on
+ *     each kind of cluster
+ * @param missing if the night was split into shards, the shards whose results are missing or
+ *     incomplete
+ * @param problems what went wrong with the testing itself, for example a missed canary
+ * @param messageTotals what the messages between nodes have shown; null if the lab read none
+ * @param situations how often each hard situation was reached
+ * @param provenFaults those of all tests and searches, by the kind of cluster
+ * @param stoppedTest the test that had no verdict yet at the end of the budget, or ""
+ */
+public record NightSummary(
+        String verdict,
+        String night,
+        String source,
+        boolean finished,
+        int combinations,
+        int tested,
+        double secondsForAll,
+        int newFailures,
+        int knownFailures,
+        int runs,
+        long operations,
+        double seconds,
+        double wallSeconds,
+        Map<String, Integer> counts,
+        double flakeRate,
+        String canary,
+        int score,
+        int scoreOf,
+        Map<String, Double> throughput,
+        Map<String, Double> unavailableMillis,
+        List<Shard> missing,
+        List<String> problems,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CoverageTotals messageTotals,
+        Map<String, Long> situations,
+        Map<String, FaultTotals> provenFaults,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) String stoppedTest) {
+    public NightSummary {
+        // Summaries of older versions do not have these fields.
+        situations = Objects.requireNonNullElse(situations, Map.of());
+        missing = Objects.requireNonNullElse(missing, List.of());
+        provenFaults = Objects.requireNonNullElse(provenFaults, Map.of());
+        stoppedTest = Objects.requireNonNullElse(stoppedTest, "");
+    }
+
+    static NightSummary of(
+            String night,
+            NightOptions options,
+            boolean finished,
+            double secondsForAll,
+            List<NightRun> all,
+            String canary,
+            int[] score,
+            List<Shard> missing,
+            List<String> problems,
+            String stoppedTest) {
+        List<NightRun> tests = all.stream().filter(run -> !run.isCanary()).toList();
+        var failures = Finding.byFailure(tests).values();
+        int known = (int) failures.stream().filter(same -> same.getFirst().known()).count();
+        Map<String, Integer> counts = new LinkedHashMap<>();
+        tests.forEach(run -> counts.merge(run.verdict(), 1, Integer::sum));
+        GoalCounts goals = new GoalCounts();
+        tests.forEach(run -> goals.addAll(GoalCounts.of(run.situations())));
+        Map<String, FaultTotals> faults = new TreeMap<>();
+        tests.forEach(run -> faults.merge(run.cluster(), run.provenFaults(), FaultTotals::plus));
+        int tested = (int) tests.stream().map(NightRun::cell).distinct().count();
+        Outcome atLeast =
+                !problems.isEmpty()
+                        ? Outcome.ERROR
+                        : !finished
+                                        || !missing.isEmpty()
+                                        || isSmallPart(tested, options.cells().size())
+                                ? Outcome.INSUFFICIENT_EVIDENCE
+                                : Outcome.VALID;
+        return new NightSummary(
+                Stream.concat(
+                                Stream.of(atLeast),
+                                tests.stream().map(run -> Outcome.of(run.verdict())))
+                        .max(Comparator.naturalOrder())
+                        .get()
+                        .label(),
+                night,
+                options.source(),
+                finished,
+                options.cells().size(),
+                tested,
+                secondsForAll,
+                failures.size() - known,
+                known,
+                tests.size(),
+                tests.stream().mapToLong(NightRun::operations).sum(),
+                tests.stream().mapToDouble(NightRun::seconds).sum(),
+                tests.stream().mapToDouble(NightRun::wallSeconds).sum(),
+                counts,
+                flakeRate(tests),
+                canary,
+                score[0],
+                score[1],
+                medians(tests, true),
+                medians(tests, false),
+                List.copyOf(missing),
+                List.copyOf(problems),
+                messageTotals(tests).orNull(),
+                goals.byLabel(),
+                faults,
+                stoppedTest);
+    }
+
+    private static CoverageTotals messageTotals(List<NightRun> tests) {
+        CoverageTotals unread = CoverageTotals.of(null);
+        return tests.stream()
+                .filter(
+                        test ->
+                                test.messageTotals() != null
+                                        || (test.operations() > 0 && test.finding() == null))
+                .map(test -> Objects.requireNonNullElse(test.messageTotals(), unread))
+                .reduce(CoverageTotals.NONE, CoverageTotals::plus);
+    }
+
+    /** A night that tested less than half of the matrix is not enough evidence. */
+    private static boolean isSmallPart(int tested, int combinations) {
+        return 2 * tested < combinations;
+    }
+
+    /** Summarizes the night in one line. */
+    public String line() {
+        return String.format(
+                Locale.ROOT,
+                "%d of %d combinations tested; %d new failure%s, %d known%s",
+                tested,
+                combinations,
+                newFailures,
+                newFailures == 1 ? "" : "s",
+                knownFailures,
+                source.isEmpty() ? "" : "; " + source);
+    }
+
+    /** Returns what the messages between nodes have shown in all tests. */
+    public List<String> messageLines() {
+        return messageTotals == null ? List.of() : messageTotals.lines();
+    }
+
+    /** Returns what the user should do to get a better result, or "". */
+    public String advice() {
+        if (!finished) {
+            return "To continue this night, run the same command again within 12 hours.";
+        }
+        if (!missing.isEmpty()) {
+            return ShardFolders.words(missing);
+        }
+        String stopped =
+                stoppedTest.isEmpty()
+                        ? ""
+                        : " The budget ended during the test '"
+                                + stoppedTest
+                                + "', which has no verdict.";
+        return (leftOut() + stopped).strip();
+    }
+
+    private String leftOut() {
+        if (tested == combinations || tested == 0) {
+            return "";
+        }
+        return "%s; the next night begins with them. Testing all of them takes about %s; see --budget."
+                .formatted(
+                        isSmallPart(tested, combinations)
+                                ? "Most combinations are untested"
+                                : "Some combinations were left out",
+                        Durations.rounded(secondsForAll));
+    }
+
+    /** Says why the night is neither valid nor has a violation. */
+    String whyUndecided() {
+        if (!finished) {
+            return "The night has not ended: it is still running, was killed, or could not write"
+                    + " its files.";
+        }
+        List<String> reasons = new ArrayList<>(problems);
+        counts.forEach(
+                (label, count) -> {
+                    if (!label.equals(Outcome.VALID.label())) {
+                        reasons.add(count + " of " + runs + " tests ended as '" + label + "'.");
+                    }
+                });
+        reasons.add(advice());
+        return String.join(" ", reasons).strip();
+    }
+
+    private static double flakeRate(List<NightRun> tests) {
+        Map<String, Map<String, Integer>> byCell = new LinkedHashMap<>();
+        for (NightRun run : tests) {
+            byCell.computeIfAbsent(run.cell(), cell -> new LinkedHashMap<>())
+                    .merge(run.verdict(), 1, Integer::sum);
+        }
+        int odd = 0;
+        for (Map<String, Integer> verdicts : byCell.values()) {
+            int all = verdicts.values().stream().mapToInt(Integer::intValue).sum();
+            odd += all - verdicts.values().stream().mapToInt(Integer::intValue).max().orElse(0);
+        }
+        return tests.isEmpty() ? 0 : (double) odd / tests.size();
+    }
+
+    private static Map<String, Double> medians(List<NightRun> tests, boolean throughput) {
+        Map<String, List<Double>> byCluster = new LinkedHashMap<>();
+        for (NightRun run : tests) {
+            double value = throughput ? run.throughput() : run.longestUnavailableMillis();
+            if (value >= 0 && run.operations() > 0) {
+                byCluster.computeIfAbsent(run.cluster(), c -> new ArrayList<>()).add(value);
+            }
+        }
+        Map<String, Double> medians = new LinkedHashMap<>();
+        byCluster.forEach(
+                (cluster, values) -> {
+                    double[] sorted = values.stream().mapToDouble(Double::doubleValue).toArray();
+                    Arrays.sort(sorted);
+                    medians.put(cluster, sorted[(sorted.length - 1) / 2]);
+                });
+        return medians;
+    }
+
+    /** Returns the number of caught bugs and the number of all planted bugs. */
+    int[] scores() {
+        return new int[] {score, scoreOf};
+    }
+
+    public int exitStatus() {
+        return Outcome.of(verdict).exitStatus();
+    }
+}

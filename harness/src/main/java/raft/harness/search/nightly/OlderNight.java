@@ -1,0 +1,94 @@
+package raft.harness.search.nightly;
+
+import raft.harness.judge.FindingKind;
+import raft.harness.judge.FindingSignature;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.BiFunction;
+
+/** Converts the files of the nights of earlier releases. */
+final class OlderNight {
+    private OlderNight() {}
+
+    /** Returns whether this night.json lists only its shard's combinations, not the matrix. */
+    static boolean isOne(JsonNode options) {
+        return options.has("cells") && !options.has("matrix");
+    }
+
+    static void upgradeOptions(JsonNode document) {
+        if (isOne(document) && document instanceof ObjectNode options) {
+            int number = options.path("shard").asInt(1);
+            int of = options.path("shards").asInt(1);
+            // The shards take combinations in turn. Those of the other shards are unknown, so
+            // copies hold their places.
+            ArrayNode matrix = options.putArray("matrix");
+            for (JsonNode cell : options.path("cells")) {
+                for (int i = 0; i < of; i++) {
+                    matrix.add(cell);
+                }
+            }
+            options.putObject("shard").put("number", number).put("of", of);
+            options.put("source", "");
+        }
+    }
+
+    /** Returns whether this summary.json lacks the fields that {@link #upgradeSummary} adds. */
+    static boolean isSummary(JsonNode summary) {
+        return !summary.has("finished");
+    }
+
+    /** That version wrote a summary only at the end of a night. */
+    static void upgradeSummary(ObjectNode summary, NightOptions options, List<NightRun> runs) {
+        List<NightRun> tests = runs.stream().filter(run -> !run.isCanary()).toList();
+        summary.put("finished", true)
+                .put("source", "")
+                .put("combinations", options.cells().size())
+                .put("tested", tests.stream().map(NightRun::cell).distinct().count())
+                .put("newFailures", Finding.byFailure(tests).size());
+    }
+
+    /**
+     * @param log returns the log file of a combination's round
+     */
+    static void upgradeRun(JsonNode line, BiFunction<String, Integer, Path> log) {
+        if (line instanceof ObjectNode run && !run.has("explain")) {
+            Path file = log.apply(run.path("cell").asString(""), run.path("round").asInt(0));
+            run.put("explain", NightRun.explain(run.path("run").asString(""), file));
+        }
+    }
+
+    /** Returns whether the command that began {@code older} gives the options {@code now}. */
+    static boolean isContinuedBy(NightOptions older, NightOptions now) {
+        return older.cells().size() == now.cells().size()
+                && now.matrix().containsAll(older.cells())
+                && now.with(older.matrix(), older.source()).equals(older);
+    }
+
+    /**
+     * Returns the key that a failure had before it got a signature. A crash had none that tells it
+     * from other crashes.
+     */
+    static Finding named(Finding failure) {
+        if (!(failure
+                        instanceof
+                        Finding.Violation(FindingSignature signature, List<String> preconditions))
+                || signature.kind() == FindingKind.CRASH) {
+            return failure;
+        }
+        String name =
+                signature.kind() == FindingKind.BROKEN_RULE
+                        ? signature.rule()
+                        : signature.kind().words();
+        return new Finding.Named(
+                "",
+                name
+                        + (preconditions.isEmpty()
+                                ? ""
+                                : " [" + String.join(", ", preconditions) + "]"));
+    }
+}

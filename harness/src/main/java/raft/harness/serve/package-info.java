@@ -1,8 +1,0 @@
-/**
- * An HTTP server for recorded runs. It is reachable from this machine only, is read-only, and
- * serves nothing outside the folder of all runs.
- */
-@NullMarked
-package raft.harness.serve;
-
-import org.jspecify.annotations.NullMarked;

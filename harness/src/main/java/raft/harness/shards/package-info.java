@@ -1,5 +1,0 @@
-/** Splits long searches into shards, runs them on many machines, and collects their results. */
-@NullMarked
-package raft.harness.shards;
-
-import org.jspecify.annotations.NullMarked;

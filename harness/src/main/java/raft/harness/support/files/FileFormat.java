@@ -1,0 +1,108 @@
+package raft.harness.support.files;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The formats of the lab's files, each with its newest version. Histories have their version in the
+ * checker's {@code HistoryHeader}.
+ *
+ * <p>A JSON file has its version in the field {@value #FIELD}. A file without this field has
+ * version 0. Raise a version if an older lab would misread the new file.
+ */
+public enum FileFormat {
+    TEST(1),
+    RESULTS(1),
+    PLAN(8),
+    SCENARIO(6),
+    SESSION(2),
+    SCRIPT(1),
+    OPTIONS(1),
+    PLANTED_BUG(1),
+    COVERAGE(1),
+    STATUS_LINES(1),
+    CLOCK_LINES(1),
+    OUTPUT_LINES(1),
+    TRANSITION_LINES(1),
+    MESSAGE_LINES(1),
+    ANSWER_LINES(1),
+    FAULT_LINES(1),
+    NIGHT(2),
+    NIGHT_SUMMARY(1),
+    NIGHT_LINES(1),
+    SEARCH(1),
+    SEARCH_LINES(1),
+    FINDING_LINES(1),
+    OUTLINE_POSITION(1);
+
+    public static final String FIELD = "schema";
+
+    private final int version;
+
+    FileFormat(int version) {
+        this.version = version;
+    }
+
+    public int version() {
+        return version;
+    }
+
+    /** Returns the version of a document, or of a line in a file of JSON lines. */
+    public static long of(JsonNode document) {
+        return document.path(FIELD).asLong(0);
+    }
+
+    /** Returns {@code content} as a JSON object whose first field is the version. */
+    public ObjectNode stamped(Object content) {
+        ObjectNode fields = JsonMapper.shared().valueToTree(content);
+        return JsonMapper.shared().createObjectNode().put(FIELD, version).setAll(fields);
+    }
+
+    /** Adds the version to the text of a JSON object that has at least one field. */
+    public String stampedLine(String object) {
+        return "{\"" + FIELD + "\":" + version + "," + object.substring(1);
+    }
+
+    /** Returns the first line of a script or of a file of options. */
+    public String comment() {
+        return commentStart() + version;
+    }
+
+    private String commentStart() {
+        return "# raft " + name().toLowerCase(Locale.ROOT) + ", schema ";
+    }
+
+    /**
+     * Returns the document.
+     *
+     * @throws NewerFormatException if this lab does not know its version
+     */
+    public JsonNode known(JsonNode document, Path file) {
+        require(of(document), file);
+        return document;
+    }
+
+    /**
+     * @throws NewerFormatException if a script's first line names a version that this lab does not
+     *     know
+     */
+    public void requireKnownComment(String firstLine, Path file) {
+        Matcher named =
+                Pattern.compile(commentStart() + "([0-9]{1,18})").matcher(firstLine.strip());
+        if (named.matches()) {
+            require(Long.parseLong(named.group(1)), file);
+        }
+    }
+
+    private void require(long found, Path file) {
+        if (found > version) {
+            throw new NewerFormatException(file, found, version);
+        }
+    }
+}

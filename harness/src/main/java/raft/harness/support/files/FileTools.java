@@ -1,0 +1,94 @@
+package raft.harness.support.files;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Operations that {@link Files} lacks. */
+public final class FileTools {
+    private FileTools() {}
+
+    /** Writes a file atomically: readers see either the old text or all of the new one. */
+    public static void replace(Path file, String text) throws IOException {
+        String writer = ProcessHandle.current().pid() + "-" + Thread.currentThread().threadId();
+        Path fresh = file.resolveSibling(file.getFileName() + "." + writer + ".new");
+        try {
+            Files.write(fresh, text.getBytes(StandardCharsets.UTF_8));
+            Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(fresh);
+        }
+    }
+
+    /** Deletes a file or a whole folder, if it exists. Does not follow symbolic links. */
+    public static void deleteTree(Path root) throws IOException {
+        if (!Files.exists(root)) {
+            return;
+        }
+        try (Stream<Path> tree = Files.walk(root)) {
+            for (Path path : tree.sorted(Comparator.reverseOrder()).toList()) {
+                Files.deleteIfExists(path);
+            }
+        } catch (UncheckedIOException e) {
+            throw new IOException(e);
+        }
+    }
+
+    /**
+     * Copies a file or a whole folder, unless it is missing or its copy exists. Does not follow
+     * symbolic links.
+     */
+    public static void copyTree(Path from, Path to) throws IOException {
+        if (!Files.exists(from) || Files.exists(to)) {
+            return;
+        }
+        Files.createDirectories(to.toAbsolutePath().getParent());
+        try (Stream<Path> all = Files.walk(from)) {
+            for (Path path : all.toList()) {
+                Files.copy(
+                        path,
+                        to.resolve(from.relativize(path).toString()),
+                        LinkOption.NOFOLLOW_LINKS);
+            }
+        }
+    }
+
+    /**
+     * Creates a folder for programs that the lab builds, and deletes it when the lab ends. All
+     * users may read it, because under sudo the programs run as another user.
+     */
+    public static Path temporaryFolder(String prefix) throws IOException {
+        Path folder =
+                Files.setPosixFilePermissions(
+                        Files.createTempDirectory(prefix),
+                        PosixFilePermissions.fromString("rwxr-xr-x"));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> deleteQuietly(folder)));
+        return folder;
+    }
+
+    private static void deleteQuietly(Path folder) {
+        try {
+            deleteTree(folder);
+        } catch (IOException e) {
+            // The system cleans its folder of temporary files.
+        }
+    }
+
+    /** Finds a program in a list of folders, such as the value of PATH. */
+    public static Optional<Path> program(String name, String searchPath) {
+        return Stream.of(searchPath.split(File.pathSeparator))
+                .filter(folder -> !folder.isBlank())
+                .map(folder -> Path.of(folder, name))
+                .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
+                .findFirst();
+    }
+}

@@ -1,0 +1,265 @@
+package raft.harness.traffic.messages;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.judge.Rules;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+
+/**
+ * Holds one node to the entries that it has acknowledged: it must keep them (§5.3), and must not
+ * vote for an older log (§5.4.1). A later leader may replace them, as far as its log differs.
+ */
+final class AcknowledgedRules {
+    /** An accepted append. A heartbeat does not count, because some programs never check one. */
+    private static final class Held {
+        final Reign reign;
+        final long index;
+        final Rpc request;
+        final Rpc answer;
+
+        /** A shorter append of the same term that the node accepted later. */
+        @Nullable Rpc shorter;
+
+        int rejectionCount;
+
+        Held(Reign reign, long index, Rpc request, Rpc answer) {
+            this.reign = reign;
+            this.index = index;
+            this.request = request;
+            this.answer = answer;
+        }
+    }
+
+    private final ObservedNode node;
+    private final Reading reading;
+    private final Reigns reigns;
+    private final Memories memories;
+    private final Calibration calibration;
+    private @Nullable Held held;
+
+    /** The terms in which a message that can change the log has reached the node. */
+    private final TreeSet<Long> reachedBy = new TreeSet<>();
+
+    /** The highest index up to which the node may have replaced its log by a snapshot. */
+    private long compactable = Rpc.NONE;
+
+    /** The term of the newest snapshot that has reached the node. */
+    private long snapshotTerm = Rpc.NONE;
+
+    AcknowledgedRules(
+            ObservedNode node,
+            Reading reading,
+            Reigns reigns,
+            Memories memories,
+            Calibration calibration) {
+        this.node = node;
+        this.reading = reading;
+        this.reigns = reigns;
+        this.memories = memories;
+        this.calibration = calibration;
+    }
+
+    /** Notes the arrival of a leader's message. */
+    void reached(Rpc message, long term) {
+        if (held != null && term > held.reign.term && reachedBy.size() > Reigns.TERMS_MAX) {
+            held = null;
+        }
+        if (held == null && reachedBy.size() > Reigns.TERMS_MAX) {
+            reachedBy.pollFirst();
+        }
+        reachedBy.add(term);
+        if (message.mentionsSnapshot) {
+            // Many programs replace the whole log by a snapshot.
+            snapshotTerm = Math.max(snapshotTerm, term);
+        }
+    }
+
+    void mayCompact(long index) {
+        compactable = Math.max(compactable, index);
+    }
+
+    long compactable() {
+        return compactable;
+    }
+
+    void accepts(Reign reign, Rpc request, long index, Rpc answer) {
+        Held before = held;
+        if (before != null
+                && request.term == before.reign.term
+                && request.prevIndex == kept(before, answer, request.term)) {
+            reading.judged(
+                    Rules.ACKNOWLEDGED_ARE_KEPT); // A node that had lost the entry would refuse.
+        }
+        if (before != null
+                && memories.bind(before.answer, answer)
+                && (reign.term < before.reign.term
+                        || (reign.term == before.reign.term && index <= before.index))) {
+            if (reign.term == before.reign.term && index < before.index && index > 0) {
+                before.shorter = request;
+            }
+        } else if (request.hasEntries() && index > request.prevIndex) {
+            held = new Held(reign, index, request, answer);
+            reachedBy.headSet(reign.term).clear();
+        }
+    }
+
+    /**
+     * Returns the index up to which the node must have its acknowledged entries when it writes a
+     * message in a term, or {@link Rpc#NONE}.
+     */
+    private long kept(Held known, Rpc message, long term) {
+        if (term < known.reign.term
+                || snapshotTerm >= known.reign.term
+                || reigns.of(known.reign.term).size() != 1
+                || !memories.bind(known.answer, message)) {
+            return Rpc.NONE;
+        }
+        long index = known.index;
+        for (long later : reachedBy.subSet(known.reign.term, false, term, true)) {
+            List<Reign> leaders = reigns.of(later);
+            index =
+                    Math.min(
+                            index,
+                            leaders.size() == 1
+                                    ? known.reign.sharedWith(leaders.getFirst())
+                                    : Rpc.NONE);
+        }
+        return index;
+    }
+
+    /** Checks the node's own request for votes. */
+    void stands(Rpc request) {
+        Held known = held;
+        // Only the leader of that term can have reached it since.
+        long index = known == null ? Rpc.NONE : kept(known, request, request.term - 1);
+        if (known == null || index == Rpc.NONE || request.lastIndex == Rpc.NONE) {
+            return;
+        }
+        if (reading.isOn(Aspect.CANDIDATES)) {
+            reading.judged(Rules.ACKNOWLEDGED_ARE_KEPT);
+        }
+        long entryTerm = known.reign.leastTermAt(index);
+        if (calibration.mostLastIndex(request) < index) {
+            lost(
+                    known,
+                    index,
+                    "now its log ends at index " + request.lastIndex,
+                    List.of(request),
+                    Aspect.CANDIDATES);
+        } else if (request.lastTerm != Rpc.NONE && request.lastTerm < entryTerm) {
+            String now =
+                    "now its last entry has term %d, and the acknowledged one had term %d"
+                            .formatted(request.lastTerm, entryTerm);
+            lost(known, index, now, List.of(request), Aspect.CANDIDATES);
+        }
+    }
+
+    /** Checks a vote that the node grants. */
+    void grants(Rpc request, Rpc vote) {
+        Held known = held;
+        if (known == null || known.reign.term >= request.term || request.lastTerm == Rpc.NONE) {
+            return;
+        }
+        long index = kept(known, vote, request.term);
+        long entryTerm = index == Rpc.NONE ? 0 : known.reign.leastTermAt(index);
+        boolean isShorter =
+                request.lastIndex != Rpc.NONE && calibration.mostLastIndex(request) < index;
+        if (entryTerm > 0) {
+            reading.judged(Rules.UP_TO_DATE);
+        }
+        if (entryTerm > 0
+                && (request.lastTerm < entryTerm || (request.lastTerm == entryTerm && isShorter))) {
+            reading.found(
+                    Rules.UP_TO_DATE,
+                    node,
+                    "%s had acknowledged an entry of term %d at index %d%s, but in term %d it voted for %s, whose log ends with term %d at index %d"
+                            .formatted(
+                                    node,
+                                    entryTerm,
+                                    index,
+                                    Memories.killed(known.answer, vote),
+                                    request.term,
+                                    request.from,
+                                    request.lastTerm,
+                                    request.lastIndex),
+                    List.of(known.request, known.answer, request, vote),
+                    Aspect.VOTES,
+                    Aspect.LOGS,
+                    Aspect.CANDIDATES,
+                    Aspect.COMPLETE);
+        }
+    }
+
+    /**
+     * Checks a rejection of an append whose previous entry the node has acknowledged.
+     *
+     * @param meansMismatch whether the program may reject for no other reason. Otherwise it may
+     *     just be busy, so the loss needs a visible cause and a second rejection
+     */
+    void rejects(Rpc request, Rpc answer, boolean meansMismatch) {
+        Held known = held;
+        if (known == null
+                || request.term != known.reign.term
+                || answer.term != request.term
+                || request.prevIndex == Rpc.NONE
+                || request.prevIndex > kept(known, answer, request.term)
+                // A follower may reject a request that begins inside its snapshot.
+                || request.prevIndex < compactable + (meansMismatch ? 0 : 1)
+                // It may have rejected the request before it got the entries.
+                || request.seenAt < known.answer.seenAt) {
+            return;
+        }
+        long has = known.reign.termAt(request.prevIndex);
+        if (has > 0 && request.prevTerm != Rpc.NONE && has != request.prevTerm) {
+            if (meansMismatch) {
+                reading.found(
+                        Rules.LOG_MATCHING,
+                        request.from,
+                        "%s acknowledged an entry of term %d at index %d, but its leader %s then sent the term %d for this index"
+                                .formatted(
+                                        node,
+                                        has,
+                                        request.prevIndex,
+                                        request.from,
+                                        request.prevTerm),
+                        List.of(known.request, known.answer, request, answer),
+                        Aspect.LEADERS);
+            }
+            return;
+        }
+        boolean hasCause = known.shorter != null || Memories.restartedBetween(known.answer, answer);
+        if (meansMismatch || (hasCause && ++known.rejectionCount >= 2)) {
+            String now = "now says that it does not have index " + request.prevIndex;
+            lost(known, known.index, now, List.of(request, answer), Aspect.LOGS);
+        }
+    }
+
+    private void lost(Held known, long index, String now, List<Rpc> shown, Aspect needed) {
+        List<Rpc> proof = new ArrayList<>(List.of(known.request, known.answer));
+        proof.addAll(shown);
+        Rpc shorter = known.shorter;
+        String cause = "";
+        if (shorter != null) {
+            proof.add(shorter);
+            cause = ", after it accepted an older append that ends at index " + shorter.end();
+        }
+        reading.found(
+                Rules.ACKNOWLEDGED_ARE_KEPT,
+                node,
+                "%s had acknowledged index %d in term %d%s, but %s%s"
+                        .formatted(
+                                node,
+                                index,
+                                known.reign.term,
+                                Memories.killed(known.answer, shown.getLast()),
+                                now,
+                                cause),
+                proof,
+                Aspect.LOGS,
+                Aspect.COMPLETE,
+                needed);
+    }
+}

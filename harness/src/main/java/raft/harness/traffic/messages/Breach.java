@@ -1,0 +1,39 @@
+package raft.harness.traffic.messages;
+
+import raft.harness.judge.Judgment;
+import raft.harness.judge.Rule;
+import raft.harness.judge.Suspicion;
+
+import java.util.List;
+import java.util.Set;
+
+/**
+ * A rule that the messages break in one reading.
+ *
+ * @param proof the messages that show it
+ * @param needs what must have been read correctly
+ */
+record Breach(Rule rule, ObservedNode culprit, String words, List<Rpc> proof, Set<Aspect> needs) {
+    /**
+     * Identifies a breach in all readings of a run.
+     *
+     * @param seenAt the position of the last message of its proof
+     */
+    record Key(Rule rule, long seenAt) {}
+
+    Key key() {
+        return new Key(rule, proof.stream().mapToLong(rpc -> rpc.seenAt).max().orElse(0));
+    }
+
+    Judgment violation() {
+        return Judgment.violation(rule, words + "\n  " + String.join("\n  ", Quotes.of(proof)))
+                .shownBy(proof.stream().map(rpc -> rpc.seenAt).distinct().sorted().toList())
+                .at(proof.stream().mapToLong(rpc -> rpc.millis).max().orElse(-1))
+                .by(culprit.name)
+                .named();
+    }
+
+    Suspicion suspicion(List<String> doubts) {
+        return new Suspicion(rule.name(), words, Quotes.of(proof), doubts);
+    }
+}

@@ -1,0 +1,103 @@
+package raft.harness.traffic.messages;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.traffic.messages.Assumption.FieldChoice;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** One reading of a program's messages: the usual names and the user's, with some assumptions. */
+final class Dialect {
+    static final Dialect PLAIN = new Dialect(List.of());
+
+    private final List<Assumption> assumptions;
+
+    private Dialect(List<Assumption> assumptions) {
+        this.assumptions = assumptions;
+    }
+
+    /** Adds an assumption, in place of one that answers the same question. */
+    Dialect with(Assumption added) {
+        List<Assumption> all = new ArrayList<>(assumptions);
+        switch (added) {
+            case FieldChoice choice -> all.remove(field(choice.kind(), choice.name()));
+            case Assumption.Learners _ -> all.removeIf(Assumption.Learners.class::isInstance);
+            default -> {}
+        }
+        all.add(added);
+        return new Dialect(List.copyOf(all));
+    }
+
+    boolean has(Assumption assumption) {
+        return assumptions.contains(assumption);
+    }
+
+    <T extends Assumption> List<T> all(Class<T> type) {
+        return assumptions.stream().filter(type::isInstance).map(type::cast).toList();
+    }
+
+    @Nullable FieldChoice field(Kind kind, Name name) {
+        for (Assumption one : assumptions) {
+            if (one instanceof FieldChoice choice
+                    && choice.kind() == kind
+                    && choice.name() == name) {
+                return choice;
+            }
+        }
+        return null;
+    }
+
+    boolean knowsMatchIndex() {
+        return field(Kind.APPEND_ANSWER, Name.MATCH_INDEX) != null;
+    }
+
+    /** Changes the plain reading of a message that has an assumed trait. */
+    void apply(Rpc rpc) {
+        for (Assumption one : assumptions) {
+            if (one instanceof Assumption.NoPromise(Trait trait) && trait.matches(rpc)) {
+                rpc.isVoid = true;
+                if (rpc.kind == Kind.APPEND_ANSWER) {
+                    rpc.yes = false;
+                } else {
+                    rpc.kind = Kind.PRE_VOTE;
+                }
+            } else if (one instanceof Assumption.Receipt(Trait trait) && trait.matches(rpc)) {
+                rpc.isVoid = true;
+                rpc.kind = Kind.OTHER;
+            } else if (one instanceof Assumption.Opaque(Trait trait) && trait.matches(rpc)) {
+                rpc.isOpaque = true;
+                rpc.yes = null;
+                rpc.lastIndex = Rpc.NONE;
+                rpc.lastTerm = Rpc.NONE;
+                if (rpc.kind == Kind.APPEND) {
+                    rpc.kind = Kind.OTHER;
+                    rpc.hasData |= !rpc.entries.isEmpty();
+                }
+            }
+        }
+    }
+
+    /**
+     * Returns the index up to which a follower is held to its success. It may have taken only some
+     * entries.
+     */
+    long acknowledgedIndex(Rpc append, Rpc success) {
+        long index = append.end();
+        if (success.match != Rpc.NONE && success.match < index) {
+            // The number may be a length or the next index, or belong to another of several
+            // appends.
+            index = knowsMatchIndex() && success.companions.isEmpty() ? success.match : Rpc.NONE;
+        }
+        for (Assumption one : assumptions) {
+            if (one instanceof Assumption.AcceptedCount(String path)) {
+                long count =
+                        success.companions.isEmpty() ? success.numbers.getOrDefault(path, 0L) : 0;
+                index = Math.min(index, append.prevIndex + count);
+            } else if (one instanceof Assumption.AppendLimit(long count)) {
+                index = Math.min(index, append.prevIndex + count);
+            }
+        }
+        return index;
+    }
+}

@@ -1,0 +1,343 @@
+package raft.harness.traffic.messages;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.judge.Rules;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Checks terms, votes and leaders (§5.1, §5.2). No check depends on the order of the messages. */
+final class ElectionRules {
+    /** One candidate in one term. */
+    private static final class Candidacy {
+        final Rpc request;
+
+        /** The request that has reached each node. */
+        final Map<ObservedNode, Rpc> asked = new HashMap<>();
+
+        /** The votes that are surely for this term. */
+        final Map<ObservedNode, Rpc> granted = new HashMap<>();
+
+        /** The votes that may be for this term, and that have arrived. */
+        final Map<ObservedNode, Rpc> counted = new LinkedHashMap<>();
+
+        Candidacy(Rpc request) {
+            this.request = request;
+        }
+    }
+
+    private final Reading reading;
+    private final Reigns reigns;
+    private final Memories memories;
+    private final Map<ObservedNode, TreeMap<Long, Candidacy>> candidacies = new HashMap<>();
+
+    /** The votes of each node by term, with their requests. */
+    private final Map<ObservedNode, TreeMap<Long, Rpc>> votes = new HashMap<>();
+
+    /** For each node, its first vote or success in its highest term, with the request. */
+    private final Map<ObservedNode, List<Rpc>> promises = new HashMap<>();
+
+    /**
+     * The requests that each voter has not surely answered, by candidate and voter, then by term.
+     */
+    private final Map<List<ObservedNode>, TreeMap<Long, Rpc>> unanswered = new HashMap<>();
+
+    private final boolean hasOlderTerms;
+    private int fewestVotes = Integer.MAX_VALUE;
+
+    ElectionRules(Reading reading, Reigns reigns, Memories memories, Dialect dialect) {
+        this.hasOlderTerms = dialect.has(Assumption.Habit.OLDER_TERMS);
+        this.reading = reading;
+        this.reigns = reigns;
+        this.memories = memories;
+    }
+
+    private NavigableMap<Long, Candidacy> candidacies(ObservedNode node) {
+        return candidacies.computeIfAbsent(node, _ -> new TreeMap<>());
+    }
+
+    /** Returns a node's request for votes in a term. */
+    @Nullable Rpc requestOf(ObservedNode candidate, long term) {
+        Candidacy candidacy = candidacies(candidate).get(term);
+        return candidacy == null ? null : candidacy.request;
+    }
+
+    void asks(Rpc request) {
+        reigns.voters.add(request.from);
+        if (reigns.mayVote(request.to)) {
+            reigns.voters.add(request.to);
+        }
+        candidacies(request.from).putIfAbsent(request.term, new Candidacy(request));
+        Reigns.trim(candidacies(request.from));
+        List<Rpc> promise = promises.get(request.from);
+        if (promise != null) {
+            Rpc promised = promise.getLast();
+            // A candidate may ask again after a restart, but not in a term that it had left.
+            if (request.term < promise.getFirst().term
+                    && Memories.restartedBetween(promised, request)
+                    && memories.bind(promised, request)) {
+                wentBack(promise, request.term, "asks for votes", List.of(request));
+            }
+        }
+    }
+
+    void requestArrived(Rpc request) {
+        Candidacy candidacy = candidacies(request.from).get(request.term);
+        if (candidacy != null) {
+            candidacy.asked.putIfAbsent(request.to, request);
+        }
+        unanswered(request.from, request.to).putIfAbsent(request.term, request);
+        Reigns.trim(unanswered(request.from, request.to));
+    }
+
+    private NavigableMap<Long, Rpc> unanswered(ObservedNode candidate, ObservedNode voter) {
+        return unanswered.computeIfAbsent(List.of(candidate, voter), _ -> new TreeMap<>());
+    }
+
+    /** Returns the request that a vote or a refusal answers, if that is certain. */
+    private @Nullable Rpc requestOf(Rpc answer) {
+        NavigableMap<Long, Rpc> open = unanswered(answer.to, answer.from);
+        open.headMap(answer.term).clear();
+        Rpc request = answer.request;
+        if (request == null && hasOlderTerms) {
+            return open.size() == 1 ? open.pollFirstEntry().getValue() : null;
+        }
+        if (request == null) {
+            Candidacy candidacy = candidacies(answer.to).get(answer.term);
+            request = candidacy == null ? null : candidacy.asked.get(answer.from);
+        }
+        boolean isOlder =
+                request == null
+                        ? !open.isEmpty() && reading.isOn(Aspect.COMPLETE)
+                        : answer.term < request.term;
+        if (isOlder && !hasOlderTerms && answer.isYes() && answer.term != Rpc.NONE) {
+            reading.correct(Assumption.Habit.OLDER_TERMS);
+        }
+        return request;
+    }
+
+    /** Returns the fewest votes with which a node has become leader, including its own. */
+    int fewestVotes() {
+        return fewestVotes;
+    }
+
+    boolean hasVoted(ObservedNode node) {
+        return votes.containsKey(node);
+    }
+
+    /** Checks the answer to a candidate. Returns its request, if it surely grants that one. */
+    @Nullable Rpc grants(Rpc vote) {
+        Rpc request = requestOf(vote);
+        if (!vote.isYes() || !reigns.mayVote(vote.from)) {
+            return null;
+        }
+        if (request == null) {
+            if (reading.isCalm()
+                    && candidacies(vote.to).isEmpty()
+                    && reading.isOn(Aspect.COMPLETE)) {
+                reading.doubt(Aspect.VOTES, "votes go to nodes that did not ask for them");
+            }
+            return null;
+        }
+        vote.request = request;
+        reading.judged(Rules.ONE_VOTE);
+        TreeMap<Long, Rpc> own = votes.computeIfAbsent(vote.from, _ -> new TreeMap<>());
+        Rpc before = own.put(request.term, vote);
+        Reigns.trim(own);
+        if (before != null && !before.to.equals(vote.to) && memories.bind(before, vote)) {
+            reading.found(
+                    Rules.ONE_VOTE,
+                    vote.from,
+                    "%s voted for %s in term %d%s, and then voted for %s"
+                            .formatted(
+                                    vote.from,
+                                    before.to,
+                                    request.term,
+                                    Memories.killed(before, vote),
+                                    vote.to),
+                    List.of(
+                            before.request == null ? before : before.request,
+                            before,
+                            request,
+                            vote),
+                    Aspect.VOTES);
+        }
+        Reign reign = reigns.of(vote.from, request.term);
+        if (reign != null) {
+            checkOwnVote(reign, vote);
+        }
+        agrees(request, vote);
+        Candidacy candidacy = candidacies(vote.to).get(request.term);
+        if (candidacy != null) {
+            candidacy.granted.put(vote.from, vote);
+            confirm(vote.to, request.term);
+        }
+        return request;
+    }
+
+    /**
+     * A candidacy is a vote for oneself. A candidate may give that vote up, but not one that leads.
+     */
+    private void checkOwnVote(Reign reign, Rpc vote) {
+        Rpc candidacy = requestOf(reign.leader, reign.term);
+        if (candidacy != null && vote.request != null && memories.bind(candidacy, vote)) {
+            reading.found(
+                    Rules.ONE_VOTE,
+                    reign.leader,
+                    "%s voted for itself in term %d and became its leader%s, but then voted for %s"
+                            .formatted(
+                                    reign.leader,
+                                    reign.term,
+                                    Memories.killed(reign.first, vote),
+                                    vote.to),
+                    List.of(candidacy, reign.first, vote.request, vote),
+                    Aspect.VOTES);
+        }
+    }
+
+    void voteArrived(Rpc vote) {
+        NavigableMap<Long, Candidacy> all = candidacies(vote.to);
+        Rpc request = vote.request;
+        // A vote whose term is in doubt counts for the newest election.
+        Candidacy candidacy =
+                request != null
+                        ? all.get(request.term)
+                        : all.isEmpty() ? null : all.lastEntry().getValue();
+        if (candidacy != null && reigns.mayVote(vote.from)) {
+            candidacy.counted.putIfAbsent(vote.from, vote);
+        }
+    }
+
+    /** Checks a vote or a success: the node must not have been in a higher term before. */
+    void agrees(Rpc request, Rpc answer) {
+        List<Rpc> promise = promises.get(answer.from);
+        if (promise != null) {
+            reading.judged(Rules.TERMS);
+        }
+        if (promise == null
+                || request.term > promise.getFirst().term
+                || !memories.bind(promise.getLast(), answer)) {
+            promises.put(answer.from, List.of(request, answer));
+        } else if (request.term < promise.getFirst().term
+                && request.seenAt > promise.getLast().seenAt) {
+            String deed = request.kind == Kind.APPEND ? "accepts an append" : "grants a vote";
+            wentBack(promise, request.term, deed, List.of(request, answer));
+        }
+    }
+
+    private void wentBack(List<Rpc> promise, long term, String deed, List<Rpc> now) {
+        Rpc last = now.getLast();
+        List<Rpc> proof = new ArrayList<>(promise);
+        proof.addAll(now);
+        reading.found(
+                Rules.TERMS,
+                last.from,
+                "%s was in term %d%s, but now %s in term %d"
+                        .formatted(
+                                last.from,
+                                promise.getFirst().term,
+                                Memories.killed(promise.getLast(), last),
+                                deed,
+                                term),
+                proof,
+                proof.stream()
+                        .map(
+                                rpc ->
+                                        rpc.kind == Kind.APPEND || rpc.kind == Kind.APPEND_ANSWER
+                                                ? Aspect.LOGS
+                                                : Aspect.VOTES)
+                        .toArray(Aspect[]::new));
+    }
+
+    /** Checks the first append of a leader. */
+    void begins(Reign reign) {
+        Candidacy candidacy = candidacies(reign.leader).get(reign.term);
+        fewestVotes = Math.min(fewestVotes, 1 + (candidacy == null ? 0 : candidacy.counted.size()));
+        countVotes(reign);
+        // A second leader follows from a wrong vote or count, so it comes last.
+        reading.judged(Rules.ONE_LEADER);
+        Reign rival = reigns.of(reign.term).getFirst();
+        if (!rival.leader.equals(reign.leader)) {
+            reading.found(
+                    Rules.ONE_LEADER,
+                    reign.leader,
+                    rival.leader + " and " + reign.leader + " both led term " + reign.term,
+                    List.of(rival.first, reign.first),
+                    Aspect.LEADERS,
+                    Aspect.MEMORY);
+        }
+        confirm(reign.leader, reign.term);
+    }
+
+    private void countVotes(Reign reign) {
+        // Before the first election, a cluster may still be collecting its members.
+        boolean knowsVoters = reading.isOn(Aspect.VOTES);
+        if (knowsVoters) {
+            reading.judged(Rules.ELECTION);
+        }
+        Candidacy candidacy = candidacies(reign.leader).get(reign.term);
+        Map<ObservedNode, Rpc> others = candidacy == null ? Map.of() : candidacy.counted;
+        if (others.size() >= reigns.majority()) {
+            return;
+        }
+        List<Rpc> proof = new ArrayList<>(others.values());
+        proof.add(reign.first);
+        Rpc own = votes.getOrDefault(reign.leader, new TreeMap<>()).get(reign.term);
+        if (knowsVoters && others.size() + 1 < reigns.majority()) {
+            String voters =
+                    others.keySet().stream()
+                            .map(ObservedNode::name)
+                            .collect(Collectors.joining(" and "));
+            reading.found(
+                    Rules.ELECTION,
+                    reign.leader,
+                    candidacy == null
+                            ? "%s sends appends in term %d, in which it was no candidate"
+                                    .formatted(reign.leader, reign.term)
+                            : "%s leads term %d with the votes of only %d of %d nodes: its own%s"
+                                    .formatted(
+                                            reign.leader,
+                                            reign.term,
+                                            others.size() + 1,
+                                            reigns.voters.size(),
+                                            others.isEmpty() ? "" : ", and that of " + voters),
+                    proof,
+                    Aspect.VOTES,
+                    Aspect.COMPLETE,
+                    Aspect.MEMBERS);
+        } else if (own != null && memories.bind(own, reign.first)) {
+            proof.add(own);
+            if (own.request != null) {
+                proof.add(own.request);
+            }
+            reading.found(
+                    Rules.ONE_VOTE,
+                    reign.leader,
+                    "%s voted for %s in term %d, but leads that term with its own vote"
+                            .formatted(reign.leader, own.to, reign.term),
+                    proof,
+                    Aspect.VOTES,
+                    Aspect.COMPLETE,
+                    Aspect.MEMBERS);
+        }
+    }
+
+    /** The votes are read correctly if a majority voted for a node that then leads. */
+    private void confirm(ObservedNode candidate, long term) {
+        Candidacy candidacy = candidacies(candidate).get(term);
+        if (candidacy != null
+                && reigns.of(candidate, term) != null
+                && !candidacy.granted.isEmpty()
+                && candidacy.granted.size() + 1 >= reigns.majority()) {
+            reading.confirm(Aspect.LEADERS);
+            reading.confirm(Aspect.VOTES);
+        }
+    }
+}

@@ -1,0 +1,278 @@
+package raft.harness.traffic.messages;
+
+import com.google.common.collect.Sets;
+
+import raft.harness.traffic.messages.Assumption.FieldChoice;
+import raft.harness.traffic.messages.Assumption.Habit;
+import raft.harness.traffic.messages.Assumption.NoPromise;
+import raft.harness.traffic.messages.Assumption.Opaque;
+import raft.harness.traffic.messages.ShapeCensus.Sign;
+import raft.harness.traffic.messages.Trait.Sort;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/**
+ * Lists the other readings that could excuse a breach. They come from what the lab does not
+ * understand: in the messages of the proof, and, if the breach is that something never happened, in
+ * all others. What the user has settled in raft.names is not questioned.
+ */
+final class Hypotheses {
+    /** A voter that tells the end of its log may leave the comparison to the candidate. */
+    private static final Pattern OWN_LOG = Pattern.compile("(?i).*(last|log).*");
+
+    private static final int VOTERS_MIN = 3;
+    private static final int LEARNER_SETS_MAX = 24;
+
+    /** Beside such a number, indexes may count from the end of a snapshot. */
+    private static final Pattern OFFSET =
+            Pattern.compile("(?i).*(snap|includ|compact|offset|base).*");
+
+    /**
+     * @param isConfirmed whether the program behaves as the assumption says
+     * @param words for the user, with the line of raft.names that settles it
+     */
+    record Hypothesis(Assumption assumption, boolean isConfirmed, String words) {}
+
+    private final RuleCheck check;
+    private final ShapeCensus census;
+    private final Names names;
+    private final Map<Assumption, Boolean> found = new LinkedHashMap<>();
+
+    private Hypotheses(RuleCheck check) {
+        this.check = check;
+        this.census = check.census;
+        this.names = check.names;
+    }
+
+    /** Returns the confirmed hypotheses first. */
+    static List<Hypothesis> about(RuleCheck check, List<Breach> breaches) {
+        Hypotheses all = new Hypotheses(check);
+        breaches.forEach(all::question);
+        return all.found.entrySet().stream()
+                .filter(one -> !check.dialect.has(one.getKey()))
+                .map(
+                        one ->
+                                new Hypothesis(
+                                        one.getKey(),
+                                        one.getValue(),
+                                        Doubts.words(one.getKey(), check)))
+                .sorted(Comparator.comparing(one -> !one.isConfirmed))
+                .toList();
+    }
+
+    private void add(Assumption assumption) {
+        add(assumption, false);
+    }
+
+    private void add(Assumption assumption, boolean isConfirmed) {
+        found.merge(assumption, isConfirmed, Boolean::logicalOr);
+    }
+
+    private void question(Breach breach) {
+        check.reading.corrections().forEach(correction -> add(correction, true));
+        List<Rpc> evidence = new ArrayList<>(breach.proof());
+        breach.proof().forEach(rpc -> evidence.addAll(rpc.companions));
+        for (Rpc rpc : evidence) {
+
+            for (Trait trait : census.traitsOf(rpc)) {
+                if (trait.isOfField() || !rpc.isNamedByUser) {
+                    questionTrait(trait, rpc);
+                }
+            }
+        }
+        evidence.forEach(rpc -> questionNumbers(rpc, breach));
+        check.vocabulary.rivals().stream()
+                .filter(rival -> names.source(rival.name()) == null)
+                .forEach(this::add);
+        if (breach.needs().contains(Aspect.MEMBERS)) {
+            questionVoters();
+        }
+        if (breach.needs().contains(Aspect.COMPLETE)) {
+            questionOtherMessages();
+        }
+        if (breach.needs().contains(Aspect.EXACT_COMMITS)
+                && !check.calibration.knowsCommitIsIndex()
+                && !names.givesShift(Name.LEADER_COMMIT)) {
+            add(Habit.COMMIT_IS_COUNT);
+        }
+        if (breach.needs().contains(Aspect.LOGS)
+                && !check.calibration.knowsHeartbeatsAreExact()
+                && !names.assumes(Names.EXACT_HEARTBEATS)) {
+            add(Habit.LOOSE_HEARTBEATS);
+        }
+    }
+
+    // ---- The messages of the proof ----
+
+    private void questionTrait(Trait trait, Rpc rpc) {
+        if (rpc.isNo()) {
+            questionRefusal(trait, rpc.isImplied);
+            return;
+        }
+        if (census.isUniversal(trait)) {
+            return;
+        }
+        if (rpc.kind == Kind.APPEND) {
+            questionAppend(trait);
+        } else {
+            long back = census.countOf(trait, Sign.STEPPED_BACK);
+            add(new NoPromise(trait), back > 1 && back > 2 * census.countOf(trait, Sign.WENT_ON));
+        }
+        if (rpc.kind == Kind.APPEND_ANSWER) {
+            add(new Assumption.Receipt(trait));
+        }
+        if (2 * census.countOf(trait, Sign.CONTRADICTED) > census.countOf(trait, Sign.SEEN)) {
+            add(new Opaque(trait));
+        }
+    }
+
+    private void questionAppend(Trait trait) {
+        if (census.countOf(trait, Sign.IN_SEQUENCE) == 0) {
+            add(new Opaque(trait));
+        }
+    }
+
+    /** A refusal shows that the logs differ only if it is plain, or if leaders take it that way. */
+    private void questionRefusal(Trait trait, boolean isImplied) {
+        Trait ofSuccess =
+                new Trait(
+                        new Sort(trait.sort().kind(), true),
+                        trait.path(),
+                        trait.value(),
+                        trait.isNegated());
+        boolean isPlain =
+                census.countOf(ofSuccess, Sign.SEEN) > 0 || !(isImplied || trait.isOfField());
+        if (!isPlain && census.countOf(trait, Sign.STEPPED_BACK) == 0) {
+            add(new Opaque(trait));
+        }
+    }
+
+    private static boolean concernsLogs(Rpc rpc, String path) {
+        return (rpc.kind == Kind.VOTE_REQUEST && OFFSET.matcher(path).matches())
+                || (rpc.kind == Kind.VOTE_ANSWER && OWN_LOG.matcher(path).matches());
+    }
+
+    private void questionNumbers(Rpc rpc, Breach breach) {
+        for (String path : rpc.numbers.keySet()) {
+            if (breach.needs().contains(Aspect.CANDIDATES) && concernsLogs(rpc, path)) {
+                add(new Opaque(new Trait(Sort.of(rpc), path, Trait.ANY, false)));
+            } else if (rpc.kind == Kind.VOTE_ANSWER && names.source(Name.TERM) == null) {
+                add(new FieldChoice(rpc.kind, Name.TERM, path, 0));
+            }
+        }
+        if (rpc.kind == Kind.APPEND_ANSWER && rpc.isYes()) {
+            questionSuccess(rpc);
+        }
+    }
+
+    /**
+     * A success may cover less than its append. If a reading covers too little, commits show it.
+     */
+    private void questionSuccess(Rpc success) {
+        if (names.givesShift(Name.MATCH_INDEX)) {
+            return;
+        }
+        boolean isRefutable = check.reading.isOn(Aspect.COMMITS);
+        Map<Assumption, Boolean> readings = check.ackNumbers.fitting();
+        Rpc append = success.paired;
+        success.numbers.forEach(
+                (path, value) -> {
+                    if (append != null && value <= append.end() && (value > 0 || isRefutable)) {
+                        readings.putIfAbsent(AckNumbers.index(path, 0), false);
+                        readings.putIfAbsent(AckNumbers.index(path, -1), false);
+                    }
+                });
+        if (success.match == Rpc.NONE && !names.assumes(Names.WHOLE_APPENDS)) {
+            readings.put(new Assumption.AppendLimit(check.reactions.longestStep()), false);
+        }
+        readings.keySet().removeIf(reading -> coversAll(reading, success));
+        readings.forEach((reading, fitsWell) -> add(reading, fitsWell && isRefutable));
+    }
+
+    /** Returns whether a success surely covers its whole append in this reading too. */
+    private static boolean coversAll(Assumption reading, Rpc success) {
+        Rpc append = success.paired;
+        if (append == null || !success.companions.isEmpty()) {
+            return false;
+        }
+        return switch (reading) {
+            case FieldChoice field ->
+                    success.numbers.getOrDefault(field.path(), 0L) + field.shift() >= append.end();
+            case Assumption.AppendLimit limit -> limit.count() >= append.entryTerms.length;
+            default -> false;
+        };
+    }
+
+    // ---- What seems not to have happened ----
+
+    /**
+     * A vote, an acknowledgement or entries may have travelled in a form that the lab overlooked.
+     */
+    private void questionOtherMessages() {
+        check.unknown.traits().forEach(trait -> add(new Opaque(trait)));
+        for (Trait trait : census.traitsOf(new Sort(Kind.APPEND, null))) {
+            if (mayHideEntries(trait)) {
+                add(new Opaque(trait));
+            }
+        }
+        for (Trait trait : census.traitsOf(new Sort(Kind.APPEND_ANSWER, false))) {
+            if (trait.isOfField()
+                    ? trait.value().equals(Trait.ANY)
+                    : census.countOf(trait, Sign.WENT_ON) > 0) {
+                questionRefusal(trait, true);
+            }
+        }
+        if (check.dialect.field(Kind.APPEND_ANSWER, Name.MATCH_INDEX) != null) {
+            add(AckNumbers.index("", 0));
+        }
+    }
+
+    private boolean mayHideEntries(Trait trait) {
+        if (!trait.isOfField() || trait.isNegated() || census.isUniversal(trait)) {
+            return false;
+        }
+        return trait.value().equals(Trait.BULK) || census.countOf(trait, Sign.OVERSHOT) > 0;
+    }
+
+    private void questionVoters() {
+        check.entries.unexplained().forEach(this::add);
+        Set<ObservedNode> voters = check.reigns.voters;
+        int smallest = Math.max(2, voters.size() - check.elections.fewestVotes() + 1);
+        if (smallest < CommitRules.quorum(voters.size()) && !names.assumes(Names.MAJORITIES)) {
+            add(new Assumption.CommitQuorum(smallest));
+        }
+        // A program that reports its state has accepted that all nodes vote (docs/programs.md).
+        if (!names.namesLearners()
+                && check.dialect.all(Assumption.Learners.class).isEmpty()
+                && voters.stream().noneMatch(node -> node.state.reports())) {
+            questionLearners(voters);
+        }
+    }
+
+    /** A learner may be asked for its vote, and may even grant it. But it is never a candidate. */
+    private void questionLearners(Set<ObservedNode> voters) {
+        Set<String> unasked = new TreeSet<>();
+        Sets.difference(check.nodes(), voters).forEach(node -> unasked.add(node.name));
+        if (!unasked.isEmpty()) {
+            add(new Assumption.Learners(unasked));
+        }
+        Set<String> quiet = new TreeSet<>(Comparator.reverseOrder());
+        voters.stream().filter(node -> !check.hasStood(node)).forEach(node -> quiet.add(node.name));
+        // An even number of voters needs as many votes as one more voter would.
+        for (int count = voters.size() - VOTERS_MIN; count > 0; count -= 2) {
+            if (count > quiet.size()) {
+                continue;
+            }
+            Sets.combinations(quiet, count).stream()
+                    .limit(LEARNER_SETS_MAX)
+                    .forEach(nodes -> add(new Assumption.Learners(new TreeSet<>(nodes))));
+        }
+    }
+}

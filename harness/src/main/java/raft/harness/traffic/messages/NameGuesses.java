@@ -1,0 +1,79 @@
+package raft.harness.traffic.messages;
+
+import raft.harness.traffic.messages.Fields.Field;
+
+import tools.jackson.databind.JsonNode;
+
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Proposes fields for the names that the lab did not find. Only the user may accept them. */
+final class NameGuesses {
+    private static final int CANDIDATES_MAX = 8;
+
+    private final Collection<Rpc> samples;
+
+    NameGuesses(Collection<Rpc> samples) {
+        this.samples = samples;
+    }
+
+    /** Returns whether some message has this field or is of this kind. */
+    boolean isFound(String word) {
+        return samples.stream().anyMatch(rpc -> rpc.kind.word.equals(word) || has(rpc, word));
+    }
+
+    private static boolean has(Rpc rpc, String word) {
+        for (Name name : Name.values()) {
+            if (name.word.equals(word)) {
+                return switch (name) {
+                    case TERM -> rpc.term != Rpc.NONE;
+                    case LAST_LOG_INDEX -> rpc.lastIndex != Rpc.NONE;
+                    case LAST_LOG_TERM -> rpc.lastTerm != Rpc.NONE;
+                    case PREV_LOG_INDEX -> rpc.prevIndex != Rpc.NONE;
+                    case PREV_LOG_TERM -> rpc.prevTerm != Rpc.NONE;
+                    case LEADER_COMMIT -> rpc.commit != Rpc.NONE;
+                    case MATCH_INDEX -> rpc.match != Rpc.NONE;
+                    case ENTRIES -> !rpc.entries.isMissingNode();
+                    case ENTRY_TERM -> rpc.entryTerms.length > 0 && rpc.entryTerms[0] != Rpc.NONE;
+                    case VOTE_GRANTED -> rpc.kind == Kind.VOTE_ANSWER && rpc.yes != null;
+                    case SUCCESS -> rpc.kind == Kind.APPEND_ANSWER && rpc.yes != null;
+                };
+            }
+        }
+        return false;
+    }
+
+    /** Returns the fields that have the right type for a name, the most common one first. */
+    String of(String word) {
+        if (word.equals(Name.ENTRIES.word)) {
+            return fields(JsonNode::isArray);
+        }
+        if (word.equals(Name.VOTE_GRANTED.word) || word.equals(Name.SUCCESS.word)) {
+            return fields(JsonNode::isBoolean);
+        }
+        if (word.equals(Name.ENTRY_TERM.word)) {
+            return "";
+        }
+        return fields(JsonNode::isIntegralNumber);
+    }
+
+    private String fields(Predicate<JsonNode> fits) {
+        Map<String, Integer> counts = new LinkedHashMap<>();
+        for (Rpc rpc : samples) {
+            for (Field field : Fields.of(rpc.body, one -> one.value().path(0).isContainer())) {
+                if (fits.test(field.value())
+                        && (field.value().isArray() || rpc.unexplained.containsKey(field.path()))) {
+                    counts.merge(field.path(), 1, Integer::sum);
+                }
+            }
+        }
+        return counts.entrySet().stream()
+                .sorted(Map.Entry.<String, Integer>comparingByValue().reversed())
+                .limit(CANDIDATES_MAX)
+                .map(Map.Entry::getKey)
+                .collect(Collectors.joining(" or "));
+    }
+}

@@ -1,0 +1,221 @@
+package raft.harness.traffic.messages;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.judge.Judgment;
+import raft.harness.judge.Rule;
+import raft.harness.judge.Rules;
+import raft.harness.judge.Suspicion;
+import raft.harness.traffic.messages.Hypotheses.Hypothesis;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Decides which breaches are violations, by judging the whole run in other plausible readings.
+ *
+ * <p>The search is greedy. It replays the run once for each {@link Hypothesis} about the breaches,
+ * keeps the best one, and goes on with the breaches that are left. A wrong hypothesis is usually
+ * refuted by the program: if a real vote is read as a refusal, some leader lacks its majority. So a
+ * hypothesis that causes new breaches counts only if further ones then explain the whole run.
+ *
+ * <p>A breach that remains is a violation. One that goes away is a warning, unless the program's
+ * behaviour has confirmed the hypothesis. The caller then adopts it, and asks again.
+ */
+final class Retrial {
+    /** Bounds the work: a long run gets fewer replays. */
+    private static final long REPLAYED_BYTES_MAX = 1_000_000_000;
+
+    private static final int REPLAYS_MIN = 30;
+    private static final int REPLAYS_MAX = 300;
+
+    /**
+     * @param assumed the hypotheses that excuse the warnings
+     * @param correction if not null, the reading was wrong, and the other fields mean nothing
+     */
+    record Result(
+            List<Judgment> violations,
+            List<Suspicion> warnings,
+            List<Assumption> assumed,
+            @Nullable Assumption correction) {
+        static final Result CLEAN = new Result(List.of(), List.of(), List.of(), null);
+    }
+
+    /**
+     * @param addsBreaches whether the reading has a breach that the one before did not have
+     */
+    private record Step(
+            Hypothesis hypothesis, RuleCheck check, int breachCount, boolean addsBreaches) {
+        /**
+         * Other voters must explain every majority. Otherwise the breaches that remain are
+         * miscounted.
+         */
+        boolean isRefuted() {
+            return addsBreaches
+                    || (hypothesis.assumption() instanceof Assumption.Learners
+                            && check.reading.breaches().stream()
+                                    .anyMatch(breach -> breach.needs().contains(Aspect.MEMBERS)));
+        }
+
+        boolean isCorrection() {
+            return hypothesis.isConfirmed() && !addsBreaches;
+        }
+    }
+
+    private static final Comparator<Step> BEST_FIRST =
+            Comparator.comparing((Step step) -> !step.isCorrection())
+                    .thenComparing(Step::addsBreaches)
+                    .thenComparingInt(Step::breachCount);
+
+    private final MessageTrace trace;
+    private final Function<Dialect, RuleCheck> checks;
+    private int replaysLeft;
+
+    Retrial(MessageTrace trace, Function<Dialect, RuleCheck> checks) {
+        this.trace = trace;
+        this.checks = checks;
+        this.replaysLeft =
+                Math.clamp(REPLAYED_BYTES_MAX / (trace.bytes() + 1), REPLAYS_MIN, REPLAYS_MAX);
+    }
+
+    /**
+     * @param live the check that has followed the whole run
+     * @param mayCorrect whether the caller can adopt another reading
+     */
+    Result of(RuleCheck live, boolean mayCorrect) {
+        RuleCheck first = trace.isComplete() ? live : replay(live.dialect);
+        List<Step> steps = new ArrayList<>();
+        for (Step step = bestStep(first); step != null; step = bestStep(step.check)) {
+            if (mayCorrect && steps.isEmpty() && step.isCorrection()) {
+                return new Result(List.of(), List.of(), List.of(), step.hypothesis.assumption());
+            }
+            steps.add(step);
+        }
+        if (!steps.isEmpty() && steps.getLast().breachCount > 0) {
+            steps = steps.stream().takeWhile(step -> !step.isRefuted()).toList();
+        }
+        return judge(live, first, steps);
+    }
+
+    private Result judge(RuleCheck live, RuleCheck first, List<Step> steps) {
+        RuleCheck last = steps.isEmpty() ? first : steps.getLast().check;
+        Set<Breach.Key> replayed = first.reading.breachKeys();
+        List<Breach> sure = new ArrayList<>();
+        Map<Breach, List<Hypothesis>> doubtful = new LinkedHashMap<>();
+        for (Breach breach : last.reading.breaches()) {
+            List<Hypothesis> untried =
+                    replaysLeft < 0 ? Hypotheses.about(last, List.of(breach)) : List.of();
+            file(breach, untried, sure, doubtful);
+        }
+        for (Breach breach : live.reading.breaches()) {
+            if (!replayed.contains(breach.key())) {
+                file(breach, unrefuted(live, first, breach), sure, doubtful);
+            } else if (!steps.isEmpty()) {
+                doubtful.putIfAbsent(breach, steps.stream().map(Step::hypothesis).toList());
+            }
+        }
+        Set<Rule> told =
+                sure.stream().map(Breach::rule).collect(Collectors.toCollection(HashSet::new));
+        List<Suspicion> warnings = new ArrayList<>();
+        doubtful.forEach(
+                (breach, doubts) -> {
+                    if (told.add(breach.rule())) {
+                        warnings.add(
+                                breach.suspicion(doubts.stream().map(Hypothesis::words).toList()));
+                    }
+                });
+        return new Result(
+                sure.stream().map(Breach::violation).toList(),
+                warnings,
+                doubtful.values().stream()
+                        .flatMap(List::stream)
+                        .map(Hypothesis::assumption)
+                        .toList(),
+                null);
+    }
+
+    private static void file(
+            Breach breach,
+            List<Hypothesis> doubts,
+            List<Breach> sure,
+            Map<Breach, List<Hypothesis>> doubtful) {
+        if (doubts.isEmpty()) {
+            sure.add(breach);
+        } else {
+            doubtful.put(breach, doubts);
+        }
+    }
+
+    /** A breach after the end of the trace stands only if the trace refutes every hypothesis. */
+    private List<Hypothesis> unrefuted(RuleCheck live, RuleCheck first, Breach late) {
+        for (Hypothesis hypothesis : Hypotheses.about(live, List.of(late))) {
+            Step step = step(first, hypothesis);
+            if (step != null && !step.addsBreaches) {
+                return List.of(hypothesis);
+            }
+        }
+        return List.of();
+    }
+
+    /** Returns null if no hypothesis excuses a breach that would be reported. */
+    private @Nullable Step bestStep(RuleCheck from) {
+        List<Breach> breaches = from.reading.breaches();
+        List<Breach.Key> reported = breaches.stream().map(Breach::key).toList();
+        int breachCount = from.reading.breachKeys().size();
+        Step best = null;
+        for (Hypothesis hypothesis : Hypotheses.about(from, breaches)) {
+            if ((best != null && best.breachCount == 0) || --replaysLeft < 0) {
+                break;
+            }
+            Step step = step(from, hypothesis);
+            if (step != null
+                    && step.breachCount < breachCount
+                    && !step.check.reading.breachKeys().containsAll(reported)
+                    && (best == null || BEST_FIRST.compare(step, best) < 0)) {
+                best = step;
+            }
+        }
+        return best;
+    }
+
+    /** Returns null if the reading is not plausible. */
+    private @Nullable Step step(RuleCheck from, Hypothesis hypothesis) {
+        RuleCheck check = replay(from.dialect.with(hypothesis.assumption()));
+        Set<Breach.Key> keys = check.reading.breachKeys();
+        return isPlausible(hypothesis.assumption(), check.reading, from.reading)
+                ? new Step(
+                        hypothesis,
+                        check,
+                        keys.size(),
+                        !from.reading.breachKeys().containsAll(keys))
+                : null;
+    }
+
+    /**
+     * In a wrong reading the cluster does not work: no leader is elected, or votes answer no
+     * request.
+     */
+    private static boolean isPlausible(Assumption assumption, Reading reading, Reading before) {
+        return switch (assumption) {
+            case Assumption.Opaque _ -> true;
+            // A leader that was never idle confirms its commits only if they are misread.
+            case Assumption.Habit.COMMIT_IS_COUNT -> true;
+            case Assumption.FieldChoice _ ->
+                    reading.trustsAllOf(before)
+                            && 4 * reading.casesOf(Rules.ONE_VOTE)
+                                    >= 3 * before.casesOf(Rules.ONE_VOTE);
+            default -> reading.trustsAllOf(before);
+        };
+    }
+
+    private RuleCheck replay(Dialect dialect) {
+        return trace.replay(checks.apply(dialect), false);
+    }
+}

@@ -1,0 +1,433 @@
+package raft.harness.traffic.messages;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.faults.Cue;
+import raft.harness.traffic.messages.Fields.Field;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Checks Raft's rules on the messages of a run, in one {@link Dialect}. It reads each message,
+ * pairs answers with requests, and hands both to the classes with the rules. It changes nothing
+ * outside itself and its {@link Rpc}s, so a run can be checked again in another dialect.
+ */
+final class RuleCheck {
+    /** What is known about a node as a receiver. */
+    private final class Receiver {
+        final AcknowledgedRules acknowledged;
+        final MatchingRule matching = new MatchingRule(reading, reigns);
+        final Map<ObservedNode, Pairing> pairings = new HashMap<>();
+
+        /** Whether the newest append arrived while the one before had no answer. */
+        boolean isBusy;
+
+        @Nullable Rpc newestAppend;
+        long heardTerm = Rpc.NONE;
+
+        Receiver(ObservedNode node) {
+            acknowledged = new AcknowledgedRules(node, reading, reigns, memories, calibration);
+        }
+
+        Pairing from(ObservedNode sender) {
+            return pairings.computeIfAbsent(sender, _ -> new Pairing());
+        }
+    }
+
+    final Names names;
+    final Dialect dialect;
+    final Reading reading = new Reading();
+    final Memories memories = new Memories();
+    final Repairs repairs = new Repairs();
+    final ShapeCensus census = new ShapeCensus();
+    final Reactions reactions = new Reactions(census);
+    final AckNumbers ackNumbers = new AckNumbers();
+    final UnknownMessages unknown;
+    final Vocabulary vocabulary;
+    final Reigns reigns;
+    final Calibration calibration;
+    final ElectionRules elections;
+    final EntryCensus entries;
+    private final Addresses addresses = new Addresses(reading);
+    private final EntryTerms entryTerms;
+    private final Batches batches;
+    private final Deviations deviations;
+    private final CommitRules commits;
+    private final Map<ObservedNode, Receiver> receivers = new HashMap<>();
+
+    /** The newest term in which each node has asked for votes or led. */
+    private final Map<ObservedNode, Long> ambitions = new HashMap<>();
+
+    private final boolean rejectsOnlyMismatches;
+    private boolean mayRefuse;
+    private long eventCount;
+
+    RuleCheck(Glossary glossary, Dialect dialect, boolean rejectsOnlyMismatches) {
+        this.names = glossary.names;
+        this.dialect = dialect;
+        this.rejectsOnlyMismatches = rejectsOnlyMismatches;
+        Set<String> learners = new HashSet<>();
+        dialect.all(Assumption.Learners.class).forEach(assumed -> learners.addAll(assumed.nodes()));
+        reigns = new Reigns(node -> learners.contains(node) || names.isLearner(node));
+        unknown = new UnknownMessages(glossary, reading);
+        batches = new Batches(glossary);
+        vocabulary = new Vocabulary(glossary, dialect, reading, addresses);
+        deviations = new Deviations(reading, glossary);
+        calibration = new Calibration(reading, dialect);
+        entries = new EntryCensus(names, dialect, reading);
+        entryTerms = new EntryTerms(dialect, reading);
+        elections = new ElectionRules(reading, reigns, memories, dialect);
+        commits = new CommitRules(reading, reigns, calibration, dialect);
+        if (names.assumes(Names.OTHER_QUORUMS)) {
+            reading.stop(Aspect.MEMBERS, Names.FILE + " says that quorums are not majorities");
+        }
+    }
+
+    private Receiver at(ObservedNode node) {
+        return receivers.computeIfAbsent(node, Receiver::new);
+    }
+
+    /** Notes that a follower may now reject any append. */
+    void disksFail() {
+        mayRefuse = true;
+    }
+
+    Set<ObservedNode> nodes() {
+        return receivers.keySet();
+    }
+
+    /** Returns whether a node has asked for votes or led. */
+    boolean hasStood(ObservedNode node) {
+        return ambitions.containsKey(node);
+    }
+
+    /** Reads a message on its way, and sets its {@link Said#rpcs}. */
+    void sent(Said said) {
+        List<Batches.Part> parts = batches.split(said.label, said.body);
+        List<Rpc> asked = said.request == null ? List.of() : said.request.rpcs;
+        at(said.from).acknowledged.mayCompact(said.compactable);
+        said.rpcs = new ArrayList<>(parts.size());
+        for (Batches.Part part : parts) {
+            Rpc rpc = new Rpc(said, part.body());
+            // The answers to a batch may be in any order.
+            rpc.request = asked.size() == 1 && parts.size() == 1 ? asked.getFirst() : null;
+            said.rpcs.add(rpc);
+            read(rpc, part.fields());
+            if (!rpc.isForAnother) {
+                judge(rpc);
+            }
+        }
+    }
+
+    private void read(Rpc rpc, List<Field> fields) {
+        rpc.seenAt = ++eventCount;
+        rpc.heardTerm =
+                Math.max(at(rpc.from).heardTerm, ambitions.getOrDefault(rpc.from, Rpc.NONE));
+        vocabulary.read(rpc, fields);
+        if (rpc.request == null && !rpc.repliesTo.isEmpty()) {
+            Rpc named = at(rpc.from).from(rpc.to).named(rpc);
+            if (named != null && named.kind.answer() != Kind.OTHER && isAnswer(rpc, named)) {
+                rpc.isAnswer = true;
+                rpc.request = named;
+                vocabulary.read(rpc, fields);
+            }
+        }
+        if (addresses.isForAnother(rpc)) {
+            rpc.isForAnother = true;
+            rpc.kind = Kind.OTHER;
+            rpc.term = Rpc.NONE;
+        }
+        dialect.apply(rpc);
+    }
+
+    private void judge(Rpc rpc) {
+        census.see(rpc);
+        deviations.see(rpc);
+        switch (rpc.kind) {
+            case VOTE_REQUEST -> asks(rpc);
+            case VOTE_ANSWER -> votes(rpc);
+            case APPEND -> appends(rpc);
+            case APPEND_ANSWER, SNAPSHOT_ANSWER -> answers(rpc);
+            case OTHER -> seeUnknown(rpc);
+            default -> {}
+        }
+        noteCue(rpc);
+        if (rpc.request == null && rpc.kind.answer() != Kind.OTHER) {
+            at(rpc.to).from(rpc.from).sent(rpc);
+        }
+    }
+
+    /** An opaque message may be an acknowledgement or a vote. With data, it may be anything. */
+    private void seeUnknown(Rpc rpc) {
+        if (!rpc.isOpaque) {
+            unknown.see(rpc);
+        } else if (rpc.hasData
+                || rpc.marks.containsValue(Trait.BULK)
+                || rpc.mentionsSnapshot
+                || UnknownMessages.mayHideMessages(rpc)) {
+            reading.stop(Aspect.COMPLETE, "a message was not understood");
+        } else if (rpc.term == Rpc.NONE || rpc.term == ambitions.getOrDefault(rpc.to, Rpc.NONE)) {
+            mayHaveAcknowledged(rpc, at(rpc.from).from(rpc.to));
+            elections.voteArrived(rpc);
+        }
+    }
+
+    private static void noteCue(Rpc rpc) {
+        Cue cue =
+                switch (rpc.kind) {
+                    case VOTE_REQUEST -> Cue.VOTE_REQUEST;
+                    case VOTE_ANSWER -> rpc.isYes() ? Cue.VOTE : null;
+                    case APPEND -> rpc.hasEntries() || rpc.hasData ? Cue.ENTRIES : null;
+                    case APPEND_ANSWER -> Boolean.FALSE.equals(rpc.yes) ? Cue.REJECTION : null;
+                    case SNAPSHOT_ANSWER -> Cue.SNAPSHOT_ANSWER;
+                    default -> null;
+                };
+        if (rpc.carriesSnapshot()) {
+            rpc.cues.add(Cue.SNAPSHOT);
+        }
+        if (cue != null) {
+            rpc.cues.add(cue);
+        }
+    }
+
+    /** Two nodes may give the same ID to their own requests. */
+    private static boolean isAnswer(Rpc rpc, Rpc named) {
+        return !rpc.repliesTo.equals(rpc.id)
+                || rpc.yes != null
+                || rpc.kind == named.kind.answer()
+                || rpc.kind == Kind.OTHER;
+    }
+
+    /**
+     * Notes that a message has reached its receiver, which may read it at any later time.
+     *
+     * @param life the receiver's
+     */
+    void arrived(Said said, int life) {
+        for (Rpc rpc : said.rpcs.isEmpty() ? List.of(new Rpc(said, said.body)) : said.rpcs) {
+            rpc.lifeAtArrival = life;
+            arrived(rpc);
+        }
+    }
+
+    private void arrived(Rpc rpc) {
+        rpc.arrivedAt = rpc.arrivedAt == 0 ? ++eventCount : rpc.arrivedAt;
+        Receiver receiver = at(rpc.to);
+        if (rpc.kind == Kind.APPEND || rpc.kind == Kind.SNAPSHOT) {
+            receiver.heardTerm = Math.max(receiver.heardTerm, rpc.term);
+        }
+        switch (rpc.kind) {
+            case VOTE_REQUEST -> elections.requestArrived(rpc);
+            case VOTE_ANSWER, APPEND_ANSWER -> {
+                boolean mayBeVote = rpc.kind == Kind.VOTE_ANSWER || rpc.mayBeVote;
+                if (mayBeVote && !Boolean.FALSE.equals(rpc.yes)) {
+                    elections.voteArrived(rpc);
+                }
+                if (rpc.kind == Kind.APPEND_ANSWER) {
+                    reactions.answerArrived(rpc);
+                }
+            }
+            case APPEND -> appendArrived(rpc, receiver);
+            case SNAPSHOT, OTHER -> mayBringEntries(rpc, receiver);
+            default -> {}
+        }
+    }
+
+    private void asks(Rpc request) {
+        if (request.term != Rpc.NONE) {
+            ambitions.merge(request.from, request.term, Math::max);
+            elections.asks(request);
+            at(request.from).acknowledged.stands(request);
+        }
+    }
+
+    private void votes(Rpc answer) {
+        Rpc request = elections.grants(answer);
+        if (request != null) {
+
+            at(answer.from).acknowledged.grants(request, answer);
+        }
+    }
+
+    private void appends(Rpc append) {
+        if (append.term == Rpc.NONE) {
+            return;
+        }
+        ambitions.merge(append.from, append.term, Math::max);
+        Rpc candidacy = elections.requestOf(append.from, append.term);
+        Reign reign = reigns.of(append.from, append.term);
+        if (reign == null) {
+            reign = reigns.begin(append);
+            elections.begins(reign);
+            append.cues.add(Cue.NEW_LEADER);
+
+            if (candidacy == null
+                    && append.prevIndex == Rpc.NONE
+                    && append.commit == Rpc.NONE
+                    && reigns.of(append.term).size() > 1) {
+                deviations.beatsUnelected(append);
+            }
+        }
+        if (append.mayBeDeposed()) {
+            return;
+        }
+        boolean continuesLog = append.prevIndex == reign.highest && append.prevIndex != Rpc.NONE;
+        if (!reign.learn(append)) {
+            reading.stop(
+                    Aspect.LOGS,
+                    "two appends of "
+                            + append.from
+                            + " in term "
+                            + append.term
+                            + " contradict each other");
+        }
+        if (reigns.of(append.term).getFirst().equals(reign)
+                && (candidacy != null || !reading.isOn(Aspect.VOTES))) {
+            reactions.appends(append, reading.isOn(Aspect.LOGS));
+        }
+        entries.see(append);
+        entryTerms.see(append);
+        repairs.appends(reign, append);
+        calibration.sawAppend(append);
+        calibration.sawElected(reign, candidacy);
+        if (reign.committing != null && append.commit > reign.committing.commit) {
+            append.cues.add(Cue.COMMIT);
+        }
+        commits.appends(reign, append, continuesLog);
+        at(append.from).acknowledged.mayCompact(calibration.committedIndex(append));
+    }
+
+    private void appendArrived(Rpc append, Receiver receiver) {
+        Reign reign = reigns.of(append.from, append.term);
+        if (reign != null) {
+            reign.delivered.merge(append.to, append.end(), Math::max);
+        }
+        if (append.prevIndex == Rpc.NONE && !append.entries.isEmpty() && reign != null) {
+            // The first append may name no previous entry.
+            reign.delivered.merge(append.to, (long) append.entries.size(), Math::max);
+        }
+        if (append.entries.isMissingNode() && append.hasData && reign != null) {
+            reign.delivered.put(append.to, Long.MAX_VALUE);
+            receiver.matching.mayHaveUpTo(Long.MAX_VALUE);
+        }
+        receiver.isBusy = receiver.newestAppend != null && !receiver.newestAppend.isAnswered;
+        receiver.newestAppend = append;
+        receiver.acknowledged.mayCompact(calibration.committedIndex(append));
+        receiver.matching.arrived(append);
+        if (append.mayBeDeposed()) {
+            receiver.acknowledged.reached(append, append.heardTerm);
+        }
+        if (append.prevIndex == Rpc.NONE || append.mentionsSnapshot) {
+            mayBringEntries(append, receiver);
+        } else {
+            receiver.acknowledged.reached(append, append.term);
+            receiver.from(append.from).arrived(append);
+        }
+    }
+
+    /** A message that the lab cannot read may be a snapshot, or carry entries in another form. */
+    private void mayBringEntries(Rpc rpc, Receiver receiver) {
+        long term = rpc.term != Rpc.NONE ? rpc.term : ambitions.getOrDefault(rpc.from, Rpc.NONE);
+        if (ambitions.getOrDefault(rpc.from, Rpc.NONE) < term || term == Rpc.NONE) {
+            return; // Its sender does not lead that term.
+        }
+        Reign reign = reigns.of(rpc.from, term);
+        receiver.acknowledged.reached(rpc, term);
+        receiver.acknowledged.mayCompact(commits.highest());
+        receiver.matching.mayHaveUpTo(Math.max(commits.highest(), rpc.entries.size()));
+        if (rpc.kind != Kind.APPEND && rpc.term != Rpc.NONE && reign != null) {
+            receiver.matching.mayHaveUpTo(rpc.mentionsSnapshot ? Rpc.NONE : reign.highest);
+        }
+        if (rpc.term != Rpc.NONE && rpc.request == null) {
+            receiver.from(rpc.from).arrived(rpc);
+        }
+    }
+
+    private void answers(Rpc answer) {
+        Receiver follower = at(answer.from);
+        Pairing pairing = follower.from(answer.to);
+        List<Rpc> requests = pairing.answered(answer);
+        if (answer.kind == Kind.APPEND_ANSWER && !Boolean.FALSE.equals(answer.yes)) {
+            mayHaveAcknowledged(answer, pairing);
+        }
+        Rpc matched = requests.isEmpty() ? pairing.matched(answer) : null;
+        for (Rpc request : matched == null ? requests : List.of(matched)) {
+
+            boolean wasAlone = !follower.isBusy && request.equals(follower.newestAppend);
+            request.isAnswered = true;
+            answer.paired = request;
+            Reign reign = reigns.of(request.from, request.term);
+            if (reign == null || answer.yes == null || answer.isVoid) {
+                continue;
+            }
+            if (answer.isYes()) {
+                accepts(reign, request, answer, requests.size() == 1);
+            } else if (!request.mayBeDeposed()) {
+                calibration.sawRefusal(request, answer);
+                boolean meansMismatch = rejectsOnlyMismatches && !census.givesReason(answer);
+                if (meansMismatch || (wasAlone && !mayRefuse)) {
+                    follower.acknowledged.rejects(request, answer, meansMismatch);
+                }
+            }
+        }
+    }
+
+    /** Gives the leader the benefit of every doubt about what a success acknowledges. */
+    private void mayHaveAcknowledged(Rpc answer, Pairing pairing) {
+        Rpc request = answer.request;
+        long term = request != null ? request.term : answer.term;
+        Reign reign = reigns.of(answer.to, term);
+        if (reign == null || (request == null && dialect.has(Assumption.Habit.OLDER_TERMS))) {
+            reign = reigns.of(answer.to, ambitions.getOrDefault(answer.to, Rpc.NONE));
+        }
+        if (reign == null || (term != Rpc.NONE && term != reign.term && request != null)) {
+            return;
+        }
+        long index = reign.delivered.getOrDefault(answer.from, Rpc.NONE);
+        long matched = dialect.knowsMatchIndex() ? answer.match : pairing.matchedIndex(answer);
+        if (matched != Rpc.NONE) {
+            index = Math.min(index, matched);
+        } else if (request != null && request.prevIndex != Rpc.NONE && answer.match == Rpc.NONE) {
+            index = request.end();
+        }
+        commits.acknowledged(reign, answer.from, index);
+    }
+
+    private void accepts(Reign reign, Rpc request, Rpc answer, boolean isOwnAnswer) {
+        if (answer.term != Rpc.NONE && answer.term > request.term) {
+            return; // The term tells the leader that it is deposed, whatever the flag says.
+        }
+        if (request.prevIndex == Rpc.NONE) {
+            return;
+        }
+        if (request.hasEntries() && isOwnAnswer) {
+            ackNumbers.see(request, answer);
+        }
+        long index = dialect.acknowledgedIndex(request, answer);
+        if (index < request.end() && index <= request.prevIndex) {
+            if (dialect.knowsMatchIndex()) {
+                calibration.sawSuccess(request);
+            }
+            return;
+        }
+        Receiver follower = at(answer.from);
+        if (request.hasEntries()) {
+            answer.cues.add(Cue.ACKNOWLEDGEMENT);
+        }
+        calibration.sawSuccess(request);
+        deviations.follows(request);
+        if (request.hasEntries() && isOwnAnswer) {
+            elections.agrees(request, answer);
+        }
+        follower.matching.accepts(request, answer, follower.acknowledged.compactable());
+        follower.acknowledged.accepts(reign, request, index, answer);
+        if (index == request.end()) {
+            answer.accepted.add(request);
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package raft.harness.traffic.messages;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/**
+ * What the type of a message says, for example "RequestVoteReply" or "/raft/append".
+ *
+ * @param topic the kind of the request that it is or answers; OTHER if the words do not tell
+ * @param isForClients whether it passes on a client's request or its result
+ * @param accepts whether the type itself says yes
+ * @param refuses whether the type itself says no
+ */
+record TypeWords(
+        Kind topic, boolean isAnswer, boolean isForClients, boolean accepts, boolean refuses) {
+    private static final Pattern YES = Pattern.compile("success|succeeded|accepted|granted");
+    private static final Pattern NO =
+            Pattern.compile(
+                    "reject(ed|ion)?|refus(e|ed|al)|den(y|ied|ial)|fail(ed|ure)?|nack|not|conflict|mismatch");
+    private static final Pattern BETWEEN_WORDS =
+            Pattern.compile("[^A-Za-z0-9]+|(?<=[a-z0-9])(?=[A-Z])");
+    private static final Pattern ANSWER =
+            Pattern.compile(".*(response|reply|result|answer)|re?|res|resp|rsp|rep|ack|nack|ok");
+    private static final Pattern PRE_VOTE = Pattern.compile(".*pre(request)?(vot|elect).*");
+    private static final Pattern VOTE =
+            Pattern.compile(
+                    ".*((request|req|ask|response|reply)(for)?vote|vote(req|res|rep|rsp|ack|arg)).*");
+    private static final Pattern APPEND =
+            Pattern.compile(".*(appendentr|appendlog|appendre|heartbeat).*|(raft)?append");
+
+    private static final Pattern FOR_CLIENTS =
+            Pattern.compile(
+                    "forward(ed)?|fwd|client|relay|redirect|proxy|propos(e|al)|submit|apply|get|put|set|read|write|cas|txn");
+
+    static TypeWords of(String type) {
+        List<String> words =
+                BETWEEN_WORDS
+                        .splitAsStream(type)
+                        .map(word -> word.toLowerCase(Locale.ROOT))
+                        .toList();
+        String all = String.join("", words);
+        boolean refuses = words.stream().anyMatch(NO.asMatchPredicate());
+        boolean decides = refuses || words.stream().anyMatch(YES.asMatchPredicate());
+        Kind topic = Kind.OTHER;
+        if (PRE_VOTE.matcher(all).matches()) {
+            topic = Kind.PRE_VOTE;
+        } else if (all.contains("snap")) {
+            topic = Kind.SNAPSHOT;
+        } else if (VOTE.matcher(all).matches() || (decides && words.contains("vote"))) {
+            topic = Kind.VOTE_REQUEST;
+        } else if (APPEND.matcher(all).matches() || (decides && words.contains("append"))) {
+            topic = Kind.APPEND;
+        }
+        return new TypeWords(
+                topic,
+                decides || words.stream().anyMatch(word -> ANSWER.matcher(word).matches()),
+                words.stream().anyMatch(word -> FOR_CLIENTS.matcher(word).matches()),
+                decides && !refuses,
+                refuses);
+    }
+
+    TypeWords ofAnswer() {
+        return new TypeWords(topic, true, isForClients, accepts, refuses);
+    }
+}

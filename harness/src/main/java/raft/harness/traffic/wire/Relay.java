@@ -1,0 +1,335 @@
+package raft.harness.traffic.wire;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.cluster.Completion;
+import raft.harness.cluster.ScaledClock;
+import raft.harness.faults.ActiveFault;
+import raft.harness.faults.Cue;
+import raft.harness.faults.FaultOutcome;
+import raft.harness.faults.Findings;
+import raft.harness.faults.Link;
+import raft.harness.plan.links.LinkFaults;
+import raft.harness.real.host.Carrier;
+import raft.harness.traffic.messages.ObservedNode;
+import raft.harness.traffic.messages.RaftMessages;
+import raft.harness.traffic.messages.Said;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Carries all packets between the nodes, and reads each before it goes on. After a cue it stands
+ * still until the run has answered, so a fault of links can begin between two messages.
+ *
+ * <p>The lock of the messages guards everything here.
+ */
+final class Relay implements Source, Carrier {
+    /** The run answers a cue within this true time, unless it is busy with something else. */
+    private static final long STILL_NANOS_MAX = 50_000_000;
+
+    private static final long MARK_SECONDS = 60;
+
+    private final RelayPipes pipes;
+    private final Map<Integer, ObservedNode> nodes;
+    private final Network network;
+    private final Transcript transcript;
+    private final RaftMessages messages;
+    private final ScaledClock clock;
+    private final Transit transit = new Transit(new SplittableRandom());
+    private final LagMeter lag = new LagMeter(System.nanoTime());
+    private final Deque<byte[]> unread = new ArrayDeque<>();
+    private final Deque<Runnable> atMarks = new ArrayDeque<>();
+    private final Thread timer = Thread.ofPlatform().daemon().name("relay").unstarted(this::time);
+
+    private volatile Set<Cue> awaited = Set.of();
+    private volatile @Nullable Consumer<Completion> listener;
+    private volatile boolean isStill;
+    private volatile boolean isClosed;
+    private volatile String problem = "";
+
+    /** The packet with the cue, if the fault is to hit it. */
+    private Transit.@Nullable Parcel stopped;
+
+    private long stillUntilNanos;
+    private long wakeNanos = Long.MAX_VALUE;
+    private boolean reads = true;
+    private long dataPacketCount;
+
+    /**
+     * @param nodes by their addresses
+     */
+    Relay(
+            RelayPipes pipes,
+            Map<Integer, ObservedNode> nodes,
+            Network network,
+            Transcript transcript,
+            RaftMessages messages,
+            ScaledClock clock) {
+        this.pipes = pipes;
+        this.nodes = nodes;
+        this.network = network;
+        this.transcript = transcript;
+        this.messages = messages;
+        this.clock = clock;
+    }
+
+    void start() {
+        timer.start();
+        clock.follow(_ -> LockSupport.unpark(timer));
+        Thread.ofPlatform().daemon().name("wire").start(this::read);
+    }
+
+    // ---- Packets ----
+
+    private void read() {
+        try {
+            while (!isClosed) {
+                byte[] frame = pipes.read();
+                synchronized (messages) {
+                    unread.add(frame);
+                    if (!isClosed && frame.length > 0 && lag.beginsProbe(System.nanoTime())) {
+                        atMarks.add(() -> lag.probeReturned(System.nanoTime()));
+                        pipes.write(RelayPipes.MARK);
+                    }
+                    advance();
+                }
+            }
+        } catch (IOException | RuntimeException e) {
+            synchronized (messages) {
+                problem = isClosed ? "" : "the lab stopped carrying the nodes' packets (" + e + ")";
+                close();
+            }
+        }
+    }
+
+    private void time() {
+        while (!isClosed) {
+            long leftNanos;
+            synchronized (messages) {
+                isStill &= clock.nanoTime() < stillUntilNanos;
+                advance();
+                leftNanos =
+                        wakeNanos == Long.MAX_VALUE ? Long.MAX_VALUE : wakeNanos - clock.nanoTime();
+            }
+            LockSupport.parkNanos(clock.trueNanos(leftNanos));
+        }
+    }
+
+    private void advance() {
+        if (isClosed) {
+            return;
+        }
+        if (!isStill && stopped != null) {
+            transit.send(stopped, clock.nanoTime());
+            stopped = null;
+        }
+        transcript.nowNanos = clock.utcNanos();
+        if (!isStill) {
+            var _ = transit.deliverDue(clock.nanoTime());
+        }
+        while (!isStill && !unread.isEmpty()) {
+            take(unread.removeFirst());
+        }
+        long before = wakeNanos;
+        wakeNanos = isStill ? stillUntilNanos : transit.deliverDue(clock.nanoTime());
+        if (wakeNanos < before) {
+            LockSupport.unpark(timer);
+        }
+        pipes.flush();
+    }
+
+    private void take(byte[] frame) {
+        if (frame.length == 0) {
+            atMarks.removeFirst().run();
+            return;
+        }
+        Packet packet = RelayPipes.packet(frame, transcript.nowNanos);
+        ObservedNode from = nodes.get(packet.source());
+        ObservedNode to = nodes.get(RelayPipes.receiver(frame));
+        if (from == null || to == null) {
+            return;
+        }
+        boolean isReadable =
+                packet.isWhole()
+                        && !packet.isFragment()
+                        && packet.destination() == RelayPipes.receiver(frame);
+        dataPacketCount += isReadable && packet.dataLength() > 0 ? 1 : 0;
+        Runnable onArrival = isReadable ? guarded(from, to, packet) : () -> {};
+        List<Said> said = transcript.takeFresh();
+        Link link = new Link(from.name(), to.name());
+        Transit.Parcel parcel =
+                new Transit.Parcel(
+                        link,
+                        isReadable && packet.protocol() == Packet.TCP
+                                ? new Transit.Flow(
+                                        link, packet.sourcePort(), packet.destinationPort())
+                                : null,
+                        said.isEmpty() ? "" : said.getLast().typeWord(),
+                        frame.length,
+                        () -> {
+                            onArrival.run();
+                            pipes.write(frame);
+                        });
+        if (tellCues(said)) {
+            stopped = parcel;
+        } else {
+            transit.send(parcel, clock.nanoTime());
+        }
+    }
+
+    boolean isBehind() {
+        return lag.isBehind(System.nanoTime());
+    }
+
+    long dataPacketCount() {
+        return dataPacketCount;
+    }
+
+    private Runnable guarded(ObservedNode from, ObservedNode to, Packet packet) {
+        try {
+            return reads ? network.add(from, to, packet) : () -> {};
+        } catch (RuntimeException e) {
+            giveUp("the lab failed to read them (" + e + ")");
+            return () -> {};
+        }
+    }
+
+    /** Returns whether the faults that follow must hit these messages too. */
+    private boolean tellCues(List<Said> all) {
+        Consumer<Completion> run = listener;
+        boolean meetsFault = false;
+        for (Said said : run == null || !messages.showsLeaders() ? List.<Said>of() : all) {
+            for (Completion.Heard heard : said.heard(awaited)) {
+                isStill = true;
+                stillUntilNanos = clock.nanoTime() + STILL_NANOS_MAX * clock.speed();
+                meetsFault |= heard.cue().meetsFault();
+                if (run != null) {
+                    run.accept(heard);
+                }
+            }
+        }
+        return meetsFault;
+    }
+
+    // ---- What the run asks for ----
+
+    @Override
+    public void await(Set<Cue> cues, Consumer<Completion> run) {
+        awaited = cues;
+        listener = run;
+    }
+
+    @Override
+    public void goOn(BooleanSupplier isAnswered) {
+        if (isStill) {
+            synchronized (messages) {
+                isStill &= !isAnswered.getAsBoolean();
+                advance();
+            }
+        }
+    }
+
+    @Override
+    public FaultOutcome change(ActiveFault fault, boolean injects) {
+        synchronized (messages) {
+            String words;
+            if (injects) {
+                transit.inject(fault, clock.nanoTime());
+                words = "all packets pass through the lab, which now applies " + fault.action();
+            } else {
+                LinkFaults.Effect effect = transit.heal(fault, clock.nanoTime());
+                words =
+                        effect == null
+                                ? "the links had been healed before"
+                                : "the links work again; the fault affected %d of %d packets"
+                                        .formatted(effect.affectedCount(), effect.seenCount());
+            }
+            // The run may answer this with another fault, which must leave no gap.
+            if (listener != null) {
+                isStill = true;
+                stillUntilNanos = clock.nanoTime() + STILL_NANOS_MAX * clock.speed();
+            }
+            advance();
+            return Findings.of(FaultOutcome.Status.INSTALLED, words);
+        }
+    }
+
+    @Override
+    public void healAll() {
+        synchronized (messages) {
+            listener = null;
+            isStill = false;
+            transit.healAll(clock.nanoTime());
+            advance();
+        }
+    }
+
+    @Override
+    public String problem() {
+        return problem;
+    }
+
+    @Override
+    public void now(ObservedNode node, Runnable action) {
+        await(action);
+    }
+
+    @Override
+    public void catchUp() {
+        await(() -> {});
+    }
+
+    private void await(Runnable action) {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        synchronized (messages) {
+            if (isClosed) {
+                return;
+            }
+            atMarks.add(
+                    () -> {
+                        action.run();
+                        done.complete(true);
+                    });
+            pipes.write(RelayPipes.MARK);
+            pipes.flush();
+        }
+        if (!done.completeOnTimeout(false, MARK_SECONDS, TimeUnit.SECONDS).join()) {
+            giveUp("the capture fell behind by " + MARK_SECONDS + " s");
+        }
+    }
+
+    @Override
+    public boolean isReading() {
+        return reads;
+    }
+
+    @Override
+    public void giveUp(String why) {
+        synchronized (messages) {
+            reads = false;
+            messages.ended(why);
+        }
+    }
+
+    @Override
+    public void close() {
+        synchronized (messages) {
+            isClosed = true;
+            atMarks.forEach(Runnable::run);
+            atMarks.clear();
+            pipes.close();
+        }
+        LockSupport.unpark(timer);
+    }
+}

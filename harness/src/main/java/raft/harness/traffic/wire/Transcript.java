@@ -1,0 +1,118 @@
+package raft.harness.traffic.wire;
+
+import raft.harness.traffic.decode.Decoded;
+import raft.harness.traffic.messages.ObservedNode;
+import raft.harness.traffic.messages.RaftMessages;
+import raft.harness.traffic.messages.Said;
+
+import tools.jackson.databind.node.MissingNode;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Passes the decoded messages to the rules and to the file, and notices what was not readable. */
+final class Transcript {
+    private static final int PORTS_MAX = 1_000;
+
+    record Port(ObservedNode node, int number) {}
+
+    private final RaftMessages messages;
+    private final Recording recording;
+    private final Set<String> encodings = new LinkedHashSet<>();
+    private final Set<String> otherEncodings = new LinkedHashSet<>();
+
+    /**
+     * The ports that have carried messages of Raft, and those that have carried unreadable data.
+     */
+    private final Map<Port, Boolean> ofRaft = new Newest<>(PORTS_MAX);
+
+    private final Map<Port, String> unreadable = new Newest<>(PORTS_MAX);
+
+    /** The port to which each node's leaders connect. */
+    private final Map<ObservedNode, Port> appendPorts = new HashMap<>();
+
+    private String firstProblem = "";
+
+    private final List<Said> fresh = new ArrayList<>();
+    private boolean keepsFresh;
+
+    /** The time of the packet that is being read. */
+    long nowNanos;
+
+    Transcript(RaftMessages messages, Recording recording) {
+        this.messages = messages;
+        this.recording = recording;
+    }
+
+    /**
+     * Takes a message, and returns what to do each time it arrives.
+     *
+     * @param isCall whether its sender opened a connection to that port
+     */
+    Runnable sent(Said said, Decoded message, Port port, boolean isCall, long nanos) {
+        messages.sent(said);
+        if (keepsFresh) {
+            fresh.add(said);
+        }
+        if (message.bytes() != null) {
+            unreadable(port, message.problem());
+        } else if (!message.body().isEmpty()) {
+            (said.isOfRaft() ? encodings : otherEncodings).add(message.encoding());
+        }
+        if (said.isOfRaft() && ofRaft.put(port, true) == null && unreadable.containsKey(port)) {
+            unreadable(port, unreadable.get(port));
+        }
+        if (isCall
+                && said.isAppend()
+                && !appendPorts.computeIfAbsent(port.node, _ -> port).equals(port)) {
+            messages.severalGroups(
+                    port.node + " gets appends at several ports, as with several Raft groups");
+        }
+        Recording.Line line = recording.sent(said, nanos);
+        return () -> {
+            line.arrives(Math.max(nanos, nowNanos));
+            messages.arrived(said);
+        };
+    }
+
+    /** Takes data that cannot be read, and returns what to do when it arrives. */
+    Runnable opaque(ObservedNode from, ObservedNode to, int life, long nanos) {
+        Said said = new Said(from, to, life, "", MissingNode.getInstance(), nanos / 1_000_000);
+        return () -> messages.arrived(said);
+    }
+
+    /** Other ports may carry anything, such as gossip or the requests of clients. */
+    void unreadable(Port port, String why) {
+        firstProblem = firstProblem.isEmpty() ? why : firstProblem;
+        unreadable.put(port, why);
+        if (ofRaft.containsKey(port)) {
+            missed("data at port " + port.number + " of " + port.node + " is not readable: " + why);
+        }
+    }
+
+    void missed(String why) {
+        firstProblem = firstProblem.isEmpty() ? why : firstProblem;
+        messages.missed(why);
+    }
+
+    /** Returns the messages since the last call. The first call begins to collect them. */
+    List<Said> takeFresh() {
+        keepsFresh = true;
+        List<Said> taken = List.copyOf(fresh);
+        fresh.clear();
+        return taken;
+    }
+
+    List<String> encodings() {
+        return List.copyOf(encodings.isEmpty() ? otherEncodings : encodings);
+    }
+
+    /** Returns the first reason for which data was not read, or "". */
+    String firstProblem() {
+        return firstProblem;
+    }
+}

@@ -1,0 +1,300 @@
+package raft.harness.virtual.sim.world;
+
+import raft.base.Bytes;
+import raft.checker.history.HistoryEvent;
+import raft.checker.history.Value;
+import raft.client.Reply;
+import raft.client.Request;
+import raft.core.Effect.RoleName;
+import raft.core.NodeId;
+import raft.harness.cluster.Completion;
+import raft.harness.cluster.Invocation;
+import raft.harness.judge.Rules;
+import raft.harness.plan.Keyed;
+import raft.harness.plan.Keyed.Purpose;
+import raft.harness.plan.SimOptions;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/** The end of a simulated run: checks that the cluster works again once the faults are over. */
+final class Liveness {
+    /**
+     * Number of election timeouts within which the cluster must recover after all faults are
+     * healed.
+     */
+    private static final int RECOVERY_TIMEOUTS = 20;
+
+    /** Number of election timeouts for which the term of a healthy cluster must not change. */
+    private static final int STEADY_TIMEOUTS = 12;
+
+    private final SimCluster world;
+    private final SimOptions options;
+    private final Watch watch;
+    private final List<SimNode> nodes;
+    private long operationCount;
+
+    Liveness(SimCluster world) {
+        this.world = world;
+        this.options = world.options;
+        this.watch = world.watch;
+        this.nodes = world.nodeList();
+    }
+
+    void demand() {
+        long timeout = options.electionTimeoutNanos();
+        world.healAll();
+        // A slow fsync that began before the healing may still make the leader step down.
+        long settling = options.disk().slowMaxNanos();
+        // An operator's request may still arrive and move the leadership.
+        settling += options.network().slowMaxNanos() + 4 * timeout;
+        waitFor(settling, () -> false);
+        // A leader that still thinks its disk is full may hand over its leadership.
+        if (!waitFor(
+                RECOVERY_TIMEOUTS * timeout, () -> nodes.stream().noneMatch(SimNode::isFull))) {
+            liveness("a node did not stop reporting a full disk", RECOVERY_TIMEOUTS);
+            return;
+        }
+        if (!converges("the nodes did not agree on a leader and a state")) {
+            return;
+        }
+        long term = highestTerm();
+        waitFor(STEADY_TIMEOUTS * timeout, () -> highestTerm() > term);
+        if (highestTerm() > term) {
+            watch.broken(
+                    Rules.LIVENESS,
+                    "the term of a healthy cluster went from " + term + " to " + highestTerm());
+            return;
+        }
+        if (!serves()) {
+            return;
+        }
+        for (SimNode node : nodes) {
+            Request forgotten = node.waitingFor(RECOVERY_TIMEOUTS * timeout);
+            if (forgotten != null && !node.isPaused()) {
+                watch.broken(Rules.ANSWERS, node, "never answers " + forgotten);
+                return;
+            }
+        }
+        long draw = Keyed.key(options.seed(), Purpose.LIVENESS, 1, 0, 0);
+        boolean survived =
+                switch (Keyed.below(draw, 3)) {
+                    case 0 -> survivesDamage(Keyed.part(draw, 1));
+                    case 1 -> servesOperators(Keyed.part(draw, 1));
+                    default -> true;
+                };
+        if (!survived) {
+            return;
+        }
+        killMinorityForGood();
+        if (converges(
+                "after a minority was killed, the others did not agree on a leader and a state")) {
+            serves();
+        }
+    }
+
+    /**
+     * Stops all nodes and damages as many logs as the cluster must survive. Only a bare majority
+     * starts again, and one node of it has every entry.
+     */
+    private boolean survivesDamage(long draw) {
+        if (!converges("the nodes did not agree on a leader and a state")) {
+            return false;
+        }
+        List<SimNode> order = new ArrayList<>(world.members());
+        Collections.rotate(order, Keyed.below(draw, order.size()));
+        List<SimNode> majority = order.subList(0, order.size() / 2 + 1);
+        List<SimNode> stopped = nodes.stream().filter(SimNode::isUp).toList();
+        stopped.forEach(node -> node.die(false, 0));
+        // The first one starts with its intact log, because the others' damage is measured against
+        // it.
+        majority.getFirst().boot();
+        for (SimNode node : majority.subList(1, majority.size())) {
+            long key = Keyed.part(draw, 1 + node.number);
+            world.damage.files(node, disk -> FileDamage.random(disk, key));
+            node.boot();
+        }
+        if (!converges("a majority with damaged logs did not recover") || !serves()) {
+            return false;
+        }
+        stopped.forEach(world::start);
+        return converges("the nodes did not agree on a leader and a state after a restart");
+    }
+
+    /** Checks that a healthy cluster does what an operator asks. */
+    private boolean servesOperators(long draw) {
+        List<SimNode> voters = world.members();
+        String name = voters.get(Keyed.below(draw, voters.size())).id.name();
+        List<Request.Admin> requests =
+                new ArrayList<>(
+                        List.of(
+                                new Request.Admin.TakeSnapshot(),
+                                new Request.Admin.TransferLeadership(name)));
+        if (voters.size() > 1) {
+            requests.add(new Request.Admin.Remove(name));
+            requests.add(
+                    new Request.Admin.AddLearner(
+                            name, SimPeers.addressOf(new NodeId(name)).toString()));
+            requests.add(new Request.Admin.Promote(name));
+        }
+        for (Request.Admin request : requests) {
+            if (!converges("the nodes did not agree on a leader and a state before " + request)) {
+                return false;
+            }
+            Reply[] answer = new Reply[1];
+            nodes.stream()
+                    .filter(node -> node.life != null && node.life.raft.role() == RoleName.LEADER)
+                    .toList()
+                    .forEach(
+                            leader -> leader.ask(request, Bytes.EMPTY, reply -> answer[0] = reply));
+            waitFor(RECOVERY_TIMEOUTS * options.electionTimeoutNanos(), () -> answer[0] != null);
+            if (!(answer[0] instanceof Reply.Ok)) {
+                if (watch.holds()) {
+                    watch.broken(
+                            Rules.LIVENESS,
+                            "a healthy cluster answers "
+                                    + request
+                                    + " with "
+                                    + (answer[0] == null ? "silence" : answer[0]));
+                }
+                return false;
+            }
+        }
+        return converges(
+                "the nodes did not agree on a leader and a state after a membership change");
+    }
+
+    private boolean converges(String otherwise) {
+        boolean converged =
+                waitFor(RECOVERY_TIMEOUTS * options.electionTimeoutNanos(), this::isConverged);
+        if (!converged) {
+            liveness(otherwise, RECOVERY_TIMEOUTS);
+        }
+        return converged;
+    }
+
+    private void liveness(String what, int timeoutCount) {
+        if (watch.holds()) {
+            watch.broken(Rules.LIVENESS, what + " within " + timeoutCount + " election timeouts");
+        }
+    }
+
+    private boolean serves() {
+        for (String f : List.of("write", "read", "cas")) {
+            if (watch.holds() && !serves(f)) {
+                liveness("no " + f + " succeeded", RECOVERY_TIMEOUTS);
+            }
+        }
+        return watch.holds();
+    }
+
+    private boolean serves(String f) {
+        long deadline = world.nowNanos() + RECOVERY_TIMEOUTS * options.electionTimeoutNanos();
+        String node =
+                world.members().stream()
+                        .filter(SimNode::isUp)
+                        .map(up -> up.id.name())
+                        .findFirst()
+                        .orElse("");
+        while (watch.holds() && world.nowNanos() < deadline) {
+            long number = --operationCount;
+            Value value =
+                    switch (f) {
+                        case "write" -> Value.of(number);
+                        case "cas" -> Value.of(Value.NIL, Value.of(number));
+                        default -> Value.NIL;
+                    };
+            // Use a new key each time, so that a cas can expect the key to be absent.
+            Invocation invocation =
+                    new Invocation(
+                            number,
+                            node,
+                            f,
+                            Value.of(number),
+                            value,
+                            options.electionTimeoutNanos());
+            world.invoke(invocation);
+            while (watch.holds() && world.nowNanos() < deadline) {
+                Completion completion = world.poll(deadline);
+                if (completion instanceof Completion.Operation ended
+                        && ended.invocation().equals(invocation)) {
+                    if (ended.type() == HistoryEvent.Type.OK) {
+                        return true;
+                    }
+                    break;
+                }
+            }
+        }
+        return false;
+    }
+
+    private void killMinorityForGood() {
+        List<SimNode> voters = world.members();
+        int count = (voters.size() - 1) / 2;
+        long draw = Keyed.key(options.seed(), Purpose.LIVENESS, 0, 0, 0);
+        int first = Keyed.below(draw, voters.size());
+        for (int i = 0; i < count; i++) {
+            world.kill(voters.get((first + i) % voters.size()));
+        }
+    }
+
+    private List<SimNode> votersAndLearners() {
+        List<SimNode> all = new ArrayList<>(world.members());
+        for (SimNode node : nodes) {
+            SimNode.Life life = node.life;
+            if (life != null && life.raft.role() == RoleName.LEADER) {
+                life.raft
+                        .configuration()
+                        .learners()
+                        .forEach(id -> all.add(world.nodeNamed(id.name())));
+            }
+        }
+        return all;
+    }
+
+    /**
+     * Lets time pass until the condition holds. Returns false if {@code nanos} pass first, or if a
+     * rule is broken.
+     */
+    private boolean waitFor(long nanos, BooleanSupplier condition) {
+        long deadline = world.nowNanos() + nanos;
+        while (watch.holds() && world.nowNanos() < deadline) {
+            if (condition.getAsBoolean()) {
+                return true;
+            }
+            world.poll(Math.min(deadline, world.nowNanos() + 10_000_000));
+        }
+        return watch.holds() && condition.getAsBoolean();
+    }
+
+    private boolean isConverged() {
+        SimNode.Life first = null;
+        int leaders = 0;
+        for (SimNode node : votersAndLearners()) {
+            SimNode.Life life = node.life;
+            if (life == null) {
+                continue;
+            }
+            leaders += life.raft.role() == RoleName.LEADER ? 1 : 0;
+            first = first == null ? life : first;
+            if (life.raft.term() != first.raft.term()
+                    || life.raft.appliedIndex() != first.raft.appliedIndex()
+                    || life.raft.lastIndex() != life.raft.appliedIndex()
+                    || life.store.stateHash() != first.store.stateHash()) {
+                return false;
+            }
+        }
+        return leaders == 1;
+    }
+
+    private long highestTerm() {
+        return nodes.stream()
+                .map(node -> node.life)
+                .filter(java.util.Objects::nonNull)
+                .mapToLong(life -> life.raft.term())
+                .max()
+                .orElse(0);
+    }
+}

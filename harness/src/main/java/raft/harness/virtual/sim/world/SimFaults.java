@@ -1,0 +1,522 @@
+package raft.harness.virtual.sim.world;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.core.Message;
+import raft.harness.cluster.Completion;
+import raft.harness.faults.ActiveFault;
+import raft.harness.faults.DamagedLogs;
+import raft.harness.faults.FaultAction;
+import raft.harness.faults.FaultOutcome;
+import raft.harness.faults.FaultOutcome.Status;
+import raft.harness.faults.Link;
+import raft.harness.judge.Rules;
+import raft.harness.plan.Keyed;
+import raft.harness.plan.Keyed.Purpose;
+import raft.harness.plan.SimulatedFaults;
+import raft.harness.plan.links.HeldMessages;
+import raft.harness.plan.links.LinkFaults;
+import raft.harness.plan.links.LinkFaults.Passage;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiFunction;
+
+/**
+ * Injects and heals faults in the simulation, and collects the evidence for their effect. Several
+ * faults may affect the same node or link, and each is healed separately.
+ */
+final class SimFaults {
+    /** Time between two steps of a rolling restart. */
+    private static final long ROLLING_STEP_NANOS = 300_000_000;
+
+    /** Some faults interrupt a write or a sync. They wait this long for the node to start one. */
+    private static final long WRITE_TIMEOUT_NANOS = 200_000_000;
+
+    /**
+     * If log segments are at most this large, a power loss may be delayed until the node starts a
+     * new one. Larger segments rarely fill up within {@link #SEGMENT_TIMEOUT_NANOS}.
+     */
+    private static final int SMALL_SEGMENT_BYTES = 16 << 10;
+
+    /** If the node starts no new log segment within this time, it loses power anyway. */
+    private static final long SEGMENT_TIMEOUT_NANOS = 1_000_000_000;
+
+    /** Size of a message without its entries. */
+    private static final int MESSAGE_BYTES = 64;
+
+    private final SimCluster world;
+    private final List<SimNode> nodes;
+    private final SimAdministration administration;
+
+    private final LinkFaults linkFaults = new LinkFaults();
+    private final HeldMessages<Delivery> holds = new HeldMessages<>(linkFaults, _ -> true);
+    private final Set<Long> activeIds = new TreeSet<>();
+
+    private long drawCount;
+
+    /**
+     * The injection or healing of a fault.
+     *
+     * @param injected whether the fault is injected; otherwise it is healed
+     * @param step number of the step, from 0, if the fault needs several
+     */
+    record Change(ActiveFault fault, boolean injected, int step) {}
+
+    /** A held message. Like one on its way, it is lost if either node gets another disk. */
+    private record Delivery(SimNode from, SimNode to, Message message, int fromDisk, int toDisk) {
+        boolean hasItsNodes() {
+            return from.disk.number == fromDisk && to.disk.number == toDisk;
+        }
+    }
+
+    SimFaults(SimCluster world, List<SimNode> nodes) {
+        this.world = world;
+        this.nodes = nodes;
+        this.administration = new SimAdministration(world);
+    }
+
+    boolean removesLost() {
+        return administration.removesLost();
+    }
+
+    /** Heals all link, clock and disk faults at once. Reports no results. */
+    void clear() {
+        linkFaults.healAll();
+        holds.healAll();
+        activeIds.clear();
+        administration.clear();
+        for (SimNode node : nodes) {
+            node.trueTime();
+            node.disk.works();
+            node.extraSyncNanos = 0;
+            node.powerLostKeepingPercent = -1;
+        }
+    }
+
+    /** Adds a fault that the user injected by hand. {@link #change} will heal it. */
+    void adopt(ActiveFault fault) {
+        activeIds.add(fault.id());
+    }
+
+    // ---- Injecting and healing ----
+
+    void change(Change change) {
+        ActiveFault fault = change.fault;
+        String impossible = impossible(fault.action());
+        if (!impossible.isEmpty()) {
+            done(change, Status.SKIPPED, List.of(impossible));
+            return;
+        }
+        if (fault.action() instanceof FaultAction.Membership
+                || fault.action() instanceof FaultAction.AdminRequest
+                || fault.action() instanceof FaultAction.RaftCommand) {
+            administration.turn(change, nanos -> again(change, nanos, change.step + 1));
+            return;
+        }
+        List<String> evidence = new ArrayList<>();
+        Status status = Status.INSTALLED;
+        if (change.injected) {
+            activeIds.add(fault.id());
+            status = install(change, evidence);
+            if (status == null) {
+                return; // A later step reports the result.
+            }
+        } else if (activeIds.remove(fault.id())) {
+            heal(fault, evidence);
+        }
+        done(change, status, evidence);
+    }
+
+    private String impossible(FaultAction action) {
+        boolean leases = world.options.upkeep().leaseDriftPercent() >= 0;
+        return action instanceof FaultAction.ClockDrift && leases
+                ? "leases are on, and a clock that drifts could make them unsafe"
+                : SimulatedFaults.reason(action);
+    }
+
+    private void done(Change change, Status status, List<String> evidence) {
+        world.complete(
+                new Completion.FaultChange(
+                        change.fault.id(), change.injected, new FaultOutcome(status, evidence)));
+    }
+
+    private void again(Change change, long nanos, int step) {
+        world.plan(
+                world.nowNanos() + nanos,
+                Happening.Kind.FAULT_CHANGE,
+                null,
+                null,
+                new Change(change.fault, change.injected, step),
+                -1);
+    }
+
+    /** Injects a fault, or runs one step of it. Returns null if more steps follow. */
+    private @Nullable Status install(Change change, List<String> evidence) {
+        ActiveFault fault = change.fault;
+        switch (fault.action()) {
+            case FaultAction.Cut(List<Link> links) -> {
+                linkFaults.inject(fault, world.nowNanos());
+                evidence.add(links.size() + " links drop every message");
+            }
+            case FaultAction.Flap(List<Link> links, long periodMillis) -> {
+                linkFaults.inject(fault, world.nowNanos());
+                evidence.add(
+                        links.size()
+                                + " links switch between cut and working every "
+                                + periodMillis / 2
+                                + " ms");
+            }
+            case FaultAction.Packets packets -> {
+                linkFaults.inject(fault, world.nowNanos());
+                if (packets instanceof FaultAction.PacketHold hold) {
+                    holds.inject(fault, hold, world.nowNanos());
+                }
+                evidence.add("from now on: " + packets);
+            }
+            case FaultAction.Kill(List<String> names) ->
+                    named(names).forEach(node -> evidence.add(world.kill(node)));
+            case FaultAction.Stop(List<String> names) ->
+                    named(names).forEach(node -> evidence.add(stop(node)));
+            case FaultAction.Pause(List<String> names) ->
+                    named(names).forEach(node -> evidence.add(SimCluster.pause(node, 1)));
+            case FaultAction.RollingRestart(List<String> names) -> {
+                return roll(change, named(names), evidence);
+            }
+            case FaultAction.ClockJump jump -> clockJump(jump, true, evidence);
+            case FaultAction.ClockStrobe strobe -> {
+                for (SimNode node : named(strobe.nodes())) {
+                    node.strobes.add(strobe);
+                    evidence.add(
+                            node.id
+                                    + "'s wall clock jumps back and forth by "
+                                    + strobe.offsetMillis()
+                                    + " ms");
+                }
+            }
+            case FaultAction.ClockDrift(List<String> names, int percent) -> {
+                for (SimNode node : named(names)) {
+                    node.run(percent);
+                    evidence.add(node.id + "'s clocks run at " + percent + " % of the true rate");
+                }
+            }
+            case FaultAction.ClockReset(List<String> names) -> {
+                for (SimNode node : named(names)) {
+                    node.resetWallClock();
+                    evidence.add(node.id + "'s wall clock is right");
+                }
+            }
+            case FaultAction.BitFlip(List<String> names) -> {
+                return damageLogs(names, SimDisk::flipOldBit, evidence);
+            }
+            case FaultAction.DamagedLogEnd(List<String> names, int zeroedBytes) -> {
+                return damageLogs(
+                        names,
+                        (disk, key) ->
+                                zeroedBytes == 0
+                                        ? disk.flipLastRecord(key)
+                                        : disk.zeroLogEnd(zeroedBytes),
+                        evidence);
+            }
+            case FaultAction.CutFile _, FaultAction.OldFile _ ->
+                    throw new IllegalStateException(FaultAction.ONLY_OTHER_STORES);
+            case FaultAction.MissingLog(List<String> names) -> {
+                return damageLogs(names, (disk, _) -> disk.deleteLog(), evidence);
+            }
+            case FaultAction.LostWrites(List<String> names, int keptPercent) -> {
+                return losePower(change, named(names), keptPercent, evidence);
+            }
+            case FaultAction.FullDisk(List<String> names) -> {
+                for (SimNode node : named(names)) {
+                    node.disk.fullCount++;
+                    evidence.add(node.id + "'s disk is full: no file can be created or extended");
+                }
+            }
+            case FaultAction.SlowDisk(List<String> names, int syncMillis) -> {
+                for (SimNode node : named(names)) {
+                    node.extraSyncNanos += syncMillis * 1_000_000L;
+                    evidence.add(node.id + "'s syncs take " + syncMillis + " ms longer");
+                }
+            }
+            case FaultAction.DiskErrors(List<String> names) -> {
+                for (SimNode node : named(names)) {
+                    node.disk.errorCount++;
+                    evidence.add(node.id + "'s writes and syncs fail");
+                }
+            }
+            case FaultAction.FailedSync(List<String> names) -> {
+                return failSync(change, named(names), evidence);
+            }
+            case FaultAction.CpuQuota _, FaultAction.MemoryLimit _ ->
+                    throw new IllegalStateException("not simulated: " + fault.action());
+            case FaultAction.Membership _, FaultAction.RaftCommand _, FaultAction.AdminRequest _ ->
+                    throw new IllegalStateException(
+                            "a job of the administration: " + fault.action());
+        }
+        return Status.INSTALLED;
+    }
+
+    private void heal(ActiveFault fault, List<String> evidence) {
+        switch (fault.action()) {
+            case FaultAction.Cut(List<Link> links) -> {
+                linkFaults.heal(fault);
+                evidence.add(links.size() + " links work again");
+            }
+            case FaultAction.Flap _ -> evidence.add(healLinks(fault, "dropped"));
+            case FaultAction.Packets _ -> {
+                holds.heal(fault).stream()
+                        .filter(Delivery::hasItsNodes)
+                        .forEach(
+                                held ->
+                                        world.arrive(
+                                                held.from,
+                                                held.to,
+                                                held.message,
+                                                world.nowNanos()));
+                evidence.add(healLinks(fault, "affected"));
+            }
+            case FaultAction.Kill(List<String> names) -> release(names, evidence);
+            case FaultAction.Stop(List<String> names) -> release(names, evidence);
+            case FaultAction.LostWrites(List<String> names, int keptPercent) ->
+                    release(names, evidence);
+            case FaultAction.Pause(List<String> names) ->
+                    named(names).forEach(node -> evidence.add(SimCluster.pause(node, -1)));
+            case FaultAction.ClockJump jump -> clockJump(jump, false, evidence);
+            case FaultAction.ClockStrobe strobe -> {
+                for (SimNode node : named(strobe.nodes())) {
+                    node.strobes.remove(strobe);
+                    evidence.add(node.id + "'s wall clock does not jump any more");
+                }
+            }
+            case FaultAction.ClockDrift(List<String> names, int percent) -> {
+                for (SimNode node : named(names)) {
+                    node.run(100);
+                    evidence.add(node.id + "'s clocks run at their normal rate again");
+                }
+            }
+            case FaultAction.FullDisk(List<String> names) -> {
+                for (SimNode node : named(names)) {
+                    node.disk.fullCount = Math.max(0, node.disk.fullCount - 1);
+                    evidence.add(node.id + "'s disk has room again; " + world.start(node));
+                }
+            }
+            case FaultAction.SlowDisk(List<String> names, int syncMillis) -> {
+                for (SimNode node : named(names)) {
+                    node.extraSyncNanos -= syncMillis * 1_000_000L;
+                    evidence.add(node.id + "'s disk is as fast as before");
+                }
+            }
+            case FaultAction.DiskErrors(List<String> names) -> {
+                for (SimNode node : named(names)) {
+                    node.disk.errorCount = Math.max(0, node.disk.errorCount - 1);
+                    evidence.add(node.id + "'s disk works again; " + world.start(node));
+                }
+            }
+            case FaultAction.RollingRestart(List<String> names) -> evidence.add("nothing to heal");
+            case FaultAction.ClockReset(List<String> names) -> evidence.add("nothing to heal");
+            case FaultAction.LogDamage damage ->
+                    named(damage.nodes()).forEach(node -> evidence.add(world.start(node)));
+            case FaultAction.FailedSync(List<String> names) ->
+                    named(names).forEach(node -> evidence.add(world.start(node)));
+            case FaultAction.CpuQuota _, FaultAction.MemoryLimit _ ->
+                    throw new IllegalStateException("not simulated: " + fault.action());
+            case FaultAction.Membership _, FaultAction.RaftCommand _, FaultAction.AdminRequest _ ->
+                    throw new IllegalStateException(
+                            "a job of the administration: " + fault.action());
+        }
+    }
+
+    private List<SimNode> named(List<String> names) {
+        return names.stream().map(world::nodeNamed).toList();
+    }
+
+    // ---- Links ----
+
+    private String healLinks(ActiveFault fault, String verb) {
+        return linkFaults.heal(fault) + " were " + verb + "; the links work again";
+    }
+
+    /**
+     * Returns what the active faults do to a message. A message on a cut link reaches no other
+     * fault, so it uses no bandwidth.
+     *
+     * @param draw random number of this message
+     */
+    Passage passage(SimNode from, SimNode to, Message message, long draw) {
+        Link link = new Link(from.id.name(), to.id.name());
+        Passage passage =
+                linkFaults.isCut(link)
+                        ? Passage.LOST
+                        : linkFaults.passage(
+                                link,
+                                bytes(message),
+                                draw,
+                                world.nowNanos(),
+                                key -> corrupt(message, key));
+        if (passage.isLost() || !holds.isActive()) {
+            return passage;
+        }
+        String type = message.getClass().getSimpleName();
+        Delivery delivery = new Delivery(from, to, message, from.disk.number, to.disk.number);
+        return holds.passes(link, delivery, type, world.nowNanos()) ? passage : Passage.LOST;
+    }
+
+    private static long bytes(Message message) {
+        long bytes = MESSAGE_BYTES;
+        if (message instanceof Message.AppendEntries append) {
+            for (var entry : append.entries()) {
+                bytes += entry.sizeBytes();
+            }
+        }
+        return bytes;
+    }
+
+    /** Checks that a node would reject the message if one of its bits were flipped. */
+    private void corrupt(Message message, long key) {
+        String accepted = Corruption.accepted(message, key);
+        if (!accepted.isEmpty()) {
+            world.watch.broken(Rules.CORRUPTION, accepted);
+        }
+    }
+
+    // ---- Nodes ----
+
+    /** Stops a node with SIGTERM. A leader first hands over its leadership. */
+    private static String stop(SimNode node) {
+        node.killCount++;
+        node.terminate();
+        return node.id + " was told to stop";
+    }
+
+    private void release(List<String> names, List<String> evidence) {
+        for (SimNode node : named(names)) {
+            node.killCount = Math.max(0, node.killCount - 1);
+            node.powerLostKeepingPercent = -1;
+            evidence.add(world.start(node));
+        }
+    }
+
+    /** Runs one step of a rolling restart. Even steps stop a node, odd steps start it again. */
+    private @Nullable Status roll(Change change, List<SimNode> order, List<String> evidence) {
+        int step = change.step;
+        SimNode node = order.get(step / 2);
+        if (step % 2 == 0) {
+            stop(node);
+            again(change, ROLLING_STEP_NANOS, step + 1);
+            return null;
+        }
+        node.killCount = Math.max(0, node.killCount - 1);
+        world.start(node);
+        if (step / 2 + 1 < order.size()) {
+            again(change, ROLLING_STEP_NANOS, step + 1);
+            return null;
+        }
+        evidence.add(order.size() + " nodes were stopped and started, one after the other");
+        return Status.INSTALLED;
+    }
+
+    private void clockJump(FaultAction.ClockJump jump, boolean begins, List<String> evidence) {
+        for (SimNode node : named(jump.nodes())) {
+            if (begins) {
+                node.jumps.add(jump);
+            } else {
+                node.jumps.remove(jump);
+            }
+            evidence.add(
+                    node.id
+                            + "'s wall clock is wrong by "
+                            + node.wallErrorMillis()
+                            + " ms; its monotonic clock is right");
+        }
+    }
+
+    /**
+     * Kills each node, damages its log and starts it again. Skips a node if the cluster could not
+     * tolerate another damaged log.
+     */
+    private Status damageLogs(
+            List<String> names, BiFunction<SimDisk, Long, String> damage, List<String> evidence) {
+        Status status = Status.SKIPPED;
+        for (SimNode node : named(names)) {
+            if (!node.isUp()) {
+                evidence.add(node.id + " is down already, so its log was left alone");
+                continue;
+            }
+            long key = rotKey(node);
+            String seen = world.damage.files(node, disk -> damage.apply(disk, key));
+            evidence.add(
+                    seen == null
+                            ? node.id + "'s log was left alone: " + DamagedLogs.TOO_MANY
+                            : node.id + " " + seen + "; " + world.start(node));
+            status = seen == null ? status : Status.INSTALLED;
+        }
+        return status;
+    }
+
+    private long rotKey(SimNode node) {
+        return Keyed.key(world.options.seed(), Purpose.ROT, node.number, 1, ++drawCount);
+    }
+
+    /**
+     * Makes nodes lose power in the middle of a write. If a node does not write in time, it loses
+     * power anyway.
+     */
+    private @Nullable Status losePower(
+            Change change, List<SimNode> concerned, int keptPercent, List<String> evidence) {
+        if (change.step == 0) {
+            long draw = Keyed.key(world.options.seed(), Purpose.CRASH, 0, 4, change.fault.id());
+            boolean awaitsSegment =
+                    world.options.disk().segmentBytes() <= SMALL_SEGMENT_BYTES
+                            && Keyed.below(draw, 2) == 0;
+            for (SimNode node : concerned) {
+                node.killCount++;
+                node.powerLostKeepingPercent = keptPercent;
+                node.powerLossAwaitsSegment = awaitsSegment;
+            }
+            again(change, awaitsSegment ? SEGMENT_TIMEOUT_NANOS : WRITE_TIMEOUT_NANOS, 1);
+            return null;
+        }
+        for (SimNode node : concerned) {
+            SimDisk.Loss loss = node.lostPower(keptPercent);
+            node.powerLostKeepingPercent = -1;
+            evidence.add(
+                    loss == null
+                            ? node.id + " is down already"
+                            : node.id
+                                    + " lost power, which destroyed "
+                                    + loss.writeCount()
+                                    + " unsynced writes"
+                                    + (loss.torn() ? ", one of them only in part" : ""));
+        }
+        return Status.INSTALLED;
+    }
+
+    /**
+     * Makes the next fsync of each node fail. The fault has no effect on a node that does not sync
+     * in time.
+     */
+    private @Nullable Status failSync(
+            Change change, List<SimNode> concerned, List<String> evidence) {
+        if (change.step == 0) {
+            concerned.forEach(node -> node.disk.nextSyncFails = true);
+            again(change, WRITE_TIMEOUT_NANOS, 1);
+            return null;
+        }
+        Status status = Status.INSTALLED;
+        for (SimNode node : concerned) {
+            if (node.disk.nextSyncFails) {
+                node.disk.nextSyncFails = false;
+                status = Status.INDETERMINATE;
+                evidence.add(node.id + " synced nothing, so no sync failed");
+            } else {
+                evidence.add(
+                        node.id
+                                + "'s sync failed and its unsynced data is lost; the node "
+                                + (node.isUp() ? "kept running" : "stopped"));
+            }
+        }
+        return status;
+    }
+}

@@ -1,8 +1,0 @@
-/**
- * Apache ZooKeeper as a system under test. The lab uses ZooKeeper's own client library, whose calls
- * block. Start reading at {@link raft.harness.zookeeper.ZooKeeperSystem}.
- */
-@NullMarked
-package raft.harness.zookeeper;
-
-import org.jspecify.annotations.NullMarked;

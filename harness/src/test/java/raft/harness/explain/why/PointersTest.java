@@ -1,0 +1,289 @@
+package raft.harness.explain.why;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+final class PointersTest {
+    private static final String GO =
+"""
+func (rf *Raft) campaign() {
+\targs := RequestVoteArgs{LastLogTerm: rf.lastTerm()}
+}
+
+// RequestVote compares args.LastLogTerm >= mine, and sets votedFor = candidate.
+func (rf *Raft) RequestVote(args *RequestVoteArgs, reply *RequestVoteReply) {
+\tif args.LastLogTerm >= rf.lastTerm() {
+\t\trf.votedFor = args.CandidateId
+\t}
+}
+""";
+
+    private static final String JAVA =
+"""
+class Node {
+    public synchronized Reply onVote(
+            Request request) throws IOException {
+        if (request.getLastLogTerm() < lastTerm()) {
+            return refuse();
+        }
+        setVotedFor(request.candidate());
+    }
+}
+""";
+
+    private static final String JAVASCRIPT =
+"""
+class Node {
+  async ballot(message) {
+    console.log("lastLogTerm >= " + message.top);
+    if (message.lastLogTerm >= this.lastTerm) {
+      this._votedFor = message.from;
+    }
+  }
+}
+""";
+
+    private static final String RUST =
+"""
+impl Raft {
+    pub fn vote(&mut self, request: Vote) -> bool {
+        if request.last_log_term >= self.last_term() {
+            self.voted_for = Some(request.from);
+        }
+    }
+}
+""";
+
+    @TempDir private Path folder;
+
+    private Pointers pointers(String name, String text, Map<String, Set<String>> names)
+            throws IOException {
+        Files.createDirectories(folder.resolve(name).getParent());
+        Files.writeString(folder.resolve(name), text);
+        return new Pointers(Project.of(folder, "./node", ""), names);
+    }
+
+    static Stream<Arguments> languages() {
+        return Stream.of(
+                Arguments.of("raft/vote.go", GO, "raft/vote.go:7 RequestVote()"),
+                Arguments.of("Node.java", JAVA, "Node.java:4 onVote()"),
+                Arguments.of(
+                        "Node.java", "\ufeff" + JAVA.replace("\n", "\r\n"), "Node.java:4 onVote()"),
+                Arguments.of("node.js", JAVASCRIPT, "node.js:4 ballot()"),
+                Arguments.of("src/lib.rs", RUST, "src/lib.rs:3 vote()"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("languages")
+    void theCheckOfAVoteIsFoundInCodeAndNotInComments(String name, String text, String place)
+            throws IOException {
+        assertThat(pointers(name, text, Map.of()).of(Concern.COMPARE_LOGS).place())
+                .isEqualTo(place);
+    }
+
+    @Test
+    void theProgramsOwnNamesLeadToItsHandler() throws IOException {
+        String text =
+"""
+def ballot(self, m):
+    if m['top_epoch'] >= self.mine:
+        self.vote = m['from']
+""";
+
+        assertThat(pointers("a.py", text, Map.of()).of(Concern.COMPARE_LOGS)).isNull();
+        assertThat(
+                        pointers("a.py", text, Map.of("lastLogTerm", Set.of("top_epoch")))
+                                .of(Concern.COMPARE_LOGS)
+                                .line())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void aVoteThatIsSavedIsNotCalledUnsaved() throws IOException {
+        String saved = GO.replace("args.CandidateId\n", "args.CandidateId\n\t\trf.persist()\n");
+
+        assertThat(pointers("raft.go", GO, Map.of()).of(Concern.UNSAVED_VOTE).line()).isEqualTo(8);
+        assertThat(pointers("raft.go", saved, Map.of()).of(Concern.UNSAVED_VOTE)).isNull();
+    }
+
+    @Test
+    void aSenderIsSuspectUnlessItChecksItsRoleUnderTheSameLock() throws IOException {
+        String sender =
+"""
+func (rf *Raft) send(peer int) {
+\trf.mu.Lock()
+\tif rf.role != Leader {
+\t\treturn
+\t}
+\tGAP
+\targs := AppendEntriesArgs{Term: rf.currentTerm, PrevLogIndex: rf.nextIndex[peer] - 1}
+\trf.mu.Unlock()
+}
+func (rf *Raft) RequestVote(args *RequestVoteArgs, reply *RequestVoteReply) {
+\tif args.Term < rf.currentTerm {
+\t\treply.Term = rf.currentTerm
+\t}
+}
+""";
+        Pointers right = pointers("raft.go", sender.replace("GAP", ""), Map.of());
+        assertThat(right.of(Concern.UNCHECKED_SENDER)).isNull();
+        assertThat(right.of(Concern.KEPT_ROLE)).isNull();
+
+        String racy = sender.replace("GAP", "rf.mu.Unlock()\n\trf.mu.Lock()");
+        assertThat(pointers("raft.go", racy, Map.of()).of(Concern.UNCHECKED_SENDER).place())
+                .isEqualTo("raft.go:8 send()");
+    }
+
+    @Test
+    void aNewLeaderThatClearsItsVoteIsFound() throws IOException {
+        String text =
+"""
+func (rf *Raft) observe(term int) {
+\tif term > rf.currentTerm {
+\t\trf.currentTerm = term
+\t\trf.votedFor = -1
+\t}
+}
+func (rf *Raft) becomeLeader() {
+\trf.votedFor = -1
+}
+""";
+        Pointers pointers = pointers("raft.go", text, Map.of());
+
+        assertThat(Stream.of(Concern.CLEAR_VOTE, Concern.UNGUARDED_CLEAR).map(pointers::of))
+                .allMatch(pointer -> pointer.place().equals("raft.go:8 becomeLeader()"));
+    }
+
+    @Test
+    void aFileWithTheNameOfAFrameIsNotEnough() throws IOException {
+        Files.writeString(folder.resolve("server.go"), GO);
+        Pointers pointers = pointers("kv/rsm/server.go", GO, Map.of());
+
+        for (String other : List.of(folder + "/raftlab/server.go", "raftlab/server.go")) {
+            assertThat(pointers.of(Frames.of("\t" + other + ":3 +0x1d"))).as(other).isEmpty();
+        }
+        for (String own :
+                List.of(
+                        folder + "/kv/rsm/server.go",
+                        "/app/kv/rsm/server.go",
+                        "module/rsm/server.go")) {
+            assertThat(pointers.of(Frames.of("\t" + own + ":3 +0x1d")).getFirst().file())
+                    .isEqualTo("kv/rsm/server.go");
+        }
+    }
+
+    @Test
+    void aFrameOfJavaIsMatchedByItsPackage() throws IOException {
+        var _ = pointers("a/Node.java", "package shop.a;\n" + JAVA, Map.of());
+        Pointers pointers = pointers("b/Node.java", "package shop.b;\n" + JAVA, Map.of());
+
+        assertThat(
+                        pointers.of(Frames.of("\tat shop.b.Node$Vote.lambda$run$0(Node.java:4)"))
+                                .getFirst()
+                                .file())
+                .isEqualTo("b/Node.java");
+        assertThat(pointers.of(Frames.of("\tat io.library.Node.run(Node.java:4)"))).isEmpty();
+    }
+
+    @Test
+    void testsAndOtherPeoplesCodeAreLeftOut() throws IOException {
+        for (String name :
+                new String[] {
+                    "vendor/x/raft.go", "raft_test.go", ".old/raft.go", "histories/n1/raft.go"
+                }) {
+            assertThat(pointers(name, GO, Map.of()).hasSource()).as(name).isFalse();
+        }
+    }
+
+    @Test
+    void anExceptionPointsAtTheInnermostFrameOfTheProject() throws IOException {
+        Pointers pointers = pointers("raft/vote.go", GO, Map.of());
+        String panic =
+"""
+panic: runtime error: index out of range
+
+goroutine 7 [running]:
+\t/usr/local/go/src/runtime/vote.go:3 +0x1d
+\t/build/raft/vote.go:8 +0x1d
+\t/build/raft/vote.go:2 +0x1d
+""";
+        String traceback =
+"""
+Traceback:
+  File "/x/raft/vote.go", line 2, in a
+  File "/x/raft/vote.go", line 7, in b
+  File "/usr/lib/python3/json.py", line 3, in c
+""";
+
+        assertThat(pointers.of(Frames.of(panic)).getFirst().line()).isEqualTo(8);
+        assertThat(pointers.of(Frames.of(traceback)).getFirst().line()).isEqualTo(7);
+        assertThat(pointers.of(Frames.of("\tat Other.run(vote.go:999)"))).isEmpty();
+    }
+
+    @Test
+    void anExceptionInAHelperAlsoPointsAtItsFirstLongerCaller() throws IOException {
+        String helpers = "func at(i int) {\n\treturn log[i]\n}\nfunc term(i int) {\n\tat(i)\n}\n";
+        String caller = "func send() {\n" + "\tterm(next)\n".repeat(20) + "}\n";
+        Pointers pointers =
+                pointers("raft.go", helpers + caller + "func run() {\n\tsend()\n}\n", Map.of());
+
+        assertThat(pointers.of(Frames.of("raft.go:2\nraft.go:5\nraft.go:9\nraft.go:30")))
+                .extracting(Diagnosis.Pointer::place)
+                .containsExactly("raft.go:2 at()", "raft.go:9 send()");
+        assertThat(pointers.of(Frames.of("raft.go:9\nraft.go:30"))).hasSize(1);
+        assertThat(pointers.of(Frames.of("raft.go:2\nraft.go:5\nraft.go:30")))
+                .as("all functions are short")
+                .extracting(Diagnosis.Pointer::place)
+                .containsExactly("raft.go:2 at()", "raft.go:5 term()");
+    }
+
+    @Test
+    void aMatchIndexFromTheRequestIsNoGuess() throws IOException {
+        String text =
+                "func commit() {\n\tif reply.Success {\n\t\trf.matchIndex[peer] = %s\n\t}\n}\n";
+
+        for (String right :
+                List.of("args.PrevLogIndex + len(args.Entries)", "previous + len(entries)")) {
+            assertThat(
+                            pointers("raft.go", text.formatted(right), Map.of())
+                                    .of(Concern.GUESSED_MATCH))
+                    .isNull();
+        }
+        assertThat(
+                        pointers("raft.go", text.formatted("len(rf.log) - 1"), Map.of())
+                                .of(Concern.GUESSED_MATCH)
+                                .line())
+                .isEqualTo(3);
+    }
+
+    @Test
+    void theHelpersOfALeaderAreFound() throws IOException {
+        String text =
+"""
+def init_leader(self):
+    self.next_index = [len(self.log)] * self.size
+    RESET
+def quorum(self):
+    return self.size // 2
+""";
+        Pointers wrong = pointers("node.py", text.replace("RESET", ""), Map.of());
+        assertThat(wrong.of(Concern.KEPT_MATCH).place()).isEqualTo("node.py:2 init_leader()");
+        assertThat(wrong.of(Concern.MAJORITY).place()).isEqualTo("node.py:5 quorum()");
+
+        String right = text.replace("RESET", "self.match_index = [0] * self.size");
+        assertThat(pointers("node.py", right, Map.of()).of(Concern.KEPT_MATCH)).isNull();
+    }
+}

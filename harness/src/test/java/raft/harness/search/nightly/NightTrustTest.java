@@ -1,0 +1,292 @@
+package raft.harness.search.nightly;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import raft.harness.search.shards.Shard;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The files of a night say what has happened, also if the night went wrong. */
+final class NightTrustTest {
+    private static final String VALID =
+            "{\"verdict\":\"valid\",\"provenFaults\":{\"clock\":{\"count\":2,\"millis\":3000}}}";
+    private static final String GREEN = "failures=\"0\" errors=\"0\"";
+    private static final List<Cell> CELLS =
+            Cell.matrix(
+                    List.of("register", "queue", "set", "counter"),
+                    List.of("all"),
+                    List.of("sim"),
+                    List.of(5));
+
+    @TempDir private Path root;
+    private final List<NightRun> ended = new ArrayList<>();
+    private Path folder;
+
+    private NightSummary night(long budgetMillis, int rounds, Night.Launcher launcher)
+            throws Exception {
+        return night(
+                new NightOptions(
+                        CELLS, budgetMillis, 1_000, 10, 42, rounds, List.of(), 0, Shard.ALL, ""),
+                launcher);
+    }
+
+    private NightSummary night(NightOptions options, Night.Launcher launcher) throws Exception {
+        ended.clear();
+        return Night.run(
+                root,
+                options,
+                new Night.Start(true, true, Duration.ZERO),
+                launcher,
+                new Night.Observer() {
+                    @Override
+                    public void begins(Path night, boolean resumed) {
+                        folder = night;
+                    }
+
+                    @Override
+                    public void starts(Night.Now now, NightSummary soFar) {}
+
+                    @Override
+                    public void ends(NightRun run) {
+                        ended.add(run);
+                    }
+
+                    @Override
+                    public boolean stopRequested() {
+                        return false;
+                    }
+                });
+    }
+
+    private NightSummary night(int rounds, Night.Launcher launcher) throws Exception {
+        return night(3_600_000, rounds, launcher);
+    }
+
+    /** Saves a run as a search does, and returns its line of JSON. */
+    private Night.Finished crash(String place) throws IOException {
+        Path run =
+                Files.createTempDirectory(
+                        Files.createDirectories(folder.resolve("runs/retries")), "run");
+        Files.writeString(run.resolve("report.html"), "");
+        Files.writeString(
+                run.resolve("test.json"),
+                "{\"workload\":\"retries\",\"nodes\":3,\"seed\":77,\"faults\":[\"kill\"]}");
+        String line =
+                """
+                {"verdict":"violation","run":"%s","finding":"a crash","count":5,"repeat":"replay %1$s",\
+                "signature":{"rule":"no crash","kind":"crash","place":"%s"}}
+                """
+                        .formatted(run, place);
+        return new Night.Finished(line, 1);
+    }
+
+    @Test
+    void junitIsGreenOnlyAfterAValidNight() throws Exception {
+        List<String> duringTests = new ArrayList<>();
+        night(
+                1,
+                (_, _, _) -> {
+                    duringTests.add(Files.readString(folder.resolve("junit.xml")));
+                    return new Night.Finished(VALID, 0);
+                });
+
+        assertThat(duringTests).hasSize(4).noneMatch(xml -> xml.contains(GREEN));
+        assertThat(folder.resolve("junit.xml")).content().contains(GREEN);
+    }
+
+    @Test
+    void junitShowsAnInconclusiveNight() throws Exception {
+        NightSummary summary =
+                night(
+                        1,
+                        (arguments, _, _) ->
+                                new Night.Finished(
+                                        arguments.contains("set")
+                                                ? "{\"verdict\":\"unknown\"}"
+                                                : VALID,
+                                        0));
+
+        assertThat(summary.exitStatus()).isEqualTo(2);
+        assertThat(folder.resolve("junit.xml"))
+                .content()
+                .contains("errors=\"1\"", "1 of 4 tests ended as");
+    }
+
+    @Test
+    void junitStaysRedIfTheLastFilesCannotBeWritten() {
+        assertThatThrownBy(
+                        () ->
+                                night(
+                                        1,
+                                        (_, _, _) -> {
+                                            if (ended.size() == 3) {
+                                                Files.delete(folder.resolve("index.html"));
+                                                Files.createDirectories(
+                                                        folder.resolve("index.html/in-the-way"));
+                                            }
+                                            return new Night.Finished(VALID, 0);
+                                        }))
+                .isInstanceOf(IOException.class);
+
+        assertThat(folder.resolve("junit.xml")).content().doesNotContain(GREEN);
+    }
+
+    @Test
+    void theNextNightBeginsWithWhatWasLeftOut() throws Exception {
+        List<String> tested = new ArrayList<>();
+        for (int i = 0; i < CELLS.size(); i++) {
+            NightSummary summary =
+                    night(
+                            1,
+                            1,
+                            (_, _, _) -> {
+                                Thread.sleep(2);
+                                return new Night.Finished(VALID, 0);
+                            });
+            assertThat(summary.advice()).contains("the next night begins with them");
+            ended.forEach(run -> tested.add(run.cell()));
+        }
+
+        assertThat(tested).containsExactlyElementsOf(CELLS.stream().map(Cell::id).toList());
+    }
+
+    @Test
+    void noTestButTheFirstMayOutlastTheBudgetByMuch() throws Exception {
+        List<Duration> limits = new ArrayList<>();
+        night(
+                60_000,
+                1,
+                (_, _, limit) -> {
+                    limits.add(limit);
+                    return new Night.Finished(VALID, 0);
+                });
+
+        assertThat(limits.subList(1, 4)).allMatch(limit -> limit.toSeconds() <= 70);
+    }
+
+    @Test
+    void aTestThatTheBudgetStopsIsNoFailureAndLeavesNoRun() throws Exception {
+        var searches = new NightOptions.Tested(List.of(), "", true, List.of(), List.of());
+        var options =
+                new NightOptions(
+                        CELLS.subList(0, 1),
+                        1,
+                        1_000,
+                        10,
+                        42,
+                        1,
+                        List.of(),
+                        0,
+                        Shard.ALL,
+                        "",
+                        searches);
+
+        NightSummary summary =
+                night(
+                        options,
+                        (_, _, _) -> {
+                            Thread.sleep(2);
+                            Path run = Files.createDirectories(folder.resolve("runs/register/cut"));
+                            return new Night.Finished(
+                                    "{\"verdict\":\"error\",\"run\":\"" + run + "\"}", -1);
+                        });
+
+        assertThat(summary.newFailures()).isZero();
+        assertThat(summary.exitStatus()).isNotZero();
+        assertThat(summary.advice()).contains("The budget ended during the test");
+        assertThat(folder.resolve("runs/register/cut")).doesNotExist();
+    }
+
+    @Test
+    void aNewCrashIsNotKnownFromAnOldOne() throws Exception {
+        night(1, (_, _, _) -> crash("KeyError in node.py apply()"));
+
+        NightSummary second =
+                night(
+                        1,
+                        (arguments, _, _) ->
+                                crash(
+                                        arguments.contains("set")
+                                                ? "KeyError in node.py restore()"
+                                                : "KeyError in node.py apply()"));
+
+        assertThat(second.line()).contains("1 new failure, 1 known");
+        assertThat(folder.resolve("index.html"))
+                .content()
+                .contains("New: a crash: KeyError in node.py restore()");
+    }
+
+    @Test
+    void aFewRunsOfAFindingStayAndTheOthersAreCounted() throws Exception {
+        night(1, (_, _, _) -> crash("here"));
+        Path lastNight = folder;
+
+        night(3, (_, _, _) -> crash("here"));
+
+        assertThat(folder.resolve("runs/retries").toFile().list()).hasSize(3);
+        assertThat(lastNight.resolve("runs/retries").toFile().list()).hasSize(3);
+        assertThat(ended)
+                .hasSize(12)
+                .allMatch(
+                        run ->
+                                Files.isDirectory(
+                                        Path.of(run.repeat().substring("replay ".length()))));
+        assertThat(folder.resolve("index.html"))
+                .content()
+                .contains("In 12 of 12 tests, with 60 seeds. Runs kept: 3.");
+    }
+
+    @Test
+    void onlyOneLargeSimulatedRunOfAFindingStays() throws Exception {
+        night(
+                1,
+                (_, _, _) -> {
+                    Night.Finished found = crash("here");
+                    String run = NightFolder.JSON.readTree(found.output()).path("run").asString();
+                    Files.write(Path.of(run, "messages.jsonl"), new byte[2_000_000]);
+                    return found;
+                });
+
+        assertThat(folder.resolve("runs/retries").toFile().list()).hasSize(1);
+    }
+
+    @Test
+    void aFindingIsLabelledAsItsSavedRun() throws Exception {
+        night(1, (_, _, _) -> crash("here"));
+
+        assertThat(folder.resolve("index.html"))
+                .content()
+                .contains("Report of seed 77: retries, kill, sim, 3 nodes");
+    }
+
+    @Test
+    void thePageSaysWhatWasFoundAndThenWhichFaultsWereProven() throws Exception {
+        NightSummary summary =
+                night(
+                        1,
+                        (arguments, _, _) ->
+                                arguments.contains("set")
+                                        ? crash("here")
+                                        : new Night.Finished(VALID, 0));
+
+        assertThat(summary.provenFaults().get("sim").byFamily().get("clock").count()).isEqualTo(6);
+        assertThat(folder.resolve("index.html"))
+                .content()
+                .containsSubsequence(
+                        "<h1>1 new failure",
+                        "<h2>Failures",
+                        "<h2>Proven faults",
+                        "clock",
+                        ">6<",
+                        ">9 s<");
+    }
+}
