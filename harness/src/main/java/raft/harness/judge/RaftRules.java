@@ -115,8 +115,8 @@ public final class RaftRules {
     }
 
     /** Records a rule that either of two nodes may have broken. */
-    private void disagree(Rule rule, String one, String other, String words) {
-        add(judge.apply(rule, words).about(List.of(one, other)));
+    private void disagree(Rule rule, String first, String second, String words) {
+        add(judge.apply(rule, words).about(List.of(first, second)));
     }
 
     /** Records an exception that has ended a node. */
