@@ -34,8 +34,10 @@ final class NodeLogsTest {
         assertThat(read(log, ENDED, "check.um").findings())
                 .containsExactly(
                         Judgment.violation(Rules.CRASH, "db1 panic: out of order")
+                                .by("db1")
                                 .withTrace("panic: out of order\n at x\nWARN checksum\n"),
                         Judgment.violation(Rules.LOG_LINE, "db1 WARN checksum")
+                                .by("db1")
                                 .withTrace("WARN checksum"));
         assertThat(read(log, ENDED).findings()).hasSize(1);
     }
@@ -79,8 +81,9 @@ final class NodeLogsTest {
                 .usingRecursiveFieldByFieldElementComparatorIgnoringFields("trace")
                 .containsExactly(
                         Judgment.violation(
-                                Rules.LOG_LINE,
-                                "db1 Traceback (most recent call last): … EOFError"));
+                                        Rules.LOG_LINE,
+                                        "db1 Traceback (most recent call last): … EOFError")
+                                .by("db1"));
     }
 
     @Test
@@ -93,7 +96,7 @@ final class NodeLogsTest {
 
         assertThat(logs.findings())
                 .usingRecursiveFieldByFieldElementComparatorIgnoringFields("trace")
-                .containsExactly(Judgment.violation(Rules.CRASH, "db1 KeyError: 7"));
+                .containsExactly(Judgment.violation(Rules.CRASH, "db1 KeyError: 7").by("db1"));
         assertThat(logs.warnings())
                 .singleElement()
                 .asString()

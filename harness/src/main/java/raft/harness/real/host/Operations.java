@@ -271,7 +271,7 @@ final class Operations {
                         });
         // A node that may have ended is started only after this.
         return added.status() != Status.INSTALLED
-                        || operator.get().mayEndWhenRemoved()
+                        || returnsAnew()
                         || repeat("", via -> hasHeard(via, node))
                 ? added
                 : Findings.of(
@@ -379,22 +379,26 @@ final class Operations {
                 : outcome;
     }
 
+    /** Returns whether a removed node may need a new process before it can be a member again. */
+    private boolean returnsAnew() {
+        return operator.get().mayEndWhenRemoved() || operator.get().rejoinsEmpty();
+    }
+
     /** A node that had no reason to end stays down, so that its crash shows. */
     private FaultOutcome restart(Absence away) {
-        return operator.get().mayEndWhenRemoved() || operator.get().rejoinsEmpty()
-                ? returns.start(away.fault, away.node)
-                : Findings.of(Status.INSTALLED);
+        return returnsAnew() ? returns.start(away.fault, away.node) : Findings.of(Status.INSTALLED);
     }
 
     /**
-     * Restores the initial members; the next call tries again what has failed. It leaves out the
-     * removals that were only asked for, because they may not be committed.
+     * Restores the initial members; the next call tries again what has failed. A removal that was
+     * only asked for may not be committed, so it is left out if that could cost the node its
+     * process.
      */
     void restoreAll() {
         absences.values().removeIf(away -> !founders.contains(away.node));
         additions.values().removeIf(founders::contains);
         for (Absence away : absences.values()) {
-            if (away.isAwaited) {
+            if (away.isAwaited || !returnsAnew()) {
                 var _ = restore(away.fault);
             }
         }

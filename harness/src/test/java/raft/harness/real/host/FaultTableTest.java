@@ -131,12 +131,13 @@ final class FaultTableTest {
                                     "instruments",
                                     instruments)));
         }
+        boolean administers = ours || column.equals("`--image`") || met.contains("admin");
         Operator operator =
                 fake(
                         Operator.class,
                         Map.of(
-                                "changesMembers", met.contains("admin"),
-                                "transfersLeadership", met.contains("admin"),
+                                "changesMembers", administers,
+                                "transfersLeadership", administers,
                                 "rejoinsEmpty", met.contains("rejoin")));
         return new Obstacles(
                 fake(Hosts.class, Map.of("all", hosts)),

@@ -67,7 +67,8 @@ final class SimulatedFaultsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(FaultKind.class)
+    // An addition needs a removal first; OutlinePhasesTest has both.
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "MEMBERSHIP_ASK_ADD")
     void kindIsInjectedAndHealedOrSkippedWithAReason(FaultKind kind) {
         SimRun.Result result = run(kind);
         assertThat(result.judgment().words()).as(kind.label()).isEmpty();
