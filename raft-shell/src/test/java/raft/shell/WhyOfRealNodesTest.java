@@ -8,7 +8,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import raft.harness.plan.PlanFile;
 import raft.harness.real.netns.Namespaces;
+import raft.harness.support.files.FileTools;
 import raft.testing.NeedsPrograms;
 
 import java.io.IOException;
@@ -88,7 +90,14 @@ final class WhyOfRealNodesTest {
             "            self.become_follower()\n\n    def become",
             "            self.role = LEADER if self.role == LEADER else FOLLOWER\n\n    def become"
         };
-        Commands.Ended search = run("search --budget 10m --fail-fast --no-shrink", bug);
+        Commands.Ended search;
+        int triesLeft = 10;
+        // A busy machine can depose a leader before the first fault. Such a finding has no plan.
+        do {
+            FileTools.deleteTree(Files.createDirectories(folder.resolve("runs")));
+            search = run("search --budget 10m --fail-fast --no-shrink", bug);
+        } while (PlanFile.nodeCount(folder.resolve("runs/latest/plan.json")) == 0
+                && --triesLeft > 0);
         assertThat(search.out())
                 .containsIgnoringWhitespaces("never asked for votes", "raft replay");
         try (Stream<Path> searches = Files.list(folder.resolve("runs/sim-seeds"))) {

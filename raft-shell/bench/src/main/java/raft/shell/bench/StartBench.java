@@ -7,6 +7,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
+import raft.harness.explain.report.SavedRun;
 import raft.harness.support.files.ShellWords;
 import raft.shell.command.ClusterKind;
 import raft.shell.command.Home;
@@ -85,7 +86,7 @@ final class StartBench implements Callable<Integer> {
     private static double measure(List<String> options, Path store)
             throws IOException, InterruptedException {
         ProcessBuilder test = TestRounds.calmTest(1, store, options);
-        double seconds = TestRounds.results(test).path("secondsToFirstOperation").asDouble(-1);
+        double seconds = SavedRun.results(TestRounds.results(test)).secondsToFirstOperation();
         if (seconds < 0) {
             throw new IOException("this test did not start: " + ShellWords.line(test.command()));
         }
