@@ -40,7 +40,7 @@ final class SimulationTest {
      * may generate different faults from the same seed. With seed 278, the answer to an old
      * heartbeat confirmed reads of a later term. Seeds 469 and 624 showed that some checks of the
      * simulator were too strict. Seed 100674 hit a known limitation of the node, which {@code
-     * SimCluster.losesDisk} now avoids.
+     * Damage} now avoids.
      */
     @ParameterizedTest
     @ValueSource(longs = {278, 469, 624, 100674})
@@ -63,13 +63,17 @@ final class SimulationTest {
         assertThat(result.judgment().words()).isEmpty();
     }
 
-    /** The first showed a bug of the node. The others showed events that no real machine has. */
+    /**
+     * The first showed a bug of the node. The next two showed events that no real machine has. The
+     * last met a known limit, which the simulation avoids.
+     */
     @ParameterizedTest
     @ValueSource(
             strings = {
                 "snapshot-before-members",
                 "failed-sync-recovery",
-                "held-message-for-new-disk"
+                "held-message-for-new-disk",
+                "damage-after-dropped-promotion"
             })
     @Tag("slow")
     void aRareSituationBreaksNoRule(String name) throws IOException {

@@ -90,9 +90,16 @@ final class Damage {
 
     /**
      * Allows nothing while an admin request is unread, because the members may be about to change.
+     *
+     * <p>Nor does it while another node uses a configuration that a later leader has dropped. That
+     * node may need this one's vote, which is a known limit of our node (docs/limitations.md).
      */
     private @Nullable String allowed(SimNode node, BooleanSupplier anyway, Supplier<String> work) {
-        if (world.nodeList().stream().anyMatch(SimNode::hasUnreadAdminRequest)) {
+        if (world.nodeList().stream()
+                .anyMatch(
+                        one ->
+                                one.hasUnreadAdminRequest()
+                                        || one.shadow.hasMembersOverruledBy(node.shadow))) {
             return null;
         }
         return damagedLogs.damage(node.id.name(), configurations(), anyway, work);

@@ -709,23 +709,15 @@ public final class SimCluster implements Steppable {
      * Replaces the disk of a member with an empty one, unless too few intact logs would be left.
      * The simulated operators then remove the member.
      *
-     * <p>This method also does nothing in two cases that our node cannot handle:
-     *
-     * <ul>
-     *   <li>Some node is down or does not know the newest configuration yet. That node might not
-     *       notice the empty disk, and would then count the member's vote.
-     *   <li>Some node uses a configuration that a later leader dropped. That node might need the
-     *       member's vote to win an election.
-     * </ul>
+     * <p>It also does nothing while some node is down or does not know the newest configuration.
+     * That node might not notice the empty disk, and would then count the member's vote.
      */
     void losesDisk(SimNode node) {
         long newest = watch.membersIndex();
         if (nodes.stream().anyMatch(one -> !one.isUnused() && !one.knowsMembers(newest))) {
             return;
         }
-        if (nodes.stream().anyMatch(one -> one.shadow.hasMembersOverruledBy(node.shadow))) {
-            return;
-        }
+
         String lost =
                 damage.wholeDisk(
                         node,
