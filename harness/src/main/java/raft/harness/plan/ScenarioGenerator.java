@@ -42,7 +42,7 @@ public record ScenarioGenerator(
     private static final int TOUR_NODES_MAX = 5;
 
     /** Few requests go to each key, so that no later write covers a lost one. */
-    private static final Load TOUR_LOAD =
+    public static final Load DIRECTED_LOAD =
             new Load(
                     "register:keys=3,per-key=16",
                     10,
@@ -99,7 +99,7 @@ public record ScenarioGenerator(
 
     /** Returns a run whose timing is exact enough for outlines. */
     public Scenario directed(long seed, int size, FaultPlan plan) {
-        return of(SimOptions.directed(seed, size), plan, TOUR_LOAD);
+        return of(SimOptions.directed(seed, size), plan, DIRECTED_LOAD);
     }
 
     public Scenario scenario(long seed) {

@@ -8,6 +8,7 @@ import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Promise;
 import raft.harness.plan.Load;
 import raft.harness.plan.Scenario;
+import raft.harness.plan.ScenarioGenerator;
 import raft.harness.plan.episodes.ClusterCapabilities;
 import raft.harness.plan.episodes.EpisodeAgenda;
 import raft.harness.plan.episodes.Episodes;
@@ -27,10 +28,6 @@ final class StormFeed implements Runner.EpisodeSource {
 
     private static final int STARTS_PER_LONG_LIFE = 30;
 
-    /** Few requests go to each key, so that no later write covers a lost one. */
-    private static final String WORKLOAD = "register:keys=3,per-key=16";
-
-    private static final int CLIENTS = 24;
     private static final Duration STORM_TIME_MAX = Duration.ofSeconds(20);
     private static final int EPISODE_ELECTIONS_MAX = 100;
 
@@ -92,9 +89,10 @@ final class StormFeed implements Runner.EpisodeSource {
     static Scenario emptyCluster(long seed, int size, SearchOptions options) {
         Load load =
                 new Load(
-                        Objects.requireNonNullElse(options.workload, WORKLOAD),
+                        Objects.requireNonNullElse(
+                                options.workload, ScenarioGenerator.DIRECTED_LOAD.workload()),
                         Load.USUAL.rate(),
-                        CLIENTS,
+                        ScenarioGenerator.DIRECTED_LOAD.clients(),
                         Load.USUAL.timeout());
         FaultPlan plan = new FaultPlan(List.of(), true, FaultPlan.USUAL_ELECTION_MILLIS);
         return Scenario.ofRealNodes(seed, options.members(size), plan, load)

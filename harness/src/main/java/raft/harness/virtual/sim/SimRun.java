@@ -191,7 +191,7 @@ public final class SimRun {
     }
 
     /** Returns the events of a scenario's run as a history. */
-    public static History history(Scenario scenario, List<HistoryEvent> events) {
+    private static History history(Scenario scenario, List<HistoryEvent> events) {
         Workload workload = scenario.makeWorkload();
         HistoryHeader header =
                 new HistoryHeader(

@@ -186,4 +186,17 @@ final class OperationsTest {
 
         assertThat(members).containsExactly("n1", "n2", "n3");
     }
+
+    @Test
+    void membersThatCouldNotBeRestoredAreRestoredAgain() {
+        assertThat(operations.remove(1, "n3").status()).isEqualTo(Status.INSTALLED);
+        nextStart = Status.INDETERMINATE;
+        operations.restoreAll();
+        assertThat(members).doesNotContain("n3");
+
+        nextStart = Status.INSTALLED;
+        operations.restoreAll();
+
+        assertThat(members).contains("n3");
+    }
 }

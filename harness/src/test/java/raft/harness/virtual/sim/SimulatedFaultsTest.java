@@ -67,7 +67,6 @@ final class SimulatedFaultsTest {
     }
 
     @ParameterizedTest
-    // An addition needs a removal first; OutlinePhasesTest has both.
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "MEMBERSHIP_ASK_ADD")
     void kindIsInjectedAndHealedOrSkippedWithAReason(FaultKind kind) {
         SimRun.Result result = run(kind);
@@ -209,5 +208,16 @@ final class SimulatedFaultsTest {
         assertThat(result.judgment().words()).isEmpty();
         assertThat(Objects.requireNonNull(result.coverage()).never())
                 .doesNotContain(Sometimes.LOG_REPAIRED);
+    }
+
+    /** OutlinePhasesTest has additions after a removal. */
+    @Test
+    void anAdditionWithoutARemovalIsSkippedWithAReason() {
+        SimRun.Result result = run(FaultKind.MEMBERSHIP_ASK_ADD);
+        assertThat(result.judgment().words()).isEmpty();
+        assertThat(ends(result, "inject"))
+                .map(HistoryEvent::type)
+                .containsExactly(HistoryEvent.Type.FAIL);
+        assertThat(evidence(ends(result, "inject").getFirst())).contains("not known to be removed");
     }
 }
