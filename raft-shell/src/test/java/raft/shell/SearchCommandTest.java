@@ -147,7 +147,8 @@ ThreadingHTTPServer(("127.0.0.1", 8000 + me), Handler).serve_forever()
                         "--budget 10m --fail-fast");
 
         assertThat(search.status()).as("%s", search).isOne();
-        assertThat(search.out()).contains("voted for", "durability (Figure 2)", "--plan");
+        assertThat(search.out())
+                .contains("voted for", "durability (Figure 2)", "To repeat: ./raft replay ");
     }
 
     @Test
@@ -170,7 +171,11 @@ ThreadingHTTPServer(("127.0.0.1", 8000 + me), Handler).serve_forever()
                         .run("sim", "run", "--merge", folder.resolve("runs").toString());
 
         assertThat(merged.status()).as("%s", merged).isOne();
-        assertThat(merged.out()).endsWith(explain.strip() + "\n");
+        Path original = Path.of(explain.substring(explain.lastIndexOf(' ') + 1));
+        Path copy = folder.resolve("merged").resolve(folder.resolve("runs").relativize(original));
+        assertThat(merged.out()).contains("To explain: ./raft why " + copy + "\n");
+        assertThat(copy.resolve("history.jsonl"))
+                .hasSameBinaryContentAs(original.resolve("history.jsonl"));
     }
 
     @Test
