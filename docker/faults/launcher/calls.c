@@ -1,5 +1,5 @@
 /*
- * The table of all system calls that the launcher knows. filter.c builds the seccomp filter from it, and the tracer dispatches by it.
+ * The table of all system calls that the launcher knows. The seccomp filter is built from it, and the tracer dispatches by it.
  *
  * A row with a handler stops the program if the launcher has the row's job and all conditions hold. The first such row counts. Each
  * stop costs the program two context switches, so the conditions are as narrow as possible.
@@ -25,13 +25,9 @@
 #define RING_ENTRIES_OFFSET 0x10000000U
 
 /* clang-format off */
-#define IS_SET(index) {.test = NOT_NULL, .argument = (index)}
-#define HAS(index, bits) {.test = HAS_BITS, .argument = (index), .value = (bits)}
-#define EXCEEDS(index, limit) {.test = ABOVE, .argument = (index), .value = (limit)}
-#define EQUALS(index, bits, wanted) {.test = MASKED_EQUALS, .argument = (index), .mask = (bits), .value = (wanted)}
 #define FUTEX_OPERATION(operation) EQUALS(1, FUTEX_CMD_MASK, operation)
 
-const struct call calls[] = {
+static const struct call calls[] = {
   /* Waits and timers with an absolute deadline */
   {SYS_futex,             CLOCKS, deadlines_futex,         .conditions = {FUTEX_OPERATION(FUTEX_WAIT_BITSET), IS_SET(3)}},
   {SYS_futex,             CLOCKS, deadlines_futex,         .conditions = {FUTEX_OPERATION(FUTEX_WAIT_REQUEUE_PI), IS_SET(3)}},
@@ -130,7 +126,14 @@ const struct call calls[] = {
 };
 /* clang-format on */
 
-const size_t call_count = COUNT_OF(calls);
+bool calls_install_filter(unsigned jobs) {
+  for (size_t row = 0; row < COUNT_OF(calls); row++) {
+    if (calls[row].job & jobs) {
+      filter_add(calls[row].number, calls[row].conditions);
+    }
+  }
+  return filter_install();
+}
 
 static bool holds(const struct condition *condition, struct thread *thread) {
   uint64_t argument = machine_argument(thread, condition->argument);
@@ -154,7 +157,7 @@ static bool matches(const struct call *call, struct thread *thread) {
 
 /* Runs the handler for a thread that the filter has stopped. */
 void calls_dispatch(struct thread *thread, unsigned jobs) {
-  for (size_t row = 0; row < call_count; row++) {
+  for (size_t row = 0; row < COUNT_OF(calls); row++) {
     if ((calls[row].job & jobs) && matches(&calls[row], thread)) {
       calls[row].on_start(thread);
       return;
@@ -164,7 +167,7 @@ void calls_dispatch(struct thread *thread, unsigned jobs) {
 
 /* Returns null if the call is not one of the waits. */
 const struct timeout *calls_timeout(long number) {
-  for (size_t row = 0; row < call_count; row++) {
+  for (size_t row = 0; row < COUNT_OF(calls); row++) {
     if (calls[row].number == number && calls[row].timeout.form != NOT_A_WAIT) {
       return &calls[row].timeout;
     }

@@ -2,30 +2,8 @@
 #ifndef LAUNCHER_H
 #define LAUNCHER_H
 
-#define _GNU_SOURCE
-#include <errno.h>
-#include <fcntl.h>
-#include <limits.h>
-#include <signal.h>
-#include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <sys/ptrace.h>
-#include <sys/queue.h>
-#include <sys/syscall.h>
-#include <sys/user.h>
-#include <unistd.h>
-
+#include "../tracing/tracing.h"
 #include "skew.h"
-
-#define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
-#define NEVER INT64_MAX
-
-/* The signal that waitpid reports for a stop at the start or end of a system call (PTRACE_O_TRACESYSGOOD). */
-#define CALL_STOP (SIGTRAP | 0x80)
 
 /* Flags of io_uring_enter. Older kernel headers lack some of them. */
 #define ENTER_EXTENDED_ARGUMENT (1U << 3)
@@ -142,23 +120,6 @@ struct thread {
 };
 
 /* calls.c */
-enum test {
-  ALWAYS,
-  /* These three look at the low 32 bits of the argument. */
-  MASKED_EQUALS,
-  HAS_BITS,
-  ABOVE,
-  /* This one looks at all 64 bits. */
-  NOT_NULL
-};
-
-struct condition {
-  enum test test;
-  int argument;
-  uint32_t value;
-  uint32_t mask;
-};
-
 enum timeout_form {
   NOT_A_WAIT,
   NO_TIMEOUT,
@@ -180,12 +141,11 @@ struct call {
   long number;
   enum job job;
   void (*on_start)(struct thread *);
-  struct condition conditions[2];
+  struct condition conditions[CONDITIONS_MAX];
   struct timeout timeout;
 };
 
-extern const struct call calls[];
-extern const size_t call_count;
+bool calls_install_filter(unsigned jobs);
 void calls_dispatch(struct thread *thread, unsigned jobs);
 const struct timeout *calls_timeout(long number);
 
@@ -258,9 +218,6 @@ void files_map(struct thread *thread);
 void files_change_name(struct thread *thread);
 void files_lose_track(struct thread *thread);
 
-/* filter.c */
-bool filter_install(unsigned jobs);
-
 /* haste.c */
 void haste_shorten(struct timespec *interval);
 void haste_poll(struct thread *thread);
@@ -274,40 +231,8 @@ void haste_select(struct thread *thread);
 void haste_ppoll(struct thread *thread);
 void haste_sleep(struct thread *thread);
 
-/* machine.c */
-extern const uint32_t machine_architecture;
-bool machine_load(struct thread *thread);
-bool machine_store(struct thread *thread);
-long machine_call(const struct thread *thread);
-uint64_t machine_argument(struct thread *thread, int index);
-void machine_set_argument(struct thread *thread, int index, uint64_t value);
-long machine_result(const struct thread *thread);
-void machine_set_result(struct thread *thread, long result);
-uint64_t machine_free_stack(const struct thread *thread);
-void machine_skip_call(struct thread *thread);
-void machine_rewind(struct thread *thread, long call);
-bool machine_recover_call(struct thread *thread);
-
 /* main.c */
 extern pid_t program_id;
-
-/* memory.c */
-struct layout {
-  uint64_t vdso;
-  uint64_t vdso_size;
-  uint64_t stack_end;
-};
-
-bool memory_open(struct process *process, struct layout *layout);
-bool memory_read(const struct process *process, uint64_t address, void *bytes, size_t size);
-bool memory_write(const struct process *process, uint64_t address, const void *bytes, size_t size);
-
-/* proc.c */
-#define STATUS_SIZE 8192
-char *read_text(const char *path, char *text, size_t size);
-char *proc_read(pid_t thread, const char *name, char *text, size_t size);
-long proc_field(const char *text, const char *label, int base, long fallback);
-char *proc_descriptor_info(pid_t thread, int descriptor, char *text, size_t size);
 
 /* retiming.c */
 bool retiming_follow(struct thread *thread);
@@ -324,11 +249,6 @@ void rings_resize(struct thread *thread);
 void rings_enter(struct thread *thread);
 void rings_inherit(struct process *child, const struct process *parent);
 void rings_forget(struct process *process);
-
-/* signals.c */
-bool signals_is_ignored(const struct thread *thread, int signal);
-bool signals_may_lose_sigchld(const struct thread *thread);
-bool signals_would_spin(const struct thread *thread, int signal);
 
 /* sleeps.c */
 void sleeps_sample(int64_t now);

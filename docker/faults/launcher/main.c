@@ -8,17 +8,16 @@
  * This process becomes the program, so process ID, signals and exit status stay as they are. A second process, the tracer, follows
  * it and all its descendants. If tracing is not allowed, the program runs untouched, and FOLDER/problem says why.
  *
- *   start reading   calls.c lists the system calls, filter.c makes the kernel stop at them, and tracer.c handles each stop
+ *   start reading   calls.c lists the system calls at which the kernel stops, and tracer.c handles each stop
  *   wrong clocks    clocks.c decides the skew, and vdso.c puts stub.c into each process
  *   their timeouts  deadlines.c, rings.c for io_uring, and haste.c and retiming.c for fast clocks
  *   disks           syncs.c, files.c
- *   no side effects waits.c, with signals.c and sleeps.c
- *   tools           threads.c, machine.c, memory.c, undumpable.c, edits.c, proc.c
+ *   no side effects waits.c, with sleeps.c
+ *   tools           threads.c, undumpable.c, edits.c, and the folder ../tracing
  */
 #include "launcher.h"
 
 #include <sys/prctl.h>
-#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 
@@ -53,23 +52,12 @@ static void leave_program(int channel) {
   }
 }
 
-/* The tracer keeps one file open for each process. */
-static void raise_descriptor_limit(void) {
-  struct rlimit limit;
-  if (getrlimit(RLIMIT_NOFILE, &limit) == 0) {
-    limit.rlim_cur = limit.rlim_max;
-    setrlimit(RLIMIT_NOFILE, &limit);
-  }
-}
-
 static bool attach(int channel) {
-  long options = PTRACE_O_TRACEEXEC | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACECLONE;
-  options |= PTRACE_O_TRACESECCOMP | PTRACE_O_TRACESYSGOOD | PTRACE_O_EXITKILL;
   pid_t tracer = getpid();
   if (!send_id(channel, tracer) || !receive_id(channel, &tracer)) {
     return false;
   }
-  return ptrace(PTRACE_SEIZE, program_id, 0, options) == 0 && send_id(channel, tracer);
+  return ptrace(PTRACE_SEIZE, program_id, 0, TRACE_OPTIONS) == 0 && send_id(channel, tracer);
 }
 
 static _Noreturn void become_tracer(int channel, unsigned jobs) {
@@ -153,7 +141,7 @@ int main(int count, char **words) {
   unsigned jobs = parse_jobs(words[2]);
   if (!start_tracer(jobs)) {
     control_complain("tracing a process (ptrace) is not allowed");
-  } else if (!filter_install(jobs)) {
+  } else if (!calls_install_filter(jobs)) {
     control_complain("filtering system calls (seccomp) is not allowed");
   }
   execvp(words[3], words + 3);

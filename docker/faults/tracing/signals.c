@@ -1,5 +1,5 @@
 /* Says what a signal would do to the program without a tracer. */
-#include "launcher.h"
+#include "tracer.h"
 
 static bool is_listed(const char *status, const char *label, int signal) {
   return ((uint64_t)proc_field(status, label, 16, 0) >> (signal - 1)) & 1;

@@ -2,10 +2,11 @@
  * The memory of traced processes. The tracer opens it right after fork or exec, because the kernel checks the permission only then.
  * PTRACE_PEEKDATA checks at every use, so it fails once a process has changed its user.
  */
-#include "launcher.h"
+#include "tracer.h"
 
 #include <inttypes.h>
 #include <sys/fsuid.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 
 /* After a change of user, root without CAP_SYS_PTRACE gets in only under the new user's IDs. */
@@ -64,4 +65,13 @@ bool memory_read(const struct process *process, uint64_t address, void *bytes, s
 /* This also works on a read-only page: the process gets a private copy of it. */
 bool memory_write(const struct process *process, uint64_t address, const void *bytes, size_t size) {
   return pwrite(process->memory, bytes, size, address) == (ssize_t)size;
+}
+
+/* The tracer keeps one file open for each process. */
+void raise_descriptor_limit(void) {
+  struct rlimit limit;
+  if (getrlimit(RLIMIT_NOFILE, &limit) == 0) {
+    limit.rlim_cur = limit.rlim_max;
+    setrlimit(RLIMIT_NOFILE, &limit);
+  }
 }

@@ -1,5 +1,5 @@
 /* The registers of a stopped thread, on x86-64 and arm64. Changes take effect with machine_store. */
-#include "launcher.h"
+#include "tracer.h"
 
 #include <elf.h>
 #include <linux/audit.h>

@@ -1,5 +1,5 @@
-/* Builds the seccomp filter from the table in calls.c. Each row becomes a chain of tests; a test that fails jumps to the next row. */
-#include "launcher.h"
+/* Builds the seccomp filter that stops a thread. Each call becomes a chain of tests; a test that fails jumps to the next chain. */
+#include "tracer.h"
 
 #include <linux/filter.h>
 #include <linux/seccomp.h>
@@ -70,16 +70,6 @@ static void add_condition(const struct condition *condition) {
   }
 }
 
-static void add_call(const struct call *call) {
-  unsigned start = length;
-  load(offsetof(struct seccomp_data, nr));
-  require(BPF_JEQ, call->number);
-  for (size_t index = 0; index < COUNT_OF(call->conditions); index++) {
-    add_condition(&call->conditions[index]);
-  }
-  end_chain(start, SECCOMP_RET_TRACE);
-}
-
 /* The calls of a 32-bit program have other numbers. */
 static void allow_other_architectures(void) {
   unsigned start = length;
@@ -88,13 +78,20 @@ static void allow_other_architectures(void) {
   end_chain(start, SECCOMP_RET_ALLOW);
 }
 
-bool filter_install(unsigned jobs) {
-  allow_other_architectures();
-  for (size_t row = 0; row < call_count; row++) {
-    if (calls[row].job & jobs) {
-      add_call(&calls[row]);
-    }
+void filter_add(long call, const struct condition conditions[CONDITIONS_MAX]) {
+  if (length == 0) {
+    allow_other_architectures();
   }
+  unsigned start = length;
+  load(offsetof(struct seccomp_data, nr));
+  require(BPF_JEQ, call);
+  for (size_t index = 0; index < CONDITIONS_MAX; index++) {
+    add_condition(&conditions[index]);
+  }
+  end_chain(start, SECCOMP_RET_TRACE);
+}
+
+bool filter_install(void) {
   emit(BPF_RET | BPF_K, SECCOMP_RET_ALLOW);
   struct sock_fprog filter = {.len = length, .filter = code};
   /* A process without privileges may install a filter only after this promise. */

@@ -1,0 +1,142 @@
+/* The calls that change, sync and lock files. A sync takes time and may fail, and a node may be killed before any change. */
+#include "scheduler.h"
+
+#include <sys/file.h>
+
+#define SYNC_TIME_MAX (5 * TICK)
+#define LOCK_RETRY_TIME MILLISECOND
+
+/* Counts one change. Returns true if the program must be killed before it. */
+static bool is_struck(struct thread *thread) {
+  struct disk *disk = &host_of(thread)->disk;
+  bool is_due = !thread->wait.is_repeat && disk->strike > 0 && --disk->strike == 0;
+  thread->process->program->is_doomed |= is_due;
+  return is_due;
+}
+
+static bool is_log(const struct thread *thread) {
+  struct program *program = thread->process->program;
+  const struct stat *status = &thread->wait.status;
+  bool is_same = status->st_ino == program->log_status.st_ino && status->st_dev == program->log_status.st_dev;
+  program->has_logged |= is_same;
+  return is_same;
+}
+
+/* Returns 0 when the disk has done its work. No signal interrupts that. */
+static long await_disk(struct thread *thread) {
+  struct disk *disk = &host_of(thread)->disk;
+  struct wait *wait = &thread->wait;
+  if (!wait->is_repeat) {
+    wait->progress = now + random_between(0, SYNC_TIME_MAX);
+    disk->slowed_count += disk->sync_delay > 0;
+  }
+  /* The lab may change the delay meanwhile. */
+  wait->wants_news = true;
+  thread->due = clocks_round(wait->progress + disk->sync_delay);
+  if (thread->due > now) {
+    return BLOCKED;
+  }
+  if (!disk->fails_all && !disk->fails_next) {
+    return 0;
+  }
+  disk->fails_next = false;
+  disk->failed_count++;
+  return -EIO;
+}
+
+/* The offset is -1 for the file's position. */
+long disks_write(struct thread *thread, off_t offset, size_t size) {
+  if (is_log(thread) || !host_of(thread)->is_node) {
+    return PASS;
+  }
+  int mode = fcntl(thread->wait.descriptor, F_GETFL);
+  if ((mode & O_ACCMODE) == O_RDONLY) {
+    return PASS;
+  }
+  if (mode & O_DSYNC) {
+    long result = disks_sync(thread);
+    return result ? result : PASS;
+  }
+  if (is_struck(thread)) {
+    return BLOCKED;
+  }
+  if (mode & O_APPEND) {
+    offset = thread->wait.status.st_size;
+  }
+  pagecache_before_write(thread, offset < 0 ? lseek(thread->wait.descriptor, 0, SEEK_CUR) : offset, size);
+  return PASS;
+}
+
+long disks_sync(struct thread *thread) {
+  const struct stat *status = &thread->wait.status;
+  if (!waits_take_descriptor(thread, 0) || !(S_ISREG(status->st_mode) || S_ISDIR(status->st_mode))) {
+    return PASS;
+  }
+  if (is_log(thread)) {
+    return 0;
+  }
+  long result = is_struck(thread) ? BLOCKED : await_disk(thread);
+  if (result == 0) {
+    pagecache_flush_file(thread);
+  }
+  return result;
+}
+
+long disks_sync_all(struct thread *thread) {
+  long result = is_struck(thread) ? BLOCKED : await_disk(thread);
+  /* The call sync cannot report an error. */
+  if (result == 0 || (result == -EIO && machine_call(thread) == SYS_sync)) {
+    pagecache_flush(host_of(thread));
+    return 0;
+  }
+  return result;
+}
+
+/* A change other than a plain write reaches the disk at once, with all before it. */
+long disks_change_file(struct thread *thread) {
+  if (!waits_take_descriptor(thread, machine_call(thread) == SYS_copy_file_range ? 2 : 0) || is_log(thread)) {
+    return PASS;
+  }
+  if (is_struck(thread)) {
+    return BLOCKED;
+  }
+  pagecache_flush_file(thread);
+  return PASS;
+}
+
+long disks_change_name(struct thread *thread) {
+  return is_struck(thread) ? BLOCKED : PASS;
+}
+
+long disks_map(struct thread *thread) {
+  if (host_of(thread)->is_node && waits_take_descriptor(thread, 4) && S_ISREG(thread->wait.status.st_mode)) {
+    pagecache_see_mapping(thread);
+  }
+  return PASS;
+}
+
+/* Asynchronous writes count as synced. On the nodes' disks in memory, they are complete when the call returns. */
+long disks_submit(struct thread *thread) {
+  if (is_struck(thread)) {
+    return BLOCKED;
+  }
+  pagecache_flush(host_of(thread));
+  return PASS;
+}
+
+static long try_lock(struct thread *thread, int without_waiting) {
+  long result = injection_change(thread, 1, without_waiting);
+  if (result != -EAGAIN && result != -EACCES) {
+    return result;
+  }
+  thread->wait.deadline = clocks_after(thread, LOCK_RETRY_TIME);
+  return waits_block(thread, BLOCKED, -ERESTARTSYS);
+}
+
+long disks_flock(struct thread *thread) {
+  return try_lock(thread, argument(thread, 1) | LOCK_NB);
+}
+
+long disks_lock_range(struct thread *thread) {
+  return try_lock(thread, (int)argument(thread, 1) == F_SETLKW ? F_SETLK : F_OFD_SETLK);
+}

@@ -1,0 +1,196 @@
+/*
+ * The protocol with the lab. Requests come on standard input, and events go to standard output. Each is a header, and then its bytes.
+ * Programs run only during RUN, whose last event is IDLE. So the lab and the programs take turns.
+ *
+ *   request   subject  number            bytes
+ *   RUN                until when
+ *   PACKET                               a frame that may go on (frames.c)
+ *   HOST               its namespaces    text: ADDRESS IS_NODE HIDES_CALLERS NAME
+ *   START     program  host              texts, each with a null byte: log, folder, variables, "", words
+ *   INPUT     program                    for its standard input
+ *   SIGNAL    program  signal            text: the least depth of the processes that get it
+ *   PAUSE     program  1 or 0
+ *   STRIKE    host     which change
+ *   ADJUST    host                       text, like the launcher's file "wanted"
+ *   FLUSH     host
+ *   POWER     host
+ *   RESET     host     the other host
+ *
+ *   event
+ *   IDLE
+ *   PACKET                               a frame from one node to another
+ *   OUTPUT    program                    of its standard output
+ *   LOGGED    program  size of its log
+ *   ENDED     program  exit status
+ *   PORT      host     port              negative if it was closed
+ *   COUNTS    host     what POWER and RESET have hit; for ADJUST, text like the launcher's file "seen"
+ */
+#include "network.h"
+
+#include <arpa/inet.h>
+#include <inttypes.h>
+
+enum request {
+  REQUEST_RUN,
+  REQUEST_PACKET,
+  REQUEST_HOST,
+  REQUEST_START,
+  REQUEST_INPUT,
+  REQUEST_SIGNAL,
+  REQUEST_PAUSE,
+  REQUEST_STRIKE,
+  REQUEST_ADJUST,
+  REQUEST_FLUSH,
+  REQUEST_POWER,
+  REQUEST_RESET
+};
+
+struct header {
+  int32_t kind;
+  int32_t subject;
+  int64_t number;
+  int64_t time;
+  int64_t size;
+};
+
+/* The time of the first event that the lab must answer. */
+int64_t lab_awaited_since = NEVER;
+static bool is_serving;
+
+void lab_tell(enum event event, int subject, int64_t number, const void *bytes, size_t size) {
+  if (!is_serving) {
+    return;
+  }
+  struct header header = {event, subject, number, now, size};
+  fwrite(&header, sizeof header, 1, stdout);
+  if (size > 0) {
+    fwrite(bytes, 1, size, stdout);
+  }
+  if (event == EVENT_PACKET || event == EVENT_OUTPUT || event == EVENT_ENDED || event == EVENT_COUNTS) {
+    lab_awaited_since = MIN(lab_awaited_since, now);
+  }
+}
+
+static void run(int64_t until) {
+  rounds_run(until);
+  lab_tell(EVENT_IDLE, 0, 0, NULL, 0);
+  fflush(stdout);
+  lab_awaited_since = NEVER;
+}
+
+static void describe_host(pid_t namespaces, const char *text) {
+  char name[NAME_SIZE] = "";
+  char address[INET_ADDRSTRLEN] = "";
+  int is_node = 0;
+  int hides_callers = 0;
+  sscanf(text, "%15s %d %d %63[^\n]", address, &is_node, &hides_callers, name);
+  struct host *host = add_host(name);
+  host->namespaces = namespaces;
+  host->address = ntohl(inet_addr(address));
+  host->is_node = is_node;
+  host->hides_callers = hides_callers;
+}
+
+static void start(const struct header *request, char *bytes) {
+  char **texts = allocate((request->size + 1) * sizeof *texts);
+  char **words = NULL;
+  size_t count = 0;
+  for (char *text = bytes; text < bytes + request->size; text += strlen(text) + 1) {
+    bool ends_variables = !*text && !words;
+    texts[count++] = ends_variables ? NULL : text;
+    words = ends_variables ? texts + count : words;
+  }
+  struct command command = {.log = texts[0], .folder = texts[1], .environment = texts + 2, .words = words};
+  programs_start(request->subject, &hosts[request->number], &command);
+  free(texts);
+}
+
+static void adjust(struct host *host, const char *text) {
+  struct disk *disk = &host->disk;
+  long number = 0;
+  long jump_ms = 0;
+  int rate_percent = 100;
+  long delay_ms = 0;
+  int all_fail = 0;
+  long failure = 0;
+  sscanf(text, "%ld %ld %d %ld %d %ld", &number, &jump_ms, &rate_percent, &delay_ms, &all_fail, &failure);
+  clocks_set(host, jump_ms * MILLISECOND, rate_percent);
+  FOREACH (program, program, &all_programs) {
+    program->has_news |= program->host == host && disk->sync_delay != delay_ms * MILLISECOND;
+  }
+  disk->sync_delay = delay_ms * MILLISECOND;
+  disk->fails_all = all_fail;
+  disk->fails_next = failure == disk->failure ? disk->fails_next : failure != 0;
+  disk->failure = failure;
+  char seen[256];
+  int size = snprintf(seen, sizeof seen, "%ld 1 1 %" PRId64 " %" PRId64 " %" PRId64 " %" PRId64, number, host->clock.wall_reads,
+                      host->clock.monotonic_reads, disk->slowed_count, disk->failed_count);
+  lab_tell(EVENT_COUNTS, host - hosts, 0, seen, size);
+}
+
+/* The program may have ended. */
+static void serve_program(const struct header *request, const char *bytes) {
+  FOREACH (program, program, &all_programs) {
+    if (program->number != request->subject) {
+      continue;
+    }
+    if (request->kind == REQUEST_INPUT) {
+      programs_feed(program, bytes, request->size);
+    } else if (request->kind == REQUEST_SIGNAL) {
+      programs_signal(program, request->number, atoi(bytes));
+    } else {
+      program->is_paused = request->number;
+    }
+  }
+}
+
+static void serve(const struct header *request, char *bytes) {
+  switch (request->kind) {
+  case REQUEST_RUN:
+    run(request->number);
+    break;
+  case REQUEST_PACKET:
+    links_carry(frames_read(bytes, request->size));
+    break;
+  case REQUEST_HOST:
+    describe_host(request->number, bytes);
+    break;
+  case REQUEST_START:
+    start(request, bytes);
+    break;
+  case REQUEST_STRIKE:
+    hosts[request->subject].disk.strike = request->number;
+    break;
+  case REQUEST_ADJUST:
+    adjust(&hosts[request->subject], bytes);
+    break;
+  case REQUEST_FLUSH:
+    pagecache_flush(&hosts[request->subject]);
+    break;
+  case REQUEST_POWER:
+    lab_tell(EVENT_COUNTS, request->subject, pagecache_lose(&hosts[request->subject]), NULL, 0);
+    break;
+  case REQUEST_RESET:
+    lab_tell(EVENT_COUNTS, request->subject, tcp_reset_all(&hosts[request->subject], &hosts[request->number]), NULL, 0);
+    break;
+  default:
+    serve_program(request, bytes);
+  }
+}
+
+/* Returns when the lab has ended. */
+void lab_serve(void) {
+  static char input[1 << 16];
+  static char output[1 << 20];
+  setvbuf(stdin, input, _IOFBF, sizeof input);
+  setvbuf(stdout, output, _IOFBF, sizeof output);
+  is_serving = true;
+  struct header request;
+  while (fread(&request, sizeof request, 1, stdin) == 1) {
+    char *bytes = allocate(request.size + 1);
+    if (fread(bytes, 1, request.size, stdin) == (size_t)request.size) {
+      serve(&request, bytes);
+    }
+    free(bytes);
+  }
+}

@@ -1,0 +1,88 @@
+/* The main loop. In each round, every thread that is ready gets one turn, in a random order. So none can starve. */
+#include "network.h"
+
+static struct thread **ready;
+static size_t ready_count;
+static size_t ready_room;
+
+static bool may_run(const struct thread *thread) {
+  return thread->process && !thread->is_held && !thread->process->program->is_paused;
+}
+
+static void add_at_random_place(struct thread *thread) {
+  if (ready_count == ready_room) {
+    ready_room = 2 * ready_room + 1;
+    ready = reallocate(ready, ready_room * sizeof *ready);
+  }
+  size_t place = ready_count ? random_between(0, ready_count) : 0;
+  ready[ready_count++] = ready[place];
+  ready[place] = thread;
+}
+
+/* Returns when the first of the other threads is due. */
+static int64_t find_ready(void) {
+  int64_t next = NEVER;
+  ready_count = 0;
+  FOREACH (thread, thread, &all_threads) {
+    if (thread->due < next && may_run(thread)) {
+      if (thread->due <= now) {
+        add_at_random_place(thread);
+      } else {
+        next = thread->due;
+      }
+    }
+  }
+  return next;
+}
+
+static void run_ready(void) {
+  for (size_t index = 0; index < ready_count; index++) {
+    struct thread *thread = ready[index];
+    /* An earlier turn may have ended it, or have run it for a signal. */
+    if (may_run(thread) && thread->due <= now) {
+      struct program *program = thread->process->program;
+      turns_run(thread);
+      interrupts_deliver(program);
+    }
+  }
+}
+
+/* Does all that needs no choice. Returns when it must be called again. */
+static int64_t settle(void) {
+  int64_t before;
+  int64_t next_timer;
+  /* A signal handler takes time, and may set a timer. */
+  do {
+    before = now;
+    next_timer = timers_fire();
+    FOREACH (program, program, &all_programs) {
+      interrupts_deliver(program);
+    }
+  } while (now > before);
+  tokens_reap_closed();
+  threads_sweep();
+  programs_sweep();
+  pagecache_write_back();
+  int64_t next_packet = links_deliver();
+  waits_wake_watchers();
+  return MIN(next_timer, next_packet);
+}
+
+/* Returns at that time, or soon after an event that the lab must answer. */
+void rounds_run(int64_t until) {
+  for (;;) {
+    int64_t next_event = settle();
+    if (now >= until || now - TICK >= lab_awaited_since) {
+      return;
+    }
+    int64_t next_thread = find_ready();
+    int64_t next = MIN(until, MIN(next_event, next_thread));
+    if (ready_count > 0) {
+      run_ready();
+    } else if (lab_awaited_since != NEVER || next == NEVER) {
+      return;
+    } else {
+      now = next;
+    }
+  }
+}

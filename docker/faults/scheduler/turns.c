@@ -1,0 +1,132 @@
+/* One turn: a thread runs until it would block, ends, or has been busy for long. */
+#include "network.h"
+
+#include <sys/wait.h>
+
+/* So time passes even if threads only wake each other. */
+#define TURN_TIME (2 * MICROSECOND)
+#define CALLS_PER_TURN 1000
+/* A busy thread pauses one tick longer each time, up to this many. That makes a busy wait cheap. */
+#define BUSY_TICKS_MAX 20
+
+/* Whether the running thread may take other threads with it before its next stop. */
+static bool may_end_others;
+
+static void resume(struct thread *thread, int signal) {
+  thread->stop = OUTSIDE_CALL;
+  ptrace(PTRACE_CONT, thread->id, 0, (long)signal);
+}
+
+static void pause_busy(struct thread *thread) {
+  thread->busy_turns = MIN(thread->busy_turns + 1, BUSY_TICKS_MAX);
+  thread->due = clocks_round(now) + (thread->busy_turns - 1) * TICK;
+  thread->process->processor_time += thread->due - now;
+}
+
+long turns_yield(struct thread *thread) {
+  if (thread->wait.is_repeat) {
+    return 0;
+  }
+  pause_busy(thread);
+  return BLOCKED;
+}
+
+static void answer(struct thread *thread, long result) {
+  if (result == -ERESTARTSYS && thread->stop == AT_CALL_START) {
+    /* The kernel does not restart a call that it has skipped. */
+    INJECT(thread, SYS_getpid, 0);
+  }
+  if (thread->stop == AT_CALL_START) {
+    machine_skip_call(thread);
+  }
+  machine_set_result(thread, result);
+  machine_store(thread);
+}
+
+/* Returns whether the thread runs on. */
+static bool serve_call(struct thread *thread) {
+  if (++thread->call_count > CALLS_PER_TURN) {
+    pause_busy(thread);
+    return false;
+  }
+  long call = machine_call(thread);
+  waits_unwatch(thread);
+  long result = calls_handle(thread);
+  links_deliver_local();
+  if (result == BLOCKED) {
+    thread->wait.is_repeat = true;
+    return false;
+  }
+  waits_forget(thread);
+  if (result != PASS) {
+    answer(thread, result);
+  } else if (thread->stop == AT_CALL_END) {
+    answer(thread, injection_pass(thread));
+  }
+  may_end_others = call == SYS_exit || call == SYS_exit_group || call == SYS_execve || call == SYS_execveat;
+  resume(thread, 0);
+  return true;
+}
+
+static void pass_signal(struct thread *thread, int signal) {
+  may_end_others = signal != SIGSEGV || !machine_emulate_counter(thread);
+  resume(thread, may_end_others ? signal : 0);
+}
+
+/* Waits for the thread's next stop. Returns whether it runs on. */
+static bool follow(struct thread *thread) {
+  int status = threads_await(thread, may_end_others);
+  if (!WIFSTOPPED(status)) {
+    return false;
+  }
+  if (!machine_load(thread)) {
+    calls_refuse(thread, "32-bit code");
+  }
+  int event = status >> 16;
+  switch (event) {
+  case 0:
+    pass_signal(thread, WSTOPSIG(status));
+    return true;
+  case PTRACE_EVENT_SECCOMP:
+    thread->stop = AT_CALL_START;
+    return serve_call(thread);
+  case PTRACE_EVENT_EXEC:
+    threads_see_exec(thread);
+    break;
+  case PTRACE_EVENT_STOP:
+    if (WSTOPSIG(status) != SIGTRAP) {
+      calls_refuse(thread, "a signal that stops a process");
+    }
+    break;
+  default:
+    threads_see_birth(thread, event == PTRACE_EVENT_VFORK);
+  }
+  if (!thread->is_held) {
+    resume(thread, 0);
+  }
+  return !thread->is_held;
+}
+
+void turns_run(struct thread *thread) {
+  struct program *program = thread->process->program;
+  now += TURN_TIME;
+  thread->process->processor_time += TURN_TIME;
+  thread->due = now;
+  thread->call_count = 0;
+  watchdog_watch(thread);
+  clocks_begin_turn(thread->process);
+  bool runs = true;
+  if (thread->stop == OUTSIDE_CALL) {
+    resume(thread, 0);
+  } else {
+    runs = serve_call(thread);
+  }
+  while (runs) {
+    runs = follow(thread);
+  }
+  if (thread->process) {
+    clocks_end_turn(thread->process);
+  }
+  watchdog_watch(NULL);
+  programs_after_turn(program);
+}
