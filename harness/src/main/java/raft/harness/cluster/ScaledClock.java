@@ -1,6 +1,5 @@
 package raft.harness.cluster;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -11,7 +10,7 @@ import java.util.function.Consumer;
  * shows only this time. It never jumps, also when its speed changes. Thread-safe.
  */
 public final class ScaledClock {
-    public static final ScaledClock TRUE = new ScaledClock(1, false);
+    public static final ScaledClock TRUE = of(Timeline.REAL);
 
     /**
      * A span with one speed.
@@ -26,6 +25,7 @@ public final class ScaledClock {
     }
 
     private final boolean isAdjustable;
+    private final Timeline timeline;
     private final List<Segment> segments = new ArrayList<>();
     private final List<Consumer<Segment>> followers = new CopyOnWriteArrayList<>();
 
@@ -34,15 +34,26 @@ public final class ScaledClock {
 
     private int topSpeed;
 
-    private ScaledClock(int speed, boolean isAdjustable) {
+    private ScaledClock(Timeline timeline, int speed, boolean isAdjustable) {
         this.isAdjustable = isAdjustable;
+        this.timeline = timeline;
         this.topSpeed = speed;
-        segments.add(new Segment(speed, System.nanoTime(), 0));
+        segments.add(new Segment(speed, timeline.nanoTime(), 0));
     }
 
     /** Returns a clock whose speed can change. Its nodes need the launcher. */
     public static ScaledClock adjustable(int speed) {
-        return new ScaledClock(speed, true);
+        return new ScaledClock(Timeline.REAL, speed, true);
+    }
+
+    /** Returns a clock that keeps the speed of a timeline. */
+    public static ScaledClock of(Timeline timeline) {
+        return new ScaledClock(timeline, 1, false);
+    }
+
+    /** Returns the source of its true time. */
+    public Timeline timeline() {
+        return timeline;
     }
 
     public boolean isAdjustable() {
@@ -70,7 +81,7 @@ public final class ScaledClock {
     }
 
     private synchronized Segment begin(int speed) {
-        long now = System.nanoTime();
+        long now = timeline.nanoTime();
         segments.add(new Segment(speed, now, current().leadAt(now)));
         topSpeed = Math.max(topSpeed, speed);
         return current();
@@ -92,14 +103,13 @@ public final class ScaledClock {
 
     /** Like {@link System#nanoTime}, for the nodes. */
     public synchronized long nanoTime() {
-        long now = System.nanoTime();
+        long now = timeline.nanoTime();
         return now + current().leadAt(now);
     }
 
     /** Returns the nodes' wall clock, in nanoseconds since 1970. */
     public long utcNanos() {
-        Instant now = Instant.now();
-        return now.getEpochSecond() * 1_000_000_000 + now.getNano() + leadBefore(0);
+        return timeline.utcNanos() + leadBefore(0);
     }
 
     public long utcMillis() {
@@ -108,7 +118,7 @@ public final class ScaledClock {
 
     /** Returns what the nodes' wall clock showed at a true time since 1970. */
     public long utcMillisAt(long trueMillis) {
-        long ageMillis = System.currentTimeMillis() - trueMillis;
+        long ageMillis = timeline.utcNanos() / 1_000_000 - trueMillis;
         return trueMillis + leadBefore(ageMillis * 1_000_000) / 1_000_000;
     }
 
@@ -118,7 +128,7 @@ public final class ScaledClock {
     }
 
     private synchronized long leadBefore(long trueNanos) {
-        long then = System.nanoTime() - trueNanos;
+        long then = timeline.nanoTime() - trueNanos;
         for (Segment segment : segments.reversed()) {
             if (then - segment.sinceNanos >= 0) {
                 return segment.leadAt(then);

@@ -70,6 +70,8 @@ public record Policy(
         RETRIES_FAULTS,
         /** The lab can carry the nodes' packets, so a storm is paced. */
         HAS_RELAY,
+        /** The nodes run under the scheduler, so nothing in the run may depend on the true time. */
+        IS_SCHEDULED,
         /** The nodes print what their Raft delivers; see {@link DeliveryRules}. */
         REPORTS_DELIVERIES,
         /** The nodes are known to save nothing, so durability is waived. */

@@ -10,6 +10,7 @@ import raft.checker.model.Model;
 
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
@@ -23,6 +24,7 @@ import java.util.function.Consumer;
 final class LiveWatch implements AutoCloseable {
     private static final int QUEUE_LENGTH = 1 << 17;
     private static final long MEMORY_BYTES = 128L << 20;
+    private static final long CATCH_UP_NANOS = 100_000;
     private static final long JOIN_MILLIS = 5_000;
 
     /** A run continues this long after a violation, so that its report shows what came next. */
@@ -46,6 +48,10 @@ final class LiveWatch implements AutoCloseable {
     private final BlockingQueue<HistoryEvent> queue = new ArrayBlockingQueue<>(QUEUE_LENGTH);
     private final LiveChecker live;
     private final Thread thread;
+    private long lookNanos;
+    private boolean wasFoundAtLook;
+    private long acceptedCount;
+    private volatile long checkedCount;
     private volatile boolean fellBehind;
     private volatile @Nullable Long violationNanos;
 
@@ -63,12 +69,14 @@ final class LiveWatch implements AutoCloseable {
 
     /** Adds the next event of the history. Never blocks. */
     void accept(HistoryEvent event) {
+        acceptedCount++;
         if (!fellBehind && !queue.offer(event)) {
             fellBehind = true;
         }
     }
 
     private void watch() {
+        long count = 0;
         try {
             for (HistoryEvent next = queue.take(); !next.equals(END); next = queue.take()) {
                 live.add(next);
@@ -78,12 +86,24 @@ final class LiveWatch implements AutoCloseable {
                     progress.accept(
                             "VIOLATION at event " + next.index() + ", found during the run");
                 }
+                checkedCount = ++count;
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
             crash = e;
         }
+    }
+
+    /**
+     * Waits until the check has seen all events so far. The answer then does not depend on its
+     * speed.
+     */
+    private boolean findsViolationSoFar() {
+        while (checkedCount < acceptedCount && thread.isAlive() && !fellBehind) {
+            LockSupport.parkNanos(CATCH_UP_NANOS);
+        }
+        return hasFoundViolation();
     }
 
     boolean hasFoundViolation() {
@@ -94,6 +114,15 @@ final class LiveWatch implements AutoCloseable {
     boolean hasShownViolation() {
         Long found = violationNanos;
         return found != null && System.nanoTime() - found > AFTERWARDS_NANOS;
+    }
+
+    /** Like {@link #hasShownViolation}, in virtual time. */
+    boolean hasShownViolationAt(long nowNanos) {
+        if (nowNanos >= lookNanos && !wasFoundAtLook) {
+            wasFoundAtLook = findsViolationSoFar();
+            lookNanos = nowNanos + AFTERWARDS_NANOS;
+        }
+        return nowNanos >= lookNanos;
     }
 
     /** Returns the violation found during the run, or null. Call it after {@link #close}. */

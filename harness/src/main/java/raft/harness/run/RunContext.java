@@ -2,12 +2,15 @@ package raft.harness.run;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.VirtualTimeException;
 import raft.harness.explain.report.FirstWords;
 import raft.harness.explain.report.Parameters;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.faults.FaultPlan;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Judgment;
+import raft.harness.judge.Outcome;
+import raft.harness.judge.Rules;
 import raft.harness.judge.RunRecord;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.Policy;
@@ -66,6 +69,8 @@ record RunContext(
     static Judgment errorOf(Exception failure) {
         return switch (failure) {
             case Interpreter.RecordingFailedException recording -> errorOf(recording.failure());
+            case VirtualTimeException _ ->
+                    new Judgment(Outcome.ERROR, Rules.ROOM, String.valueOf(failure.getMessage()));
             case IOException _ ->
                     Judgment.error(
                             failure.getMessage()

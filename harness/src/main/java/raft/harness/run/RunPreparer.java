@@ -73,9 +73,12 @@ record RunPreparer(RunContext context, Cluster cluster) {
     }
 
     private @Nullable Pace measure(PreparedRun run) throws InterruptedException {
-        // The plan of a search comes with a load that fits the nodes.
+        // The plan of a search comes with a load that fits the nodes. But an exact replay needs the
+        // same first writes.
         boolean isFitted =
-                run.plan().isPaced() && run.settings().asked().clients().timeout() != null;
+                run.plan().isPaced()
+                        && run.settings().asked().clients().timeout() != null
+                        && !context.policy().has(Trait.IS_SCHEDULED);
         if (isFitted || !context.policy().has(Trait.MEASURES_PACE)) {
             return null;
         }

@@ -145,7 +145,7 @@ final class RunRecorder {
                         history,
                         observer(nodes),
                         context::tell,
-                        () -> isOver(nodes),
+                        () -> isOver(cluster, nodes),
                         episodes);
         record = interpreter.record();
         secondsToFirstOperation = secondsSinceProcessStart();
@@ -210,14 +210,21 @@ final class RunRecorder {
         }
     }
 
-    private boolean isOver(Witness nodes) {
+    private boolean hasShownWrongAnswer(Cluster cluster) {
+        return liveWatch != null
+                && (context.policy().has(Trait.IS_SCHEDULED)
+                        ? liveWatch.hasShownViolationAt(cluster.nowNanos())
+                        : liveWatch.hasShownViolation());
+    }
+
+    private boolean isOver(Cluster cluster, Witness nodes) {
         // Only the final reads tell a search whether a write is lost.
         boolean endsAtWrongAnswer =
                 !context.isOfSearch() && context.policy().has(Trait.ENDS_AT_VIOLATION);
         hasEndedEarly =
                 hasEndedEarly
                         || nodes.isBroken()
-                        || (endsAtWrongAnswer && liveWatch != null && liveWatch.hasShownViolation())
+                        || (endsAtWrongAnswer && hasShownWrongAnswer(cluster))
                         || deliveries.isBroken();
         return hasEndedEarly || context.isStopped();
     }

@@ -252,6 +252,9 @@ public final class SubjectRun {
         } else {
             before.addAll(program.words);
         }
+        if (subject.policy().has(Policy.Trait.IS_SCHEDULED)) {
+            before.add("--virtual-time");
+        }
         ShellWords.add(before, "--replay", replayed);
         before.addAll(choice.nodes().words());
         List<String> after = new ArrayList<>(choice.variantWords());

@@ -3,18 +3,23 @@ package raft.harness.subject;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.clients.program.ClientCompiler;
+import raft.harness.clients.program.ClientHost;
 import raft.harness.clients.program.ClientSystem;
 import raft.harness.clients.program.Program;
 import raft.harness.clients.program.UserClient;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.ScaledClock;
+import raft.harness.faults.Needs;
 import raft.harness.plan.Policy;
 import raft.harness.real.compose.ComposedSystem;
 import raft.harness.real.docker.DockerCluster;
 import raft.harness.real.docker.engine.DockerOptions;
 import raft.harness.real.docker.engine.FaultTools;
 import raft.harness.real.docker.engine.Images;
+import raft.harness.real.host.Equipment;
 import raft.harness.real.host.Forwarding;
+import raft.harness.real.host.Hosts;
+import raft.harness.real.host.Tool;
 import raft.harness.real.mit.MitBuild;
 import raft.harness.real.mit.MitSolution;
 import raft.harness.real.netns.LocalCluster;
@@ -25,6 +30,8 @@ import raft.harness.support.files.FileWarnings;
 import raft.harness.support.files.ShellWords;
 import raft.harness.system.ImageSource;
 import raft.harness.traffic.messages.Names;
+import raft.harness.virtual.scheduled.ScheduledCluster;
+import raft.harness.virtual.scheduled.ScheduledHosts;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,9 +66,16 @@ final class Command implements Subject {
     /** Not null if the command names a solution to MIT's labs. It brings its own client. */
     private final @Nullable MitBuild build;
 
+    private final boolean isScheduled;
     private @Nullable Program compiledClient;
 
     Command(Choice choice, String command, Installation lab) throws IOException {
+        this(choice, command, lab, false);
+    }
+
+    private Command(Choice choice, String command, Installation lab, boolean isScheduled)
+            throws IOException {
+        this.isScheduled = isScheduled;
         this.choice = choice;
         this.lab = lab;
         this.workingFolder =
@@ -171,7 +185,20 @@ final class Command implements Subject {
 
     @Override
     public String kind() {
-        return choice.image() == null ? LocalCluster.KIND : "docker";
+        return isScheduled
+                ? ScheduledCluster.KIND
+                : choice.image() == null ? LocalCluster.KIND : "docker";
+    }
+
+    @Override
+    public Subject inVirtualTime(Consumer<String> remarks) throws IOException {
+        if (!FaultTools.hasScheduler()) {
+            remarks.accept("virtual time needs Linux on x86-64, so this run uses real time");
+            return this;
+        }
+        return choice.image() == null
+                ? new Command(choice, written(), lab, true)
+                : Subject.super.inVirtualTime(remarks);
     }
 
     @Override
@@ -200,7 +227,11 @@ final class Command implements Subject {
 
     @Override
     public Policy policy() {
-        Policy plain = Policy.STORE.with(Policy.Trait.MEASURES_PACE, true);
+        Policy plain =
+                Policy.STORE
+                        .with(Policy.Trait.MEASURES_PACE, true)
+                        .with(Policy.Trait.IS_SCHEDULED, isScheduled)
+                        .with(Policy.Trait.RETRIES_FAULTS, !isScheduled);
         if (build != null) {
             return plain.withRelay()
                     .with(Policy.Trait.TESTS_CLIENT, false)
@@ -274,6 +305,9 @@ final class Command implements Subject {
                                 workingFolder,
                                 data == null ? null : Path.of(data),
                                 choice.diskBytes()));
+        if (isScheduled) {
+            return startScheduled(hosts, user, mode, startupMillis, setup);
+        }
         try {
             hosts.create(
                     lab.folder().resolve("docker/faults"),
@@ -281,7 +315,7 @@ final class Command implements Subject {
                     setup.needs(),
                     clock,
                     setup.progress());
-            user.runInside(hosts.launcher());
+            user.runInside(hosts.launcher(), ClientHost.MACHINE);
             return LocalCluster.start(
                     hosts,
                     new ClientSystem(system(), user),
@@ -295,12 +329,54 @@ final class Command implements Subject {
         }
     }
 
+    private Cluster startScheduled(
+            LocalHosts places,
+            UserClient user,
+            Forwarding.Mode mode,
+            long startupMillis,
+            Setup setup)
+            throws IOException {
+        Hosts opened = places;
+        try {
+            Tool<Path> tools = FaultTools.find(setup.progress());
+            if (tools.value() == null) {
+                throw new IOException(
+                        "--virtual-time needs a small program, which the lab builds once; install"
+                                + " gcc, or start Docker");
+            }
+            places.addClientHost();
+            places.create(
+                    lab.folder().resolve("docker/faults"),
+                    tools,
+                    Needs.NONE,
+                    ScaledClock.TRUE,
+                    setup.progress());
+            var hosts = new ScheduledHosts(places, tools.get(), mode, setup.simulation().seed());
+            opened = hosts;
+            // The client's decoder belongs to the lab, so it stays outside the simulation.
+            user.runInside(places.launcher(), ClientHost.MACHINE);
+            Setup virtual =
+                    setup.with(setup.needs(), ScaledClock.of(hosts.timeline()), startupMillis);
+            Equipment equipment = Wiretaps.equipment(choice, virtual, user, List.of(workingFolder));
+            user.runInside(places.asUser(), hosts);
+            return ScheduledCluster.start(
+                    hosts,
+                    new ClientSystem(system(), user),
+                    startupMillis,
+                    equipment,
+                    setup.progress());
+        } catch (IOException | RuntimeException e) {
+            opened.close();
+            throw e;
+        }
+    }
+
     @Override
     public String words(List<String> members) {
         return members.size()
                 + (members.size() == 1 ? " node" : " nodes")
                 + (choice.image() == null
-                        ? " on this machine"
+                        ? isScheduled ? " in virtual time" : " on this machine"
                         : " in containers of " + choice.image());
     }
 

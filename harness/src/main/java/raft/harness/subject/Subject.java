@@ -81,6 +81,16 @@ public sealed interface Subject permits InContainers, Simulated, Programs, Comma
     }
 
     /**
+     * Returns this subject for {@code --virtual-time}.
+     *
+     * @param remarks receives a sentence if it stays in real time
+     * @throws IOException if the option does not fit
+     */
+    default Subject inVirtualTime(Consumer<String> remarks) throws IOException {
+        throw new IOException("--virtual-time needs --run COMMAND without --image; leave it out");
+    }
+
+    /**
      * Builds what all clusters of a search share, so that their starts do not wait for it.
      *
      * @param searchId for {@link #cleanUp}

@@ -114,6 +114,13 @@ public final class TestCommand
     @Nullable Seed seed;
 
     @Option(
+            names = "--virtual-time",
+            description =
+                    "with --run: simulate time, so that the seed repeats the run"
+                            + " (docs/virtual-time.md)")
+    boolean virtualTime;
+
+    @Option(
             names = "--test-count",
             defaultValue = "1",
             paramLabel = "N",
@@ -204,6 +211,10 @@ public final class TestCommand
             boolean simulates = file != null && choice.bug() != null && choice.leavesClusterOpen();
             Subject subject =
                     subject(simulates ? choice.withCluster(ClusterKind.SIM.toString()) : choice);
+            require(
+                    !virtualTime || programs.search == null,
+                    "--search runs in real time; leave it or --virtual-time out");
+            subject = virtualTime ? subject.inVirtualTime(this::tell) : subject;
             ProgramTest program =
                     subject instanceof Programs bin ? new ProgramTest(bin, programs) : null;
             List<String> members = members(subject);
@@ -457,7 +468,9 @@ public final class TestCommand
         Path root = root();
         // Only a long storm that the user has not asked for by name leaves room for more clusters.
         boolean leavesRoom =
-                test.settings.isUnaskedStorm() && test.settings.time().toSeconds() >= 30;
+                !virtualTime
+                        && test.settings.isUnaskedStorm()
+                        && test.settings.time().toSeconds() >= 30;
         Results results =
                 !leavesRoom || testCount > 1
                         ? test.run(root, checkTime, searchGates, this::tell, stop, () -> false)
@@ -554,6 +567,7 @@ public final class TestCommand
                         "--bin",
                         "--run",
                         "--workdir",
+                        "--virtual-time",
                         "--image",
                         "--system",
                         "--against",

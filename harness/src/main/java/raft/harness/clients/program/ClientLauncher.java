@@ -2,6 +2,7 @@ package raft.harness.clients.program;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.Timeline;
 import raft.harness.support.files.Secrets;
 
 import tools.jackson.databind.JsonNode;
@@ -20,6 +21,7 @@ import java.util.TreeMap;
  * the program offers to serve them all in one.
  */
 final class ClientLauncher implements AutoCloseable {
+    private final ClientHost host;
     private final Program program;
     private final Secrets secrets;
     private final SortedMap<String, String> addresses = new TreeMap<>();
@@ -36,6 +38,15 @@ final class ClientLauncher implements AutoCloseable {
     }
 
     ClientLauncher(Program program, Map<String, InetSocketAddress> nodes, Secrets secrets) {
+        this(ClientHost.MACHINE, program, nodes, secrets);
+    }
+
+    ClientLauncher(
+            ClientHost host,
+            Program program,
+            Map<String, InetSocketAddress> nodes,
+            Secrets secrets) {
+        this.host = host;
         this.secrets = secrets;
         this.program = program;
         nodes.forEach(
@@ -72,6 +83,10 @@ final class ClientLauncher implements AutoCloseable {
         news = news.deepCopy().set("idioms", idioms);
     }
 
+    Timeline timeline() {
+        return host.timeline();
+    }
+
     Secrets secrets() {
         return secrets;
     }
@@ -99,7 +114,8 @@ final class ClientLauncher implements AutoCloseable {
                         this,
                         line != null
                                 ? line
-                                : new ClientLine.Own(NodeProcess.client(program, node, folder)));
+                                : new ClientLine.Own(
+                                        NodeProcess.client(host, program, node, folder)));
         client.send(new Init(node, names(), 0, 0, false).to(address(node)));
         return client;
     }
@@ -113,7 +129,7 @@ final class ClientLauncher implements AutoCloseable {
         if (shared != null || closed) {
             return offered;
         }
-        shared = new SharedProcess(offered.process());
+        shared = new SharedProcess(offered.process(), timeline());
         ClientLine first = shared.open();
         return first == null ? offered : first;
     }

@@ -6,6 +6,7 @@ import raft.harness.clients.program.JsonOperations.Answer;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.Outcomes.Ending;
+import raft.harness.cluster.Timeline;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -15,16 +16,14 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 
@@ -91,11 +90,11 @@ final class ClientPool implements AutoCloseable {
      */
     record Problem(String words, boolean isLasting) {}
 
-    private static final class Node {
+    private final class Node {
         final String name;
         final ArrayDeque<Client> idle = new ArrayDeque<>();
         final ArrayDeque<Request> waiting = new ArrayDeque<>();
-        final Set<Client> clients = new HashSet<>();
+        final Set<Client> clients = new LinkedHashSet<>();
 
         /** Since when answers have left a backlog: of reads (true), and of writes (false). */
         final Map<Boolean, Long> behindNanos = new HashMap<>();
@@ -103,7 +102,7 @@ final class ClientPool implements AutoCloseable {
         /** Up to this number, programs start as soon as a request has to wait. */
         int usualCount = PER_NODE_MIN;
 
-        long crashedNanos = System.nanoTime() - RESTART_MILLIS * 1_000_000;
+        long crashedNanos = timeline.nanoTime() - RESTART_MILLIS * 1_000_000;
         @Nullable Problem problem;
 
         Node(String name) {
@@ -111,7 +110,7 @@ final class ClientPool implements AutoCloseable {
         }
 
         boolean hasJustCrashed() {
-            return System.nanoTime() - crashedNanos < RESTART_MILLIS * 1_000_000;
+            return timeline.nanoTime() - crashedNanos < RESTART_MILLIS * 1_000_000;
         }
 
         long startingCount() {
@@ -119,7 +118,7 @@ final class ClientPool implements AutoCloseable {
         }
     }
 
-    private static final class Request {
+    private final class Request {
         final Invocation invocation;
         final Consumer<Reply> result;
         final boolean isRead;
@@ -134,14 +133,14 @@ final class ClientPool implements AutoCloseable {
         }
 
         boolean hasTaken(long nanos) {
-            return System.nanoTime() - sentNanos > nanos;
+            return timeline.nanoTime() - sentNanos > nanos;
         }
     }
 
     private final class Client implements ClientProcess.Listener {
         final Node node;
         final ClientProcess process = new ClientProcess(launcher, folder, this);
-        final long startedNanos = System.nanoTime();
+        final long startedNanos = timeline.nanoTime();
         @Nullable Request request;
         boolean isReady;
 
@@ -161,12 +160,11 @@ final class ClientPool implements AutoCloseable {
     }
 
     private final ClientLauncher launcher;
+    private final Timeline timeline;
     private final Path folder;
     private final long initMillis;
     private final Consumer<String> problems;
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().name("client-timeouts").daemon(true).factory());
+    private final Timeline.Timer timer;
     private final SortedMap<String, Node> nodes = new TreeMap<>();
 
     // Everything below, and all state of nodes, requests and clients, is guarded by this.
@@ -178,6 +176,9 @@ final class ClientPool implements AutoCloseable {
     private boolean hasReaders;
     private boolean closed;
 
+    /** Completes when a start has succeeded or failed. */
+    private CompletableFuture<Boolean> startIsOver = new CompletableFuture<>();
+
     /**
      * @param folder for the programs' standard error, one file per node
      * @param initMillis how long a program may need to answer init
@@ -185,10 +186,16 @@ final class ClientPool implements AutoCloseable {
      */
     ClientPool(ClientLauncher launcher, Path folder, long initMillis, Consumer<String> problems) {
         this.launcher = launcher;
+        this.timeline = launcher.timeline();
+        this.timer = timeline.newTimer("client-timeouts");
         this.folder = folder;
         this.initMillis = initMillis;
         this.problems = problems;
         launcher.names().forEach(name -> nodes.put(name, new Node(name)));
+    }
+
+    Timeline timeline() {
+        return timeline;
     }
 
     List<String> names() {
@@ -316,7 +323,7 @@ final class ClientPool implements AutoCloseable {
         Node node = client.node;
         long timeoutNanos = request.invocation.timeoutNanos();
         request.msgId = nextMsgId++;
-        request.sentNanos = System.nanoTime();
+        request.sentNanos = timeline.nanoTime();
         client.request = request;
         ObjectNode body =
                 Objects.requireNonNull(JsonOperations.request(request.invocation))
@@ -366,15 +373,13 @@ final class ClientPool implements AutoCloseable {
 
     private void after(long nanos, Runnable work) {
         if (!closed) {
-            var _ =
-                    timer.schedule(
-                            () -> {
-                                synchronized (this) {
-                                    work.run();
-                                }
-                            },
-                            nanos,
-                            TimeUnit.NANOSECONDS);
+            timer.after(
+                    nanos,
+                    () -> {
+                        synchronized (this) {
+                            work.run();
+                        }
+                    });
         }
     }
 
@@ -397,8 +402,8 @@ final class ClientPool implements AutoCloseable {
             }
             client.isReady = true;
             initOk = message.body();
-            startupNanos = System.nanoTime() - client.startedNanos;
-            notifyAll();
+            startupNanos = timeline.nanoTime() - client.startedNanos;
+            startIsOver.complete(true);
         } else if (request == null
                 || message.body().path("in_reply_to").asLong(0) != request.msgId) {
             return "in_reply_to must be the msg_id of the request";
@@ -421,39 +426,59 @@ final class ClientPool implements AutoCloseable {
     // ---- Programs ----
 
     /** Starts one program for each node, and waits until all are ready or one has failed. */
-    synchronized void startOneEach() throws InterruptedException {
+    void startOneEach() throws InterruptedException {
         fill(_ -> 1);
     }
 
     /** Starts the programs for a load, and waits until all are ready or one has failed. */
-    synchronized void startFor(int concurrency, ToIntFunction<String> wanted)
-            throws InterruptedException {
-        int sum = 0;
-        for (Node node : nodes.values()) {
-            node.usualCount = Math.max(PER_NODE_MIN, wanted.applyAsInt(node.name));
-            sum += node.usualCount;
+    void startFor(int concurrency, ToIntFunction<String> wanted) throws InterruptedException {
+        ToIntFunction<String> usual = name -> Math.max(PER_NODE_MIN, wanted.applyAsInt(name));
+        synchronized (this) {
+            nodes.values().forEach(node -> node.usualCount = usual.applyAsInt(node.name));
+            countMax = Math.max(names().stream().mapToInt(usual).sum(), concurrency) + SPARE;
         }
-        countMax = Math.max(sum, concurrency) + SPARE;
-        fill(name -> named(name).usualCount);
-        isLoaded = true;
+        fill(usual);
+        synchronized (this) {
+            isLoaded = true;
+        }
     }
 
     private void fill(ToIntFunction<String> wanted) throws InterruptedException {
         for (Node node : nodes.values()) {
-            for (int count = node.clients.size(); count < wanted.applyAsInt(node.name); count++) {
+            for (int count = countAt(node); count < wanted.applyAsInt(node.name); count++) {
                 // The first program may offer to serve all clients.
-                awaitStarts(initOk.isEmpty() ? 0 : STARTING_MAX - 1);
-                if (nodes.values().stream().allMatch(any -> any.problem == null)) {
-                    start(node);
-                }
+                awaitStarts(initOk().isEmpty() ? 0 : startingMax() - 1);
+                startUnlessOneFailed(node);
             }
         }
         awaitStarts(0);
     }
 
+    /** A seed must not depend on the number of processors. */
+    private int startingMax() {
+        return timeline.equals(Timeline.REAL) ? STARTING_MAX : Integer.MAX_VALUE;
+    }
+
+    private synchronized int countAt(Node node) {
+        return node.clients.size();
+    }
+
+    private synchronized void startUnlessOneFailed(Node node) {
+        if (nodes.values().stream().allMatch(any -> any.problem == null)) {
+            start(node);
+        }
+    }
+
     private void awaitStarts(int leftCount) throws InterruptedException {
-        while (!closed && startingCount() > leftCount) {
-            wait();
+        while (true) {
+            var next = new CompletableFuture<Boolean>();
+            synchronized (this) {
+                if (closed || startingCount() <= leftCount) {
+                    return;
+                }
+                startIsOver = next;
+            }
+            timeline.await(next, Timeline.FOREVER);
         }
     }
 
@@ -471,7 +496,7 @@ final class ClientPool implements AutoCloseable {
             node.behindNanos.remove(isRead);
             return;
         }
-        long now = System.nanoTime();
+        long now = timeline.nanoTime();
         long since = node.behindNanos.computeIfAbsent(isRead, _ -> now);
         if (now - since < Math.clamp(startupNanos, BACKLOG_NANOS_MIN, BACKLOG_NANOS_MAX)
                 || !mayGrow(node)) {
@@ -531,9 +556,9 @@ final class ClientPool implements AutoCloseable {
             return; // The lab has ended it.
         }
         node.idle.remove(client);
-        node.crashedNanos = System.nanoTime();
+        node.crashedNanos = timeline.nanoTime();
         node.problem = problem;
-        notifyAll();
+        startIsOver.complete(true);
         problems.accept(problem.words);
         if (client.request != null) {
             end(client.request, Ending.UNKNOWN, "the client program " + problem.words, null);
@@ -549,7 +574,7 @@ final class ClientPool implements AutoCloseable {
                 return;
             }
             closed = true;
-            notifyAll();
+            startIsOver.complete(true);
             for (Node node : nodes.values()) {
                 endWaiting(node, Ending.CLOSED_UNSENT, "");
                 for (Client client : List.copyOf(node.clients)) {
@@ -562,7 +587,7 @@ final class ClientPool implements AutoCloseable {
             }
         }
         running.forEach(client -> client.process.awaitEnd());
-        timer.shutdownNow();
+        timer.close();
         var _ = ProcessGuard.LAB.endLeftBehind(folder);
     }
 }

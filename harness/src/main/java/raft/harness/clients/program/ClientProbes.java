@@ -7,6 +7,7 @@ import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.Offer;
 import raft.harness.cluster.Outcomes.Ending;
+import raft.harness.cluster.Timeline;
 import raft.harness.cluster.UnservedException;
 
 import tools.jackson.databind.JsonNode;
@@ -21,7 +22,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -55,6 +57,7 @@ final class ClientProbes {
     private static final long FIRST_KEY = 1_000_000_000;
 
     private final ClientPool pool;
+    private final Timeline timeline;
     private final String client;
     private final Path folder;
     private final List<String> functions;
@@ -84,6 +87,7 @@ final class ClientProbes {
             RepeatedErrors errors,
             BiConsumer<Invocation, Consumer<Completion.Operation>> clients) {
         this.pool = pool;
+        this.timeline = pool.timeline();
         this.client = "the client " + program;
         this.folder = folder;
         this.functions = List.copyOf(functions);
@@ -129,12 +133,12 @@ final class ClientProbes {
      * @throws IOException with one sentence, if the program cannot work
      */
     void startClients() throws IOException, InterruptedException {
-        long crashingUntil = System.nanoTime() + CRASHING_MILLIS * 1_000_000;
+        long crashingUntil = timeline.nanoTime() + CRASHING_MILLIS * 1_000_000;
         for (String crash = startOneEach(); !crash.isEmpty(); crash = startOneEach()) {
-            if (System.nanoTime() - crashingUntil > 0) {
+            if (timeline.nanoTime() - crashingUntil > 0) {
                 throw new IOException(crash);
             }
-            Thread.sleep(ClientPool.RESTART_MILLIS);
+            timeline.sleep(ClientPool.RESTART_MILLIS);
         }
     }
 
@@ -168,31 +172,31 @@ final class ClientProbes {
      * @throws IOException with one sentence that says what is wrong
      */
     void run(long deadline) throws IOException, InterruptedException {
-        long begin = System.nanoTime();
+        long begin = timeline.nanoTime();
         Map<String, IOException> problems = new ConcurrentSkipListMap<>();
-        List<Thread> threads =
-                pool.names().stream()
-                        .map(
-                                node ->
-                                        Thread.startVirtualThread(
-                                                () -> {
-                                                    try {
-                                                        probe(node, begin, deadline);
-                                                    } catch (IOException e) {
-                                                        problems.put(node, e);
-                                                    }
-                                                }))
-                        .toList();
+        ExecutorService threads = timeline.newThreads("client-probes");
+        List<Future<?>> all = new ArrayList<>();
+        for (String node : pool.names()) {
+            all.add(
+                    threads.submit(
+                            () -> {
+                                try {
+                                    probe(node, begin, deadline);
+                                } catch (IOException e) {
+                                    problems.put(node, e);
+                                }
+                            }));
+        }
         isRunning = true;
         try {
-            for (Thread thread : threads) {
-                thread.join();
+            for (Future<?> one : all) {
+                timeline.await(one, Timeline.FOREVER);
             }
         } finally {
             isRunning = false;
-            threads.forEach(Thread::interrupt);
+            threads.shutdownNow();
         }
-        if (problems.size() < threads.size()) {
+        if (problems.size() < all.size()) {
             refusing.forEach((node, words) -> problems.put(node, new IOException(words)));
         }
         if (!problems.isEmpty()) {
@@ -206,21 +210,22 @@ final class ClientProbes {
 
     /** Sends a read through each idle program, because a program's first request is often slow. */
     void warmUp() throws InterruptedException {
-        List<CountDownLatch> done = new ArrayList<>();
+        List<Future<?>> done = new ArrayList<>();
         for (String node : pool.names()) {
             for (Probe read : probes(node)) {
                 if (read.kind().equals("read") && mayHave(read.f())) {
                     int count = pool.idleCount(node);
-                    var open = new CountDownLatch(count);
-                    done.add(open);
+
                     for (int i = 0; i < count; i++) {
-                        pool.ask(node, read.at(node, PROBE_NANOS), _ -> open.countDown());
+                        var reply = new CompletableFuture<ClientPool.Reply>();
+                        done.add(reply);
+                        pool.ask(node, read.at(node, PROBE_NANOS), reply::complete);
                     }
                 }
             }
         }
-        for (CountDownLatch open : done) {
-            open.await();
+        for (Future<?> reply : done) {
+            timeline.await(reply, Timeline.FOREVER);
         }
     }
 
@@ -234,11 +239,11 @@ final class ClientProbes {
         long timeoutNanos = PROBE_NANOS;
         for (Probe probe : probes(node)) {
             while (mayHave(probe.f())) {
-                long asked = System.nanoTime();
+                long asked = timeline.nanoTime();
                 CompletableFuture<Completion.Operation> result = new CompletableFuture<>();
                 clients.accept(probe.at(node, timeoutNanos), result::complete);
-                Completion.Operation answer = result.join();
-                long now = System.nanoTime();
+                Completion.Operation answer = timeline.join(result);
+                long now = timeline.nanoTime();
                 Problem crash = pool.takeProblem(node);
                 if (crash != null && crash.isLasting()) {
                     throw new IOException(client + " " + crash.words());
@@ -294,7 +299,7 @@ final class ClientProbes {
                 }
                 try {
                     // After a refusal, the next attempt asks another node.
-                    Thread.sleep(
+                    timeline.sleep(
                             crash != null
                                     ? ClientPool.RESTART_MILLIS
                                     : Ending.REFUSED.isIn(answer.error())

@@ -35,10 +35,7 @@ final class ClientProcess {
 
     /** Starts the client of a node, and returns at once. */
     void start(String node) {
-        Thread.ofPlatform()
-                .name("client-" + node)
-                .daemon(true)
-                .start(() -> listener.ended(masked(run(node))));
+        launcher.timeline().startThread("client-" + node, () -> listener.ended(masked(run(node))));
     }
 
     private Problem masked(Problem problem) {

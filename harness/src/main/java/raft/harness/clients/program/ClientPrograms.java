@@ -71,7 +71,7 @@ final class ClientPrograms implements SystemClients {
                         launcher.name(),
                         folder,
                         functions,
-                        new RepeatedErrors(remarks),
+                        new RepeatedErrors(remarks, launcher.timeline()),
                         (invocation, result) ->
                                 routing.run(
                                         invocation,
@@ -81,7 +81,7 @@ final class ClientPrograms implements SystemClients {
     @Override
     public void awaitAnswers(long timeoutMillis) throws IOException, InterruptedException {
         probes.startClients();
-        long deadline = System.nanoTime() + timeoutMillis * 1_000_000;
+        long deadline = launcher.timeline().nanoTime() + timeoutMillis * 1_000_000;
         var life = new LifeSteps(launcher, folder, pool.initOk(), remarks);
         steps = life;
         life.setUp(deadline);

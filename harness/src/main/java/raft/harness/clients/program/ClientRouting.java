@@ -39,7 +39,7 @@ final class ClientRouting {
     void run(Invocation invocation, Consumer<Reply> result) {
         String own = invocation.node();
         if (invocation.isRead()) {
-            read(own, invocation, System.nanoTime() + invocation.timeoutNanos(), result);
+            read(own, invocation, pool.timeline().nanoTime() + invocation.timeoutNanos(), result);
             return;
         }
         String node = writeTo.getOrDefault(own, own);
@@ -59,7 +59,7 @@ final class ClientRouting {
                 asked,
                 reply -> {
                     String next = after(node);
-                    long leftNanos = deadline - System.nanoTime();
+                    long leftNanos = deadline - pool.timeline().nanoTime();
                     if (reply.answer().another()
                             && !next.equals(asked.node())
                             && leftNanos > asked.timeoutNanos() / 10) {

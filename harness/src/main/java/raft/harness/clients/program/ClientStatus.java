@@ -6,6 +6,7 @@ import raft.harness.cluster.CountedTerms;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Roles;
 import raft.harness.cluster.Snapshot;
+import raft.harness.cluster.Timeline;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -18,8 +19,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Asks the user's client program for the Raft state of each node, with the optional request
@@ -38,12 +37,11 @@ final class ClientStatus implements AutoCloseable {
     private static final int ENTRIES = 200;
 
     private final ClientLauncher launcher;
+    private final Timeline timeline;
     private final Path folder;
     private final Map<String, Node> nodes = new TreeMap<>();
     private final CountedTerms terms = new CountedTerms();
-    private final ExecutorService workers =
-            Executors.newCachedThreadPool(
-                    Thread.ofPlatform().name("client-status-", 0).daemon(true).factory());
+    private final ExecutorService workers;
     private volatile boolean closed;
 
     /**
@@ -51,6 +49,8 @@ final class ClientStatus implements AutoCloseable {
      */
     ClientStatus(ClientLauncher launcher, Path folder) {
         this.launcher = launcher;
+        this.timeline = launcher.timeline();
+        this.workers = timeline.newThreads("client-status");
         this.folder = folder;
         launcher.names().forEach(name -> nodes.put(name, new Node(name)));
     }
@@ -61,10 +61,10 @@ final class ClientStatus implements AutoCloseable {
         nodes.values().stream()
                 .map(node -> CompletableFuture.runAsync(node::startQuietly, workers))
                 .toList()
-                .forEach(CompletableFuture::join);
+                .forEach(timeline::join);
         List<CompletableFuture<NodeStatus>> all =
                 nodes.keySet().stream().map(node -> ask(node, PROBE_MILLIS)).toList();
-        boolean answered = all.stream().anyMatch(answer -> !answer.join().role().isEmpty());
+        boolean answered = all.stream().anyMatch(answer -> !timeline.join(answer).role().isEmpty());
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
@@ -83,7 +83,7 @@ final class ClientStatus implements AutoCloseable {
         final String name;
         volatile @Nullable RunningClient process;
         long msgId = 1;
-        long failedNanos = System.nanoTime() - RESTART_NANOS;
+        long failedNanos = timeline.nanoTime() - RESTART_NANOS;
 
         // Guarded by this.
         CompletableFuture<NodeStatus> asked;
@@ -114,11 +114,10 @@ final class ClientStatus implements AutoCloseable {
             if (asked.isDone() && !closed) {
                 asked = CompletableFuture.supplyAsync(this::fetch, workers);
             }
-            return asked.copy()
-                    .completeOnTimeout(
-                            System.nanoTime() - lastNanos < FRESH_NANOS ? last : unknown(),
-                            patienceMillis,
-                            TimeUnit.MILLISECONDS);
+            return timeline.orElse(
+                    asked.copy(),
+                    timeline.nanoTime() - lastNanos < FRESH_NANOS ? last : unknown(),
+                    patienceMillis);
         }
 
         synchronized NodeStatus unknown() {
@@ -138,7 +137,7 @@ final class ClientStatus implements AutoCloseable {
         }
 
         NodeStatus fetch() {
-            if (process == null && System.nanoTime() - failedNanos < RESTART_NANOS) {
+            if (process == null && timeline.nanoTime() - failedNanos < RESTART_NANOS) {
                 return unknown();
             }
             try {
@@ -157,7 +156,7 @@ final class ClientStatus implements AutoCloseable {
                 NodeStatus status = status(name, answer);
                 synchronized (this) {
                     last = status;
-                    lastNanos = System.nanoTime();
+                    lastNanos = timeline.nanoTime();
                 }
                 return status;
             } catch (IOException e) {
@@ -190,7 +189,7 @@ final class ClientStatus implements AutoCloseable {
         void end() {
             RunningClient running = process;
             process = null;
-            failedNanos = System.nanoTime();
+            failedNanos = timeline.nanoTime();
             if (running != null) {
                 running.awaitEnd();
             }

@@ -25,8 +25,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
@@ -42,6 +40,7 @@ final class LeaderQuestion {
     /** How long an answer may take. {@code docs/compose.md} names this limit. */
     private static final long LIMIT_MILLIS = 3_000;
 
+    private static final String TOO_LATE = "took longer than " + LIMIT_MILLIS / 1000 + " s";
     private static final long PAUSE_MILLIS = 100;
 
     /**
@@ -60,6 +59,7 @@ echo "status $status" >&2 && [[ $status = 200* ]]\
     private final @Nullable Pattern leading;
     private final Map<String, String> headers;
     private List<String> launcher = List.of();
+    private volatile ClientHost host = ClientHost.MACHINE;
 
     /** For each node that is reached only through published ports, where its ports are. */
     private final Map<String, Map<Integer, InetSocketAddress>> published = new HashMap<>();
@@ -152,17 +152,17 @@ echo "status $status" >&2 && [[ $status = 200* ]]\
      */
     void awaitLeader(Map<String, InetSocketAddress> nodes, long timeoutMillis)
             throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + timeoutMillis * 1_000_000;
+        long deadline = host.timeline().nanoTime() + timeoutMillis * 1_000_000;
         HttpClient http = HttpClient.newHttpClient();
         try {
             do {
                 List<CompletableFuture<Answer>> all = new ArrayList<>();
                 nodes.forEach((node, address) -> all.add(ask(http, node, address, LIMIT_MILLIS)));
-                if (all.stream().map(CompletableFuture::join).anyMatch(Answer::leads)) {
+                if (all.stream().map(host.timeline()::join).anyMatch(Answer::leads)) {
                     return;
                 }
-                Thread.sleep(PAUSE_MILLIS);
-            } while (System.nanoTime() < deadline);
+                host.timeline().sleep(PAUSE_MILLIS);
+            } while (host.timeline().nanoTime() < deadline);
         } finally {
             http.shutdownNow();
         }
@@ -183,7 +183,8 @@ echo "status $status" >&2 && [[ $status = 200* ]]\
     synchronized CompletableFuture<Answer> ask(
             HttpClient http, String node, InetSocketAddress address, long patienceMillis) {
         Answer before = answers.get(node);
-        if (before == null || System.nanoTime() - before.atNanos > LIMIT_MILLIS * 1_000_000) {
+        if (before == null
+                || host.timeline().nanoTime() - before.atNanos > LIMIT_MILLIS * 1_000_000) {
             before = unknown("no answer yet");
         }
         CompletableFuture<Answer> newest = asked.get(node);
@@ -192,22 +193,22 @@ echo "status $status" >&2 && [[ $status = 200* ]]\
             newest =
                     (!question.isUrl()
                                     ? run(List.of("/bin/sh", "-c", filled), null)
-                                    : launcher.isEmpty()
+                                    : launcher.isEmpty() && host.equals(ClientHost.MACHINE)
                                             ? fetch(http, request(filled))
                                             : fetchInside(URI.create(filled)))
                             .exceptionally(failure -> unknown(words(failure)))
                             .thenApply(answer -> keep(node, answer));
             asked.put(node, newest);
         }
-        return newest.copy()
-                .completeOnTimeout(before, patienceMillis, TimeUnit.MILLISECONDS)
+        return host.timeline()
+                .orElse(newest.copy(), before, patienceMillis)
                 .thenApply(answer -> inNewestTerm(node, answer));
     }
 
     private synchronized Answer keep(String node, Answer answer) {
         terms.see(node, answer.role);
         long term = terms.of(node, answer.leads());
-        Answer kept = new Answer(answer.role, term, answer.words, System.nanoTime());
+        Answer kept = new Answer(answer.role, term, answer.words, host.timeline().nanoTime());
         answers.put(node, kept);
         return kept;
     }
@@ -228,9 +229,7 @@ echo "status $status" >&2 && [[ $status = 200* ]]\
                 failure instanceof CompletionException wrapper && wrapper.getCause() != null
                         ? wrapper.getCause()
                         : failure;
-        return cause instanceof TimeoutException || cause instanceof HttpTimeoutException
-                ? "took longer than " + LIMIT_MILLIS / 1000 + " s"
-                : cause.toString();
+        return cause instanceof HttpTimeoutException ? TOO_LATE : cause.toString();
     }
 
     private static Answer answer(boolean leads, String words) {
@@ -284,7 +283,8 @@ echo "status $status" >&2 && [[ $status = 200* ]]\
     }
 
     /** From now on, asks through a command that enters the clients' network. */
-    synchronized void runInside(List<String> command) {
+    synchronized void runInside(List<String> command, ClientHost where) {
+        host = where;
         launcher = command;
     }
 
@@ -301,21 +301,25 @@ echo "status $status" >&2 && [[ $status = 200* ]]\
             } else {
                 builder.environment().put("REQUEST", request);
             }
-            Process process = builder.start();
+            Process process = host.startBriefly(builder);
             CompletableFuture<String> text =
                     leading == null
                             ? CompletableFuture.completedFuture("")
                             : CompletableFuture.supplyAsync(
                                     () -> text(process.getInputStream()),
-                                    Thread::startVirtualThread);
-            return process.onExit()
-                    .thenApply(
-                            ended ->
-                                    answer(
-                                            ended.exitValue() == 0,
-                                            "exit status " + ended.exitValue() + lastLine(ended)))
-                    .thenCombine(text, this::withText)
-                    .orTimeout(LIMIT_MILLIS, TimeUnit.MILLISECONDS)
+                                    work -> host.timeline().startThread("leader-text", work));
+            CompletableFuture<Answer> answer =
+                    process.onExit()
+                            .thenApply(
+                                    ended ->
+                                            answer(
+                                                    ended.exitValue() == 0,
+                                                    "exit status "
+                                                            + ended.exitValue()
+                                                            + lastLine(ended)))
+                            .thenCombine(text, this::withText);
+            return host.timeline()
+                    .orElse(answer, unknown(TOO_LATE), LIMIT_MILLIS)
                     .whenComplete((leads, failure) -> end(process));
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);

@@ -2,6 +2,8 @@ package raft.harness.clients.program;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.Timeline;
+
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -14,7 +16,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
@@ -40,12 +41,11 @@ final class LifeSteps implements AutoCloseable {
     private record Attempt(JsonNode answer, String error, boolean isRefusal) {}
 
     private final ClientLauncher launcher;
+    private final Timeline timeline;
     private final Path folder;
     private final List<String> declared;
     private final RepeatedErrors errors;
-    private final ExecutorService workers =
-            Executors.newCachedThreadPool(
-                    Thread.ofPlatform().name("client-steps-", 0).daemon(true).factory());
+    private final ExecutorService workers;
     private final Map<String, Future<?>> restarts = new ConcurrentHashMap<>();
 
     /** The last error of each node whose step has not succeeded since the node's latest start. */
@@ -57,9 +57,11 @@ final class LifeSteps implements AutoCloseable {
      */
     LifeSteps(ClientLauncher launcher, Path folder, JsonNode offer, Consumer<String> remarks) {
         this.launcher = launcher;
+        this.timeline = launcher.timeline();
+        this.workers = timeline.newThreads("client-steps");
         this.folder = folder;
         this.declared = offer.path("steps").valueStream().map(step -> step.asString("")).toList();
-        this.errors = new RepeatedErrors(remarks);
+        this.errors = new RepeatedErrors(remarks, timeline);
     }
 
     /**
@@ -90,6 +92,7 @@ final class LifeSteps implements AutoCloseable {
         }
         try {
             for (Future<JsonNode> one : all) {
+                timeline.await(one, Timeline.FOREVER);
                 one.get();
             }
         } catch (ExecutionException e) {
@@ -109,20 +112,20 @@ final class LifeSteps implements AutoCloseable {
         try (var asker = new Asker()) {
             while (true) {
                 String node = nodes.get(turn % nodes.size());
-                long leftMillis = (deadlineNanos - System.nanoTime()) / 1_000_000;
+                long leftMillis = (deadlineNanos - timeline.nanoTime()) / 1_000_000;
                 Attempt attempt =
                         asker.ask(step, node, Math.clamp(leftMillis, GRACE_MILLIS, ATTEMPT_MILLIS));
                 if (attempt.error.isEmpty()) {
                     return attempt.answer;
                 }
-                if (System.nanoTime() - deadlineNanos > 0) {
+                if (timeline.nanoTime() - deadlineNanos > 0) {
                     throw new IOException(
                             "the client's %s kept failing at %s: %s; correct it, or give the nodes more time with --startup"
                                     .formatted(step, node, attempt.error));
                 }
                 errors.note(step, node, attempt.error, attempt.isRefusal);
                 turn += attempt.isRefusal ? 1 : 0;
-                Thread.sleep(PAUSE_MILLIS);
+                timeline.sleep(PAUSE_MILLIS);
             }
         } catch (IOException e) {
             throw new IOException(e.getMessage() + " (the clients' logs: " + folder + ")", e);
@@ -159,7 +162,7 @@ final class LifeSteps implements AutoCloseable {
                     return;
                 }
                 unfinished.put(node, error);
-                Thread.sleep(asker.client == null ? ClientPool.RESTART_MILLIS : PAUSE_MILLIS);
+                timeline.sleep(asker.client == null ? ClientPool.RESTART_MILLIS : PAUSE_MILLIS);
             }
         } catch (InterruptedException e) {
             // The node was started once more, or the run has ended.

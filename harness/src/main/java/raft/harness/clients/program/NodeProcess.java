@@ -21,6 +21,7 @@ public final class NodeProcess {
     private static final long KILL_MILLIS = 5_000;
     private static final int LOG_TAIL_BYTES = 64 << 10;
 
+    private final ClientHost host;
     private final Process process;
     private final Path log;
     private final OutputStream input;
@@ -28,7 +29,7 @@ public final class NodeProcess {
 
     /** Starts the program for a node. */
     public NodeProcess(Program program, String node, Path folder) throws IOException {
-        this(program, node, folder, withDisk(folder, node), log(folder, node));
+        this(ClientHost.MACHINE, program, node, folder, withDisk(folder, node), log(folder, node));
     }
 
     private static Path withDisk(Path folder, String node) throws IOException {
@@ -36,12 +37,14 @@ public final class NodeProcess {
         return folder;
     }
 
-    private NodeProcess(Program program, String node, Path folder, Path directory, Path log)
+    private NodeProcess(
+            ClientHost host, Program program, String node, Path folder, Path directory, Path log)
             throws IOException {
+        this.host = host;
         this.log = log;
         Files.createDirectories(log.getParent());
         this.process =
-                ProcessGuard.LAB.start(
+                host.start(
                         new ProcessBuilder(program.launched())
                                 .directory(directory.toFile())
                                 .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile())),
@@ -52,9 +55,10 @@ public final class NodeProcess {
     }
 
     /** Starts a client program for a node. It runs in the lab's working directory. */
-    static NodeProcess client(Program program, String node, Path folder) throws IOException {
+    static NodeProcess client(ClientHost host, Program program, String node, Path folder)
+            throws IOException {
         return new NodeProcess(
-                program, node, folder, Path.of("").toAbsolutePath(), clientLog(folder, node));
+                host, program, node, folder, Path.of("").toAbsolutePath(), clientLog(folder, node));
     }
 
     /** Returns the file with everything that the clients of a node print on standard error. */
@@ -90,7 +94,7 @@ public final class NodeProcess {
     }
 
     public boolean signal(Signal signal) {
-        return Signals.sendToGroup(process.pid(), signal);
+        return host.signal(process, signal);
     }
 
     /** Kills the process and its group, and waits up to 5 s for the process to end. */

@@ -1,5 +1,7 @@
 package raft.harness.clients.program;
 
+import raft.harness.cluster.Timeline;
+
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -20,11 +22,13 @@ final class RepeatedErrors {
     private static final int SHOWN_MAX = 5;
 
     private final Consumer<String> remarks;
+    private final Timeline timeline;
     private final Map<String, Long> firstNanos = new HashMap<>();
     private final Set<String> shown = new HashSet<>();
 
-    RepeatedErrors(Consumer<String> remarks) {
+    RepeatedErrors(Consumer<String> remarks, Timeline timeline) {
         this.remarks = remarks;
+        this.timeline = timeline;
     }
 
     /**
@@ -33,7 +37,7 @@ final class RepeatedErrors {
      */
     synchronized void note(String request, String node, String error, boolean isRefusal) {
         String kind = request + " " + error.replaceAll("\\d+", "");
-        long now = System.nanoTime();
+        long now = timeline.nanoTime();
         long since = firstNanos.computeIfAbsent(kind, _ -> now);
         if (now - since >= (isRefusal ? REFUSAL_NANOS : ERROR_NANOS)
                 && shown.size() < SHOWN_MAX

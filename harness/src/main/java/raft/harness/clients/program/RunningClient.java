@@ -10,7 +10,6 @@ import tools.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /** The lab's side of one client that has been sent init. Any thread may end it. */
 final class RunningClient {
@@ -100,7 +99,8 @@ final class RunningClient {
     private JsonNode await(long millis, Runnable first) throws IOException {
         var inTime = new CompletableFuture<Boolean>();
         var _ =
-                inTime.completeOnTimeout(false, millis, TimeUnit.MILLISECONDS)
+                launcher.timeline()
+                        .orElse(inTime, false, millis)
                         .thenAccept(
                                 wasInTime -> {
                                     if (!wasInTime) {

@@ -2,12 +2,15 @@ package raft.harness.clients.program;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.Timeline;
+
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -20,6 +23,7 @@ final class SharedProcess {
     private static final String CLIENT = "client";
 
     private final ClientLine.Own whole;
+    private final Timeline timeline;
     private final Object writing = new Object();
     private volatile Message.@Nullable NotAMessageException broken;
 
@@ -28,8 +32,9 @@ final class SharedProcess {
     private long nextNumber;
     private boolean hasEnded;
 
-    SharedProcess(NodeProcess process) {
+    SharedProcess(NodeProcess process, Timeline timeline) {
         this.whole = new ClientLine.Own(process);
+        this.timeline = timeline;
     }
 
     /** Returns the line of one more client, or null if the process has ended. */
@@ -40,7 +45,7 @@ final class SharedProcess {
         Part part = new Part(nextNumber++);
         parts.put(part.number, part);
         if (part.number == 0) {
-            Thread.ofPlatform().name("shared-client").daemon(true).start(this::distribute);
+            timeline.startThread("shared-client", this::distribute);
         }
         return part;
     }
@@ -102,7 +107,7 @@ final class SharedProcess {
         public @Nullable Message next() throws IOException, Message.NotAMessageException {
             Optional<Message> next;
             try {
-                next = inbox.take();
+                next = Objects.requireNonNull(timeline.poll(inbox, Timeline.FOREVER));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new InterruptedIOException("interrupted");

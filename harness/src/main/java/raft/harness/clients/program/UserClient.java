@@ -36,6 +36,7 @@ public final class UserClient {
     private final Map<String, String> headers;
     private final CountedTerms terms = new CountedTerms();
     private List<String> launcher = List.of();
+    private ClientHost host = ClientHost.MACHINE;
 
     /** Not null if the node that takes the writes counts as the leader. */
     private volatile @Nullable ClientRouting writes;
@@ -81,10 +82,11 @@ public final class UserClient {
      * From now on, runs the clients and the question for the leader with this command, which enters
      * their network.
      */
-    public void runInside(List<String> command) {
+    public void runInside(List<String> command, ClientHost where) {
+        host = where;
         launcher = command;
         if (leader != null) {
-            leader.runInside(command);
+            leader.runInside(command, where);
         }
     }
 
@@ -121,7 +123,7 @@ public final class UserClient {
         private final ClientStatus asking;
 
         Clients(Map<String, InetSocketAddress> nodes, Consumer<Completion> sink) {
-            this.starter = new ClientLauncher(client.inside(launcher), nodes, secrets);
+            this.starter = new ClientLauncher(host, client.inside(launcher), nodes, secrets);
             this.programs =
                     new ClientPrograms(
                             starter, folder.resolve("clients"), functions, sink, remarks);

@@ -6,6 +6,7 @@ import raft.harness.cluster.LogLine;
 import raft.harness.cluster.LogWindow;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.SampledNode;
+import raft.harness.cluster.Timeline;
 import raft.harness.cluster.Transition;
 
 import tools.jackson.databind.JsonNode;
@@ -23,17 +24,20 @@ final class SampledStates {
     private static final int ENTRIES_MAX = 1_000;
     private final Map<String, Node> nodes = new TreeMap<>();
 
-    private static final class Node {
+    private final Timeline timeline;
+
+    private final class Node {
         final SampledNode state;
         @Nullable NodeStatus last;
-        long answeredNanos = System.nanoTime();
+        long answeredNanos = timeline.nanoTime();
 
         Node(String name) {
             this.state = new SampledNode(name);
         }
     }
 
-    SampledStates(Collection<String> names) {
+    SampledStates(Collection<String> names, Timeline timeline) {
+        this.timeline = timeline;
         names.forEach(name -> nodes.put(name, new Node(name)));
     }
 
@@ -58,7 +62,7 @@ final class SampledStates {
                 && askedNanos - node.answeredNanos >= 0
                 && !status.termIsCounted()) {
             node.last = status;
-            node.answeredNanos = System.nanoTime();
+            node.answeredNanos = timeline.nanoTime();
             node.state.see(
                     new SampledNode.Sample(
                             status.role(),
@@ -69,7 +73,7 @@ final class SampledStates {
                             status.commitIndex(),
                             log == null ? null : entries(log),
                             json.path("snapshotIndex").asLong(0)),
-                    System.currentTimeMillis());
+                    timeline.utcNanos() / 1_000_000);
         }
         return new NodeStatus(
                 status.node(),

@@ -7,6 +7,7 @@ import raft.harness.cluster.Inspection;
 import raft.harness.cluster.LogLine;
 import raft.harness.cluster.LogWindow;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.cluster.Timeline;
 import raft.harness.cluster.Transition;
 import raft.harness.system.SystemUnderTest;
 
@@ -39,6 +40,7 @@ public final class StatusProbe implements Inspection, AutoCloseable {
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
     private final SystemUnderTest system;
+    private final Timeline timeline;
     private final SortedMap<String, InetSocketAddress> addresses;
 
     /** Built beside the nodes' start, because that takes a third of a second. */
@@ -59,7 +61,7 @@ public final class StatusProbe implements Inspection, AutoCloseable {
             SystemUnderTest system,
             Map<String, InetSocketAddress> addresses,
             @Nullable Credentials credentials) {
-        this(system, addresses, credentials, null);
+        this(system, addresses, credentials, null, Timeline.REAL);
     }
 
     /**
@@ -72,11 +74,13 @@ public final class StatusProbe implements Inspection, AutoCloseable {
             SystemUnderTest system,
             Map<String, InetSocketAddress> addresses,
             @Nullable Credentials credentials,
-            @Nullable Function<String, CompletableFuture<Boolean>> accepts) {
+            @Nullable Function<String, CompletableFuture<Boolean>> accepts,
+            Timeline timeline) {
         this.system = system;
+        this.timeline = timeline;
         this.accepts = accepts;
         this.addresses = new TreeMap<>(addresses);
-        this.sampled = new SampledStates(addresses.keySet());
+        this.sampled = new SampledStates(addresses.keySet(), timeline);
         HttpClient.Builder builder =
                 HttpClient.newBuilder()
                         .version(HttpClient.Version.HTTP_1_1)
@@ -108,7 +112,7 @@ public final class StatusProbe implements Inspection, AutoCloseable {
         if (address == null) {
             throw new IllegalArgumentException("no such node: " + node);
         }
-        long askedNanos = System.nanoTime();
+        long askedNanos = timeline.nanoTime();
         CompletableFuture<NodeStatus> answer =
                 accepts == null
                         ? system.status(http.join(), node, address, timeoutMillis)
@@ -123,9 +127,8 @@ public final class StatusProbe implements Inspection, AutoCloseable {
                                                                 timeoutMillis)
                                                         : CompletableFuture.completedFuture(
                                                                 NodeStatus.unreachable(node)));
-        return answer
-                // The request's own timeout covers only the headers; the body may hang too.
-                .orTimeout(timeoutMillis, TimeUnit.MILLISECONDS)
+        // The request's own timeout covers only the headers; the body may hang too.
+        return timeline.orElse(answer, NodeStatus.unreachable(node), timeoutMillis)
                 .thenApply(
                         status ->
                                 system.reportsRaftState()
@@ -336,7 +339,11 @@ public final class StatusProbe implements Inspection, AutoCloseable {
 
     /** Asks one node and waits for the answer. */
     public NodeStatus askNow(String node, long timeoutMillis) {
-        return ask(node, timeoutMillis).join();
+        return timeline.join(ask(node, timeoutMillis));
+    }
+
+    public Timeline timeline() {
+        return timeline;
     }
 
     /** Whether a node answers and reports that its Raft log needs no repair. */

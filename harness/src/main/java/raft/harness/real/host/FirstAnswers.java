@@ -13,8 +13,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
@@ -80,18 +78,18 @@ final class FirstAnswers {
 
     private void watch(Future<@Nullable Void> answers, ClientSide programs, long millis)
             throws IOException, InterruptedException, ExecutionException {
-        long trueBegin = System.nanoTime();
+        long trueBegin = clock.timeline().nanoTime();
         long nodesBegin = clock.nanoTime();
         boolean hasTold = false;
         while (!endsSoon(answers)) {
             requireMajority();
             // Some stores stay silent until a step of their client has initiated them.
             if (!programs.isProbing() || !eavesdropper.hearsSilence()) {
-                trueBegin = System.nanoTime();
+                trueBegin = clock.timeline().nanoTime();
                 nodesBegin = clock.nanoTime();
                 continue;
             }
-            if (!hasTold && System.nanoTime() - trueBegin > NOTICE_NANOS) {
+            if (!hasTold && clock.timeline().nanoTime() - trueBegin > NOTICE_NANOS) {
                 hasTold = true;
                 progress.accept("no node has sent a message so far, so there are no elections yet");
             }
@@ -101,14 +99,13 @@ final class FirstAnswers {
         }
     }
 
-    private static boolean endsSoon(Future<@Nullable Void> answers)
+    private boolean endsSoon(Future<@Nullable Void> answers)
             throws InterruptedException, ExecutionException {
-        try {
-            answers.get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
-            return true;
-        } catch (TimeoutException e) {
-            return false;
+        boolean isDone = clock.timeline().await(answers, LOOK_MILLIS * 1_000_000);
+        if (isDone) {
+            answers.get();
         }
+        return isDone;
     }
 
     /** With a majority, the run begins, and reports the end of the others as a crash. */

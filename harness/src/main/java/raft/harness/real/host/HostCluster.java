@@ -14,6 +14,7 @@ import raft.harness.cluster.Invocation;
 import raft.harness.cluster.MessageView;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.SlowStep;
+import raft.harness.cluster.Timeline;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
@@ -76,6 +77,7 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
     }
 
     private final Hosts hosts;
+    private final Timeline timeline;
     private final @Nullable Forwarding forwarding;
     private final Settings settings;
     private final SystemUnderTest system;
@@ -114,7 +116,8 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
                                             CompletableFuture.supplyAsync(
                                                     () -> listens(hosts.named(node), forwarding),
                                                     hosts.workers());
-                        }));
+                        },
+                        settings.equipment.clock().timeline()));
     }
 
     private static boolean listens(NodeHost host, @Nullable Forwarding forwarding) {
@@ -139,6 +142,7 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
                 settings.equipment.clock());
         this.eavesdropper = settings.equipment.eavesdropper();
         this.hosts = hosts;
+        this.timeline = statuses.timeline();
         this.forwarding = forwarding;
         this.settings = settings;
         this.system = settings.system;
@@ -199,6 +203,7 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
                         .toList();
         try {
             for (Future<@Nullable Void> flush : flushes) {
+                timeline.await(flush, Timeline.FOREVER);
                 flush.get();
             }
         } catch (ExecutionException e) {
@@ -210,11 +215,11 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
     }
 
     private void awaitNodes(long timeoutMillis, Consumer<String> progress) throws IOException {
-        long warnAt = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LISTENERS_MILLIS);
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        long warnAt = timeline.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LISTENERS_MILLIS);
+        long deadline = timeline.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
         while (true) {
             List<String> silent =
-                    statuses.statuses(OBSERVE_MILLIS).join().stream()
+                    timeline.join(statuses.statuses(OBSERVE_MILLIS)).stream()
                             .filter(status -> !status.reachable())
                             .map(NodeStatus::node)
                             .toList();
@@ -227,7 +232,7 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
                             .filter(node -> !hosts.named(node).process().state().running())
                             .findFirst()
                             .orElse(null);
-            if (ended != null || System.nanoTime() - deadline > 0) {
+            if (ended != null || timeline.nanoTime() - deadline > 0) {
                 String node = ended != null ? ended : silent.getFirst();
                 String message =
                         ended != null
@@ -246,7 +251,7 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
             if (forwarding != null && !forwarding.problem().isEmpty()) {
                 throw new IOException(forwarding.problem());
             }
-            if (forwarding != null && System.nanoTime() - warnAt > 0) {
+            if (reachesLoopback() && timeline.nanoTime() - warnAt > 0) {
                 NodeHost host = hosts.named(silent.getFirst());
                 Set<OpenPort> ports = host.openPorts();
                 boolean elsewhere =
@@ -263,9 +268,9 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
                 warnAt =
                         elsewhere
                                 ? deadline
-                                : System.nanoTime()
+                                : timeline.nanoTime()
                                         + TimeUnit.MILLISECONDS.toNanos(LISTENERS_MILLIS);
-            } else if (System.nanoTime() - warnAt > 0) {
+            } else if (timeline.nanoTime() - warnAt > 0) {
                 NodeHost host = hosts.named(silent.getFirst());
                 boolean hidden = Listeners.of(host).hides(host.port());
                 if (hidden) {
@@ -278,11 +283,11 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
                 warnAt =
                         hidden
                                 ? deadline
-                                : System.nanoTime()
+                                : timeline.nanoTime()
                                         + TimeUnit.MILLISECONDS.toNanos(LISTENERS_MILLIS);
             }
             try {
-                Thread.sleep(50);
+                timeline.sleep(50);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new IOException("interrupted while the nodes started", e);
@@ -298,11 +303,11 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
                             clientSide(),
                             Math.max(
                                     0,
-                                    TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime())));
+                                    TimeUnit.NANOSECONDS.toMillis(deadline - timeline.nanoTime())));
         } catch (IOException e) {
             String first = names.getFirst();
             String hidden =
-                    names.size() == 1 || forwarding != null
+                    names.size() == 1 || reachesLoopback()
                             ? ""
                             : Listeners.of(hosts.named(first)).hidden(first);
             throw hidden.isEmpty() ? e : new IOException(e.getMessage() + hidden, e);
@@ -469,9 +474,14 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
         }
     }
 
+    /** Returns whether a node may listen on 127.0.0.1. */
+    private boolean reachesLoopback() {
+        return settings.presence == Presence.LISTENS;
+    }
+
     /** Says why a node does not answer, and what to do. */
     private String whySilent(NodeHost host) throws IOException {
-        if (forwarding == null) {
+        if (!reachesLoopback()) {
             return Listeners.of(host).whyNot(host.port());
         }
         List<String> ports =
@@ -481,7 +491,7 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
                         .sorted()
                         .map(String::valueOf)
                         .toList();
-        return !forwarding.problem().isEmpty()
+        return forwarding != null && !forwarding.problem().isEmpty()
                 ? forwarding.problem()
                 : ports.isEmpty()
                         ? "it listens on no port of IPv4 yet; give it more time with --startup"

@@ -2,6 +2,8 @@ package raft.harness.real.host;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.faults.FaultAction;
+
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +39,11 @@ public interface Hosts extends AutoCloseable {
 
     /** Returns why the lab cannot carry the nodes' packets although it should, or "". */
     default String whyNoRelay() {
+        return "";
+    }
+
+    /** Returns why these hosts cannot have a fault that others can have, or "". */
+    default String whyNot(FaultAction action) {
         return "";
     }
 

@@ -12,6 +12,7 @@ import raft.harness.clients.protocol.StatusProbe;
 import raft.harness.cluster.ClusterReport;
 import raft.harness.cluster.Exit;
 import raft.harness.cluster.NodeCrash;
+import raft.harness.cluster.Timeline;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.DamagedLogs;
 import raft.harness.faults.FaultAction;
@@ -38,12 +39,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -67,6 +64,7 @@ final class Injector implements AutoCloseable {
     private static final long REPAIR_MILLIS = 10_000;
 
     private final List<String> members;
+    private final Timeline timeline;
     private final Eavesdropper eavesdropper;
     private final Cuts cuts;
     private final Shaping shaping;
@@ -79,9 +77,9 @@ final class Injector implements AutoCloseable {
     private final boolean controlled;
     private final boolean smallVolumes;
     private final Supplier<Operator> operator;
-    private final Lane network = new Lane("faults-network");
+    private final Lane network;
 
-    private final Lane requests = new Lane("faults-requests");
+    private final Lane requests;
     private final SortedMap<String, Node> nodes = new TreeMap<>();
 
     /**
@@ -94,12 +92,10 @@ final class Injector implements AutoCloseable {
     private final List<NodeCrash> crashes = new CopyOnWriteArrayList<>();
     private final List<NodeCrash> failedRestarts = new CopyOnWriteArrayList<>();
 
-    /** Faults that switch on and off repeatedly, by fault ID. */
-    private final Map<Long, Alternation> alternations = new ConcurrentHashMap<>();
+    /** How often each fault that switches on and off has done so, by fault ID. */
+    private final Map<Long, AtomicLong> alternations = new ConcurrentHashMap<>();
 
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().name("faults-timer").daemon(true).factory());
+    private final Timeline.Timer timer;
 
     private record Node(
             NodeHost host,
@@ -117,8 +113,6 @@ final class Injector implements AutoCloseable {
 
     private record Danger(long fault, String node) {}
 
-    private record Alternation(ScheduledFuture<?> schedule, AtomicLong turns) {}
-
     /**
      * @param members the initial members; all other hosts are spare nodes
      * @throws IOException if a node's shell does not work
@@ -134,6 +128,10 @@ final class Injector implements AutoCloseable {
         List<NodeHost> hosts = all.all();
 
         this.members = List.copyOf(members);
+        this.timeline = statuses.timeline();
+        this.network = new Lane("faults-network", timeline);
+        this.requests = new Lane("faults-requests", timeline);
+        this.timer = timeline.newTimer("faults-timer");
         this.controlled = hosts.stream().allMatch(host -> host.instruments().hasLibrary());
         this.smallVolumes = hosts.stream().allMatch(host -> host.instruments().hasSmallVolume());
         AdminClient admin = new AdminClient(all.addresses(NodeHost::client), options.credentials());
@@ -172,8 +170,8 @@ final class Injector implements AutoCloseable {
                             new DamagedFiles(host, process, options.equipment().files()),
                             new Launched(host, statuses),
                             host.process().limits(),
-                            new Lane("faults-" + host.node()),
-                            new Lane("clocks-" + host.node())));
+                            new Lane("faults-" + host.node(), timeline),
+                            new Lane("clocks-" + host.node(), timeline)));
         }
         cuts.findSecondFamily();
     }
@@ -500,9 +498,9 @@ final class Injector implements AutoCloseable {
             return started;
         }
         String name = node.host.node();
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(REPAIR_MILLIS);
+        long deadline = timeline.nanoTime() + TimeUnit.MILLISECONDS.toNanos(REPAIR_MILLIS);
         boolean repaired = statuses.isRepaired(name, STATUS_MILLIS);
-        while (!repaired && System.nanoTime() < deadline) {
+        while (!repaired && timeline.nanoTime() < deadline) {
             repaired = statuses.isRepaired(name, STATUS_MILLIS);
         }
         List<String> evidence = new ArrayList<>(started.evidence());
@@ -524,7 +522,8 @@ final class Injector implements AutoCloseable {
      */
     private Set<List<String>> configurations() {
         Set<List<String>> known = new HashSet<>();
-        statuses.statuses(STATUS_MILLIS).join().forEach(status -> known.add(status.voters()));
+        timeline.join(statuses.statuses(STATUS_MILLIS))
+                .forEach(status -> known.add(status.voters()));
         known.remove(List.<String>of());
         return known.isEmpty() ? Set.of(members) : known;
     }
@@ -547,18 +546,19 @@ final class Injector implements AutoCloseable {
         @Override
         public FaultOutcome empty(long fault, String name) {
             Node n = node(name);
-            return n.lane.submit(() -> n.process.keepDown(fault, () -> n.files.wipe(true))).join();
+            return timeline.join(
+                    n.lane.submit(() -> n.process.keepDown(fault, () -> n.files.wipe(true))));
         }
 
         @Override
         public FaultOutcome start(long fault, String name) {
             Node n = node(name);
-            return n.lane.submit(
+            return timeline.join(
+                    n.lane.submit(
                             () ->
                                     n.process.isKeptDownBy(fault)
                                             ? n.process.restart(fault)
-                                            : n.process.startIfEnded("is a member"))
-                    .join();
+                                            : n.process.startIfEnded("is a member")));
         }
     }
 
@@ -686,45 +686,48 @@ final class Injector implements AutoCloseable {
 
     /** Toggles an active fault between on and off every half period. */
     private void alternate(long id, long periodMillis, Lane lane, Consumer<Boolean> change) {
-        AtomicLong turns = new AtomicLong();
-        long half = Math.max(1, periodMillis / 2);
-        BooleanSupplier turn =
+        alternations.put(id, new AtomicLong());
+        turnLater(id, Math.max(1, periodMillis / 2) * 1_000_000, lane, change);
+    }
+
+    private void turnLater(long id, long nanos, Lane lane, Consumer<Boolean> change) {
+        Supplier<Boolean> turn =
                 () -> {
                     // Ignore a change that was queued before the fault was healed.
-                    if (alternations.containsKey(id)) {
+                    AtomicLong turns = alternations.get(id);
+                    if (turns != null) {
                         change.accept(turns.incrementAndGet() % 2 == 0);
+                        turnLater(id, nanos, lane, change);
                     }
                     return true;
                 };
-        ScheduledFuture<?> schedule =
-                timer.scheduleWithFixedDelay(
-                        () -> lane.submit(turn::getAsBoolean).join(),
-                        half,
-                        half,
-                        TimeUnit.MILLISECONDS);
-        alternations.put(id, new Alternation(schedule, turns));
+        timer.after(
+                nanos,
+                () -> {
+                    var _ = lane.submit(turn);
+                });
     }
 
     private CompletableFuture<FaultOutcome> stopAlternating(
             long id, Supplier<CompletableFuture<FaultOutcome>> heal, String what) {
         // Remove the alternation first. Otherwise the timer could switch the healed fault on again.
-        Alternation alternation = alternations.remove(id);
+        AtomicLong turns = alternations.remove(id);
         CompletableFuture<FaultOutcome> healed = heal.get();
-        if (alternation == null) {
+        if (turns == null) {
             return healed;
         }
-        alternation.schedule.cancel(false);
+
         return healed.thenApply(
                 outcome -> {
                     List<String> evidence = new ArrayList<>(outcome.evidence());
-                    evidence.add(what + " " + alternation.turns + " times");
+                    evidence.add(what + " " + turns + " times");
                     return new FaultOutcome(outcome.status(), evidence);
                 });
     }
 
     /** Heals all faults and starts all nodes that are not running. Idempotent. */
     public void healAll() {
-        alternations.values().forEach(alternation -> alternation.schedule.cancel(false));
+
         alternations.clear();
         List<CompletableFuture<?>> parts = new ArrayList<>();
         parts.add(
@@ -743,14 +746,14 @@ final class Injector implements AutoCloseable {
         for (Node node : nodes.values()) {
             parts.add(node.lane.submit(() -> recover(node)));
         }
-        CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new)).join();
+        timeline.join(CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new)));
         var _ =
-                requests.submit(
+                timeline.join(
+                        requests.submit(
                                 () -> {
                                     operations.restoreAll();
                                     return NOTHING_LEFT;
-                                })
-                        .join();
+                                }));
     }
 
     private FaultOutcome recover(Node node) {
@@ -783,7 +786,7 @@ final class Injector implements AutoCloseable {
 
     @Override
     public void close() {
-        timer.shutdownNow();
+        timer.close();
         network.close();
 
         requests.close();

@@ -1,8 +1,9 @@
 package raft.harness.real.host;
 
+import raft.harness.cluster.Timeline;
+
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -13,12 +14,8 @@ import java.util.function.Supplier;
 final class Lane implements AutoCloseable {
     private final ExecutorService thread;
 
-    Lane(String name) {
-        this.thread =
-                Executors.newSingleThreadExecutor(
-                        // Use a platform thread: the Docker client's socket calls would pin a
-                        // virtual thread.
-                        Thread.ofPlatform().name(name).daemon(true).factory());
+    Lane(String name, Timeline timeline) {
+        this.thread = timeline.newSingleThread(name);
     }
 
     <T> CompletableFuture<T> submit(Supplier<T> work) {

@@ -9,13 +9,12 @@ import raft.harness.real.launcher.Adjustment;
 import raft.harness.real.launcher.Launcher;
 
 import java.io.IOException;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Injects the faults of clocks and syncs into one node, through its {@link Launcher}. Thread-safe.
  */
 final class Launched {
-    private static final long PAUSE_NANOS = 25_000_000;
+    private static final long PAUSE_MILLIS = 25;
 
     private static final int LOOKS_PER_STATUS = 10;
     private static final long STATUS_MILLIS = 200;
@@ -50,7 +49,7 @@ final class Launched {
                 if (looks % LOOKS_PER_STATUS == 0) {
                     var _ = statuses.askNow(host.node(), STATUS_MILLIS);
                 }
-                LockSupport.parkNanos(PAUSE_NANOS);
+                statuses.timeline().pause(PAUSE_MILLIS);
                 FaultOutcome outcome = change.look(host.process().state().running());
                 if (outcome != null) {
                     return outcome;

@@ -39,4 +39,13 @@ public interface NodeHost {
     NodeControl process();
 
     Instruments instruments();
+
+    /**
+     * Whether the client port refuses connections. It is checked inside the host, because a port
+     * forwarder outside may accept connections for a dead node.
+     */
+    default boolean portRefuses() throws IOException {
+        String connect = "(exec 3<>/dev/tcp/" + address() + "/" + port() + ") 2>/dev/null";
+        return !shell().run(connect, 10_000).ok();
+    }
 }

@@ -3,6 +3,7 @@ package raft.harness.real.host;
 import raft.harness.clients.protocol.StatusProbe;
 import raft.harness.cluster.Exit;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.cluster.Timeline;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultOutcome.Status;
 import raft.harness.faults.Findings;
@@ -46,6 +47,7 @@ final class NodeProcess {
     private static final long WATCH_MILLIS = 2_000;
 
     private final NodeControl control;
+    private final Timeline timeline;
     private final NodeHost host;
     private final Eavesdropper eavesdropper;
 
@@ -109,6 +111,7 @@ final class NodeProcess {
             BooleanSupplier isEndangered,
             Consumer<String> restarts) {
         this.restarts = restarts;
+        this.timeline = statuses.timeline();
         this.isEndangered = isEndangered;
         this.control = host.process();
         this.host = host;
@@ -221,8 +224,8 @@ final class NodeProcess {
         }
         start();
         boolean ended = false;
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-        while (System.nanoTime() - deadline < 0 && !ended) {
+        long deadline = timeline.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        while (timeline.nanoTime() - deadline < 0 && !ended) {
             if (statuses.askNow(host.node(), 500).reachable()) {
                 return "started and answers";
             }
@@ -321,10 +324,7 @@ final class NodeProcess {
                             List.of(
                                     killed,
                                     lost
-                                            ? found(
-                                                    Status.INSTALLED,
-                                                    "has lost a file that was written without a"
-                                                            + " sync just before")
+                                            ? found(Status.INSTALLED, power.evidence())
                                             : found(
                                                     Status.INDETERMINATE,
                                                     "still has a file that was not synced")));
@@ -484,17 +484,17 @@ final class NodeProcess {
         killedBy.add(fault);
         harmed = true;
         accounted = true;
-        long sinceNanos = System.nanoTime();
+        long sinceNanos = timeline.nanoTime();
         control.stop(shutdownSeconds);
         boolean isLate =
-                System.nanoTime() - sinceNanos >= TimeUnit.SECONDS.toNanos(shutdownSeconds);
+                timeline.nanoTime() - sinceNanos >= TimeUnit.SECONDS.toNanos(shutdownSeconds);
         State after = state();
         Long exitCode = after.exitCode();
         boolean isForced = isLate && exitCode != null && exitCode == KILLED_EXIT_CODE;
         if (isForced) {
             forcedEndCount.incrementAndGet();
         }
-        boolean silent = portRefuses();
+        boolean silent = host.portRefuses();
         return found(
                 !after.running() && silent ? Status.INSTALLED : Status.INDETERMINATE,
                 "(process "
@@ -515,7 +515,7 @@ final class NodeProcess {
                 !state.running()
                         && exitCode != null
                         && (exitCode == KILLED_EXIT_CODE || !bySigkill);
-        boolean silent = portRefuses();
+        boolean silent = host.portRefuses();
         return found(
                 exited && silent ? Status.INSTALLED : Status.INDETERMINATE,
                 how
@@ -525,16 +525,6 @@ final class NodeProcess {
                         + exitCode
                         + ", its client port "
                         + (silent ? "refuses connections" : "still accepts connections"));
-    }
-
-    /**
-     * Whether the client port refuses connections. It is checked inside the host, because a port
-     * forwarder outside may accept connections for a dead node.
-     */
-    private boolean portRefuses() throws IOException {
-        String connect =
-                "(exec 3<>/dev/tcp/" + host.address() + "/" + host.port() + ") 2>/dev/null";
-        return !host.shell().run(connect, KILL_MILLIS).ok();
     }
 
     private FaultOutcome restartNow(long fault) throws IOException {
@@ -583,7 +573,12 @@ final class NodeProcess {
         }
     }
 
-    private synchronized void start() {
+    private void start() {
+        eavesdropper.beforeStart(host.node());
+        startProcess();
+    }
+
+    private synchronized void startProcess() {
         noteExit();
         if (isSpoiled) {
             provoke();
@@ -592,7 +587,7 @@ final class NodeProcess {
             provokedFrom = -1;
         }
         logBytesAtStart = control.outputBytes(false);
-        eavesdropper.beforeStart(host.node());
+
         control.start();
         restarts.accept(host.node());
         accounted = false;
@@ -617,10 +612,10 @@ final class NodeProcess {
     }
 
     private boolean listensSilently() throws IOException {
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(startupMillis);
+        long deadline = timeline.nanoTime() + TimeUnit.MILLISECONDS.toNanos(startupMillis);
         BooleanSupplier answers = () -> statuses.askNow(host.node(), QUORUM_MILLIS).reachable();
-        while (isRunning() && System.nanoTime() - deadline < 0) {
-            boolean listens = !portRefuses();
+        while (isRunning() && timeline.nanoTime() - deadline < 0) {
+            boolean listens = !host.portRefuses();
             if (waitFor(answers, listens ? QUORUM_MILLIS : 4 * POLL_MILLIS)) {
                 return false;
             }
@@ -710,15 +705,14 @@ final class NodeProcess {
         return control.state();
     }
 
-    private static boolean waitFor(BooleanSupplier condition, long timeoutMillis)
-            throws IOException {
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+    private boolean waitFor(BooleanSupplier condition, long timeoutMillis) throws IOException {
+        long deadline = timeline.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
         while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0) {
+            if (timeline.nanoTime() - deadline > 0) {
                 return false;
             }
             try {
-                Thread.sleep(POLL_MILLIS);
+                timeline.sleep(POLL_MILLIS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new IOException("interrupted", e);

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A cluster of real nodes, of this or another process. It observes the nodes and queues all results
@@ -76,8 +75,8 @@ public abstract class ObservedCluster implements Cluster, Inspection {
 
     @Override
     public @Nullable Completion poll(long deadlineNanos) throws InterruptedException {
-        return completions.poll(
-                clock.trueNanos(Math.max(0, deadlineNanos - nowNanos())), TimeUnit.NANOSECONDS);
+        return clock.timeline()
+                .poll(completions, clock.trueNanos(Math.max(0, deadlineNanos - nowNanos())));
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 
 /** Says why a fault cannot be injected into a cluster. */
 final class Obstacles {
+    private final Hosts all;
     private final List<NodeHost> hosts;
     private final SystemUnderTest system;
     private final Supplier<Operator> operator;
@@ -28,6 +29,7 @@ final class Obstacles {
             Eavesdropper eavesdropper)
             throws IOException {
         this.eavesdropper = eavesdropper;
+        this.all = all;
         this.hosts = all.all();
         this.system = system;
         this.operator = operator;
@@ -46,6 +48,9 @@ final class Obstacles {
         String senseless = system.cannot().get(familyOf(action));
         if (senseless != null) {
             return senseless;
+        }
+        if (!all.whyNot(action).isEmpty()) {
+            return all.whyNot(action);
         }
         if (eavesdropper.carrier() != null && Carrier.applies(action)) {
             return "";

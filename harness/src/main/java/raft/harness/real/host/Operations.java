@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.clients.protocol.ImpossibleRequestException;
 import raft.harness.clients.protocol.StatusProbe;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.cluster.Timeline;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultOutcome.Status;
@@ -22,7 +23,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -72,6 +72,7 @@ final class Operations {
     private final Supplier<Operator> operator;
     private final StatusProbe statuses;
     private final Returns returns;
+    private final Timeline timeline;
     private final List<String> founders;
 
     /** The removed nodes, by fault. */
@@ -107,6 +108,7 @@ final class Operations {
         this.operator = operator;
         this.statuses = statuses;
         this.returns = returns;
+        this.timeline = statuses.timeline();
     }
 
     FaultOutcome transfer(String to) {
@@ -431,14 +433,14 @@ final class Operations {
      *     stores pass requests on to their leader
      */
     private boolean repeat(String except, Attempt attempt, boolean mayLead) {
-        long deadline = System.nanoTime() + EFFECT_NANOS;
+        long deadline = timeline.nanoTime() + EFFECT_NANOS;
         problem = "";
         failure = Status.INDETERMINATE;
         int attemptCount = 0;
-        while (System.nanoTime() - deadline < 0 && !Thread.currentThread().isInterrupted()) {
+        while (timeline.nanoTime() - deadline < 0 && !Thread.currentThread().isInterrupted()) {
             boolean isItsTurn = mayLead && attemptCount++ % 2 == 1;
             List<NodeStatus> up =
-                    statuses.statuses(STATUS_MILLIS).join().stream()
+                    timeline.join(statuses.statuses(STATUS_MILLIS)).stream()
                             .filter(NodeStatus::reachable)
                             .filter(
                                     status ->
@@ -462,7 +464,7 @@ final class Operations {
             } catch (IOException e) {
                 problem = "; the last error: " + e.getMessage();
             }
-            LockSupport.parkNanos(PAUSE_NANOS);
+            timeline.pause(PAUSE_NANOS / 1_000_000);
         }
         return false;
     }

@@ -21,4 +21,9 @@ public interface PowerSwitch {
      * before the cut is lost.
      */
     boolean restore() throws IOException;
+
+    /** Says what the last {@link #restore} has shown, after the name of the node. */
+    default String evidence() {
+        return "has lost a file that was written without a sync just before";
+    }
 }

@@ -25,7 +25,7 @@ public final class Adjustment {
     private final String node;
     private final FaultAction action;
     private final boolean needsEffect;
-    private final long deadline = System.nanoTime() + PATIENCE_NANOS;
+    private final long deadline;
     private final long failedBefore;
     private long asked;
     private Launcher.@Nullable Seen first;
@@ -34,6 +34,7 @@ public final class Adjustment {
             Launcher launcher, String node, long fault, FaultAction action, boolean injects)
             throws IOException {
         this.launcher = launcher;
+        this.deadline = launcher.nanoTime() + PATIENCE_NANOS;
         this.node = node;
         this.action = action;
         this.needsEffect = injects && !(action instanceof FaultAction.ClockReset);
@@ -54,7 +55,7 @@ public final class Adjustment {
      */
     public @Nullable FaultOutcome look(boolean isRunning) throws IOException {
         Launcher.Seen seen = launcher.seen();
-        boolean late = System.nanoTime() - deadline > 0;
+        boolean late = launcher.nanoTime() - deadline > 0;
         boolean fails =
                 needsEffect
                         && (action instanceof FaultAction.DiskErrors

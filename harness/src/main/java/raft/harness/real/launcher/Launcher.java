@@ -3,6 +3,7 @@ package raft.harness.real.launcher;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.ScaledClock;
+import raft.harness.cluster.Timeline;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.Needs;
 
@@ -30,6 +31,11 @@ public final class Launcher {
 
         /** Returns "" if the file is missing. */
         String read(String name) throws IOException;
+
+        /** Returns the time in which the answers come. */
+        default Timeline timeline() {
+            return Timeline.REAL;
+        }
     }
 
     /**
@@ -65,6 +71,10 @@ public final class Launcher {
     public Launcher(Folder folder, Needs needs) {
         this.folder = folder;
         this.needs = needs;
+    }
+
+    long nanoTime() {
+        return folder.timeline().nanoTime();
     }
 
     /** Returns a folder of this machine. */

@@ -52,9 +52,6 @@ public final class LocalCluster extends HostCluster {
 
     @Override
     public ClusterReport report() {
-        return super.report()
-                .plus(
-                        hosts.hindrances().flatMap(node -> node.fatal(exits())),
-                        hosts.hindrances().flatMap(node -> node.warning(exits())));
+        return hosts.withHindrances(super.report(), exits());
     }
 }

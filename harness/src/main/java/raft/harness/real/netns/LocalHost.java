@@ -3,6 +3,7 @@ package raft.harness.real.netns;
 import raft.harness.cluster.ScaledClock;
 import raft.harness.faults.Needs;
 import raft.harness.real.host.Instruments;
+import raft.harness.real.host.NodeControl;
 import raft.harness.real.host.NodeHost;
 import raft.harness.real.host.OpenPort;
 import raft.harness.real.host.Shell;
@@ -23,7 +24,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** The namespaces of one node. Its files are in memory, and end with the run. */
-final class LocalHost implements NodeHost {
+public final class LocalHost implements NodeHost {
 
     private static final long COMMAND_MILLIS = 20_000;
 
@@ -108,14 +109,18 @@ final class LocalHost implements NodeHost {
                         disk.power());
         this.process =
                 new LocalProcess(
-                        node,
+                        NodeCommand.of(
+                                node,
+                                launches
+                                        ? Launcher.words(
+                                                LocalDisk.TOOLS + "/launcher",
+                                                control,
+                                                needs,
+                                                clock)
+                                        : List.of(),
+                                layout,
+                                log),
                         Namespaces.enter(shell.pid()),
-                        launches
-                                ? Launcher.words(
-                                        LocalDisk.TOOLS + "/launcher", control, needs, clock)
-                                : List.of(),
-                        layout,
-                        log,
                         clock);
     }
 
@@ -160,8 +165,17 @@ final class LocalHost implements NodeHost {
     }
 
     @Override
-    public LocalProcess process() {
+    public NodeControl process() {
         return process;
+    }
+
+    public NodeCommand command() {
+        return process.command();
+    }
+
+    /** Returns the ID of a process in its namespaces. */
+    public long namespaces() {
+        return shell.pid();
     }
 
     @Override

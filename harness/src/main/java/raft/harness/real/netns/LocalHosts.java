@@ -1,7 +1,11 @@
 package raft.harness.real.netns;
 
+import com.google.common.collect.Iterables;
+
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.ClusterReport;
+import raft.harness.cluster.Exit;
 import raft.harness.cluster.ScaledClock;
 import raft.harness.faults.Needs;
 import raft.harness.real.host.Eavesdropper;
@@ -50,6 +54,8 @@ public final class LocalHosts implements Hosts {
     private final ExecutorService workers =
             Executors.newCachedThreadPool(
                     Thread.ofPlatform().name("namespaces-", 0).daemon(true).factory());
+    private final List<LocalNode> guests = new ArrayList<>();
+    private final List<LocalHost> guestHosts = new ArrayList<>();
     private String whyNoTools = "";
 
     /** The program that carries the packets, or null if the bridge does. */
@@ -81,6 +87,42 @@ public final class LocalHosts implements Hosts {
                         Namespaces.enterNetwork(outer.pid()).stream(),
                         layout.user().forClients().stream())
                 .toList();
+    }
+
+    /** Lets {@link #create} add a host for the clients, with layers like a node's. */
+    public void addClientHost() {
+        guests.add(new LocalNode("clients", SUBNET + 2, 0, "", Map.of(), Map.of()));
+    }
+
+    public LocalHost clientHost() {
+        return guestHosts.getFirst();
+    }
+
+    public List<LocalHost> nodeHosts() {
+        return List.copyOf(all);
+    }
+
+    /** Returns the words that make a program root for all these namespaces. */
+    public List<String> asRoot() {
+        return Namespaces.enterUser(outer.pid());
+    }
+
+    /** Returns the words that make a program of {@link #asRoot} the user again. */
+    public List<String> asUser() {
+        return layout.user().forClients();
+    }
+
+    /** Adds the limits of the lab that nodes have met. */
+    public ClusterReport withHindrances(ClusterReport report, List<Exit> exits) {
+        return report.plus(
+                hindrances().flatMap(node -> node.fatal(exits)),
+                hindrances().flatMap(node -> node.warning(exits)));
+    }
+
+    private Path log(LocalNode node) {
+        return (nodes.contains(node) ? runFolder.resolve("nodes") : runFolder)
+                .resolve(node.name())
+                .resolve("node.log");
     }
 
     static String settings() {
@@ -146,7 +188,7 @@ public final class LocalHosts implements Hosts {
                         "link add bridge0 type bridge\naddress add "
                                 + SUBNET
                                 + "1/24 dev bridge0\nlink set bridge0 up\n");
-        for (LocalNode node : nodes) {
+        for (LocalNode node : Iterables.concat(nodes, guests)) {
             String link = link(starting.size());
             starting.add(
                     workers.submit(
@@ -161,15 +203,12 @@ public final class LocalHosts implements Hosts {
                                             tools,
                                             needs,
                                             clock,
-                                            runFolder
-                                                    .resolve("nodes")
-                                                    .resolve(node.name())
-                                                    .resolve("node.log"))));
+                                            log(node))));
             links.append("link set ").append(link).append(" master bridge0 up\n");
         }
         try {
             for (Future<LocalHost> host : starting) {
-                all.add(host.get());
+                (all.size() < nodes.size() ? all : guestHosts).add(host.get());
             }
             outer.check(
                     "mount -n -t tmpfs none /dev/shm; export TMPDIR=/dev/shm"
@@ -210,7 +249,7 @@ public final class LocalHosts implements Hosts {
         }
     }
 
-    Stream<Hindrances> hindrances() {
+    private Stream<Hindrances> hindrances() {
         return all.stream().map(LocalHost::hindrances);
     }
 

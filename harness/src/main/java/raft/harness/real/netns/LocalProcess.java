@@ -29,30 +29,14 @@ import java.util.stream.Stream;
  * away.
  */
 final class LocalProcess implements NodeControl {
-    /** Between the lab and the node's own processes are nsenter, unshare and {@link #FIRST}. */
-    private static final int DEPTH = 2;
 
     private static final long KILLED = 137;
     private static final long END_MILLIS = 10_000;
 
-    /**
-     * The first process of the namespace. It outlives a command that leaves its server in the
-     * background, or that was asked to stop.
-     */
-    private static final String FIRST =
-"""
-cd "$1" || exit; shift
-exec 3>&2 2>/dev/null
-"$@" 2>&3 3>&-; status=$?
-case $status in 0 | 143) while kill -0 -1; do sleep 0.05; done ;; esac
-exit $status\
-""";
-
-    private final LocalNode node;
-    private final List<String> command = new ArrayList<>();
+    private final NodeCommand command;
+    private final List<String> entry;
     private final Path log;
     private final ScaledClock clock;
-    private final NodeUser user;
 
     // Guarded by this.
     private @Nullable Process process;
@@ -62,57 +46,28 @@ exit $status\
 
     /**
      * @param entry the command that enters the node's namespaces
-     * @param launcher the words to put before the node's command
      */
-    LocalProcess(
-            LocalNode node,
-            List<String> entry,
-            List<String> launcher,
-            Layout layout,
-            Path log,
-            ScaledClock clock)
-            throws IOException {
-        this.node = node;
+    LocalProcess(NodeCommand command, List<String> entry, ScaledClock clock) throws IOException {
+        this.command = command;
+        this.entry = entry;
         this.clock = clock;
-        this.log = log;
-        this.user = layout.user();
+        this.log = command.log();
         Files.createDirectories(log.getParent());
-        command.addAll(entry);
-        command.addAll(
-                List.of(
-                        "unshare",
-                        "--pid",
-                        "--fork",
-                        "--kill-child",
-                        "--mount-proc",
-                        "bash",
-                        "--norc",
-                        "-c",
-                        FIRST,
-                        node.name(),
-                        layout.work().toString()));
-        command.addAll(user.forNodes());
-        command.addAll(launcher);
-        command.addAll(List.of("bash", "--norc", "-c", node.command()));
+    }
+
+    NodeCommand command() {
+        return command;
+    }
+
+    private List<String> entering(List<String> words) {
+        return OperatingSystem.current()
+                .inOwnSession(Stream.concat(entry.stream(), words.stream()).toList());
     }
 
     @Override
     public synchronized void start() {
-        ProcessBuilder builder =
-                new ProcessBuilder(OperatingSystem.current().inOwnSession(command))
-                        .redirectErrorStream(true)
-                        .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-        // Otherwise a kill loses the last lines of a Python program.
-        builder.environment().putIfAbsent("PYTHONUNBUFFERED", "1");
-        builder.environment().putAll(user.variables());
-        builder.environment().putAll(node.environment());
-        builder.environment()
-                .merge(
-                        "PYTHONPATH",
-                        LocalDisk.TOOLS + "/python",
-                        (own, hook) -> own.isEmpty() ? hook : hook + ":" + own);
         try {
-            process = builder.start();
+            process = command.builder(this::entering).start();
             OutputTimes.follow(log, clock::utcNanos, process::isAlive);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -144,7 +99,7 @@ exit $status\
         List<ProcessHandle> own = new ArrayList<>();
         for (int depth = 1; !level.isEmpty(); depth++) {
             level = level.stream().flatMap(LocalProcess::children).toList();
-            if (depth > DEPTH) {
+            if (depth > NodeCommand.DEPTH) {
                 level.stream().filter(one -> !isTracer(one)).forEach(own::add);
             }
         }

@@ -53,6 +53,11 @@ public final class Namespaces {
                 "--preserve-credentials");
     }
 
+    static List<String> enterUser(long pid) {
+        return List.of(
+                "nsenter", "--target", Long.toString(pid), "--user", "--preserve-credentials");
+    }
+
     /** Returns the command that enters only the network of a process. */
     static List<String> enterNetwork(long pid) {
         return List.of(

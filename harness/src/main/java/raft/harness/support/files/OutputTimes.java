@@ -103,7 +103,11 @@ public final class OutputTimes implements Closeable {
 
     /** Stamps what was printed since the last look. Returns whether there was anything. */
     public boolean look(long utcNanos) {
-        long size = log.length();
+        return note(log.length(), utcNanos);
+    }
+
+    /** Like {@link #look}, for a size that the log had at that time. */
+    public boolean note(long size, long utcNanos) {
         if (size <= bytes) {
             return false;
         }

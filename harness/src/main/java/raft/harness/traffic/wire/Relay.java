@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.ScaledClock;
+import raft.harness.cluster.Timeline;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.Cue;
 import raft.harness.faults.FaultOutcome;
@@ -21,10 +22,9 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SplittableRandom;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -46,11 +46,12 @@ final class Relay implements Source, Carrier {
     private final Transcript transcript;
     private final RaftMessages messages;
     private final ScaledClock clock;
-    private final Transit transit = new Transit(new SplittableRandom());
-    private final LagMeter lag = new LagMeter(System.nanoTime());
+    private final Timeline timeline;
+    private final Transit transit;
+    private final LagMeter lag;
     private final Deque<byte[]> unread = new ArrayDeque<>();
     private final Deque<Runnable> atMarks = new ArrayDeque<>();
-    private final Thread timer = Thread.ofPlatform().daemon().name("relay").unstarted(this::time);
+    private final BlockingQueue<Boolean> wakeUps = new ArrayBlockingQueue<>(1);
 
     private volatile Set<Cue> awaited = Set.of();
     private volatile @Nullable Consumer<Completion> listener;
@@ -82,12 +83,15 @@ final class Relay implements Source, Carrier {
         this.transcript = transcript;
         this.messages = messages;
         this.clock = clock;
+        this.timeline = clock.timeline();
+        this.transit = new Transit(timeline.newRandom());
+        this.lag = new LagMeter(timeline.nanoTime());
     }
 
     void start() {
-        timer.start();
-        clock.follow(_ -> LockSupport.unpark(timer));
-        Thread.ofPlatform().daemon().name("wire").start(this::read);
+        timeline.startThread("relay", this::time);
+        clock.follow(_ -> wakeUps.offer(true));
+        timeline.startThread("wire", this::read);
     }
 
     // ---- Packets ----
@@ -98,8 +102,8 @@ final class Relay implements Source, Carrier {
                 byte[] frame = pipes.read();
                 synchronized (messages) {
                     unread.add(frame);
-                    if (!isClosed && frame.length > 0 && lag.beginsProbe(System.nanoTime())) {
-                        atMarks.add(() -> lag.probeReturned(System.nanoTime()));
+                    if (!isClosed && frame.length > 0 && lag.beginsProbe(timeline.nanoTime())) {
+                        atMarks.add(() -> lag.probeReturned(timeline.nanoTime()));
                         pipes.write(RelayPipes.MARK);
                     }
                     advance();
@@ -122,7 +126,11 @@ final class Relay implements Source, Carrier {
                 leftNanos =
                         wakeNanos == Long.MAX_VALUE ? Long.MAX_VALUE : wakeNanos - clock.nanoTime();
             }
-            LockSupport.parkNanos(clock.trueNanos(leftNanos));
+            try {
+                var _ = timeline.poll(wakeUps, clock.trueNanos(leftNanos));
+            } catch (InterruptedException e) {
+                return;
+            }
         }
     }
 
@@ -144,7 +152,7 @@ final class Relay implements Source, Carrier {
         long before = wakeNanos;
         wakeNanos = isStill ? stillUntilNanos : transit.deliverDue(clock.nanoTime());
         if (wakeNanos < before) {
-            LockSupport.unpark(timer);
+            wakeUps.offer(true);
         }
         pipes.flush();
     }
@@ -189,7 +197,7 @@ final class Relay implements Source, Carrier {
     }
 
     boolean isBehind() {
-        return lag.isBehind(System.nanoTime());
+        return lag.isBehind(timeline.nanoTime());
     }
 
     long dataPacketCount() {
@@ -304,7 +312,7 @@ final class Relay implements Source, Carrier {
             pipes.write(RelayPipes.MARK);
             pipes.flush();
         }
-        if (!done.completeOnTimeout(false, MARK_SECONDS, TimeUnit.SECONDS).join()) {
+        if (!timeline.join(timeline.orElse(done, false, MARK_SECONDS * 1_000))) {
             giveUp("the capture fell behind by " + MARK_SECONDS + " s");
         }
     }
@@ -330,6 +338,6 @@ final class Relay implements Source, Carrier {
             atMarks.clear();
             pipes.close();
         }
-        LockSupport.unpark(timer);
+        wakeUps.offer(true);
     }
 }

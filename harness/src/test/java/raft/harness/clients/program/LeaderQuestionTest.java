@@ -172,7 +172,7 @@ final class LeaderQuestionTest {
         try {
             for (String pattern : List.of("^\\{\"leader\": true", "\"leader\": false")) {
                 var question = question("http://{address}/self " + pattern);
-                question.runInside(isInside ? List.of("env") : List.of());
+                question.runInside(isInside ? List.of("env") : List.of(), ClientHost.MACHINE);
                 assertThat(question.ask(http, "db1", server.getAddress(), 60_000).join().role())
                         .isEqualTo(pattern.endsWith("true") ? "leader" : "follower");
             }

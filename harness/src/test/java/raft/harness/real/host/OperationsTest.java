@@ -11,6 +11,7 @@ import raft.harness.clients.program.Program;
 import raft.harness.clients.program.UserClient;
 import raft.harness.clients.protocol.StatusProbe;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.cluster.Timeline;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultAction.AdminRequest.Change;
 import raft.harness.faults.FaultOutcome;
@@ -114,7 +115,7 @@ final class OperationsTest {
     }
 
     private void retry() {
-        try (var lane = new Lane("requests")) {
+        try (var lane = new Lane("requests", Timeline.REAL)) {
             operations.retryOn(lane);
             lane.submit(() -> true).join();
         }

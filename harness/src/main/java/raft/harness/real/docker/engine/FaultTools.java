@@ -1,5 +1,7 @@
 package raft.harness.real.docker.engine;
 
+import com.google.common.collect.Iterables;
+
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.real.host.Shell;
@@ -34,6 +36,12 @@ public final class FaultTools {
     public static synchronized Tool<Path> find(Consumer<String> progress) {
         found = found == null ? look(progress) : found;
         return found;
+    }
+
+    /** Returns whether the scheduler exists for this kind of machine. */
+    public static boolean hasScheduler() {
+        return System.getProperty("os.name").equals("Linux")
+                && System.getProperty("os.arch").equals("amd64");
     }
 
     private static Tool<Path> look(Consumer<String> progress) {
@@ -107,7 +115,8 @@ public final class FaultTools {
                             engine,
                             Images.tools(engine, progress),
                             Owner.here("tools-" + ProcessHandle.current().pid()).labels());
-            for (String program : PROGRAMS) {
+            for (String program :
+                    Iterables.concat(PROGRAMS, hasScheduler() ? List.of("scheduler") : List.of())) {
                 Shell.Answer encoded =
                         errands.run(List.of("base64", "/opt/faults/lib/" + program), Map.of());
                 if (!encoded.ok()) {

@@ -1,0 +1,45 @@
+package raft.harness.clients.program;
+
+import raft.harness.cluster.Timeline;
+import raft.harness.support.os.Signal;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** Where the processes of client programs run: on this machine, or under the scheduler. */
+public interface ClientHost {
+    ClientHost MACHINE =
+            new ClientHost() {
+                @Override
+                public Timeline timeline() {
+                    return Timeline.REAL;
+                }
+
+                @Override
+                public Process start(ProcessBuilder command, String node, Path folder)
+                        throws IOException {
+                    return ProcessGuard.LAB.start(command, node, folder);
+                }
+
+                @Override
+                public Process startBriefly(ProcessBuilder command) throws IOException {
+                    return command.start();
+                }
+
+                @Override
+                public boolean signal(Process process, Signal signal) {
+                    return Signals.sendToGroup(process.pid(), signal);
+                }
+            };
+
+    Timeline timeline();
+
+    /** Starts a process that cannot outlive the lab. */
+    Process start(ProcessBuilder command, String node, Path folder) throws IOException;
+
+    /** Starts a process that ends by itself. */
+    Process startBriefly(ProcessBuilder command) throws IOException;
+
+    /** Signals a process of {@link #start} and its children. Returns whether that worked. */
+    boolean signal(Process process, Signal signal);
+}

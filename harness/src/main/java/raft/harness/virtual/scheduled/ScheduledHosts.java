@@ -1,0 +1,148 @@
+package raft.harness.virtual.scheduled;
+
+import com.google.common.collect.Iterables;
+
+import raft.harness.clients.program.ClientHost;
+import raft.harness.cluster.Timeline;
+import raft.harness.faults.FaultAction;
+import raft.harness.real.host.Eavesdropper;
+import raft.harness.real.host.Forwarding;
+import raft.harness.real.host.Hosts;
+import raft.harness.real.host.NodeHost;
+import raft.harness.real.netns.LocalHost;
+import raft.harness.real.netns.LocalHosts;
+import raft.harness.support.os.Signal;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The hosts of a cluster in virtual time: one for each node, and one for the clients. */
+public final class ScheduledHosts implements Hosts, ClientHost {
+    private static final long COMMAND_MILLIS = 20_000;
+
+    /**
+     * Hides what differs in each run: the addresses that the kernel draws, and the files of other
+     * JVMs.
+     */
+    private static final String LEVEL =
+            """
+            echo 1 >/proc/sys/net/ipv6/conf/eth0/disable_ipv6
+            for folder in /tmp/hsperfdata_*; do
+              mount -n -t tmpfs -o "mode=755,size=8m,uid=$(stat -c %%u "$folder")" none "$folder"
+            done
+            ip link set eth0 address 02:00:00:00:00:%02x\
+            """;
+
+    private final LocalHosts places;
+    private final Scheduler scheduler;
+    private final List<ScheduledHost> hosts = new ArrayList<>();
+    private final ExecutorService workers;
+    private final int clientHost;
+
+    /**
+     * @param places with a host for the clients
+     * @param tools the folder with the scheduler
+     */
+    public ScheduledHosts(LocalHosts places, Path tools, Forwarding.Mode mode, long seed)
+            throws IOException {
+        this.places = places;
+        int count = 0;
+        for (LocalHost place : Iterables.concat(places.nodeHosts(), List.of(places.clientHost()))) {
+            place.shell().check(LEVEL.formatted(++count), COMMAND_MILLIS);
+        }
+        this.scheduler =
+                new Scheduler(
+                        Stream.concat(
+                                        places.asRoot().stream(),
+                                        Stream.of(tools.resolve("scheduler").toString()))
+                                .toList(),
+                        seed);
+        this.workers = scheduler.timeline.newThreads("hosts");
+        this.clientHost = scheduler.addClients(places.clientHost());
+        try {
+            for (LocalHost place : places.nodeHosts()) {
+                hosts.add(new ScheduledHost(scheduler, place, mode));
+            }
+        } catch (IOException e) {
+            scheduler.close();
+            throw e;
+        }
+    }
+
+    void startNodes(Eavesdropper eavesdropper) {
+        eavesdropper.carry(
+                hosts.stream().collect(Collectors.toMap(NodeHost::node, NodeHost::address)),
+                scheduler.sent,
+                scheduler.carried);
+        hosts.forEach(host -> host.process().start());
+    }
+
+    LocalHosts places() {
+        return places;
+    }
+
+    /** Ends all programs, and all waits in virtual time. */
+    void stop() {
+        scheduler.close();
+    }
+
+    @Override
+    public Timeline timeline() {
+        return scheduler.timeline;
+    }
+
+    @Override
+    public Process start(ProcessBuilder command, String node, Path folder) {
+        return startBriefly(command);
+    }
+
+    @Override
+    public Process startBriefly(ProcessBuilder command) {
+        return scheduler.start(clientHost, command, _ -> {});
+    }
+
+    @Override
+    public boolean signal(Process process, Signal signal) {
+        ((ScheduledProcess) process).signal(signal, 0);
+        return true;
+    }
+
+    @Override
+    public List<NodeHost> all() {
+        return List.copyOf(hosts);
+    }
+
+    @Override
+    public boolean isSpare(String node) {
+        return false;
+    }
+
+    @Override
+    public ExecutorService workers() {
+        return workers;
+    }
+
+    @Override
+    public String whatItSaid(String node) {
+        return places.whatItSaid(node);
+    }
+
+    @Override
+    public String whyNot(FaultAction action) {
+        return action instanceof FaultAction.LogDamage
+                ? "damaged files need real time; leave --virtual-time out"
+                : "";
+    }
+
+    @Override
+    public void close() {
+        stop();
+        hosts.forEach(host -> host.process().close());
+        places.close();
+    }
+}

@@ -1,0 +1,159 @@
+package raft.harness.virtual.scheduled;
+
+import com.google.common.primitives.Ints;
+
+import raft.harness.cluster.VirtualTimeException;
+import raft.harness.real.host.Forwarding;
+import raft.harness.real.netns.LocalHost;
+import raft.harness.virtual.scheduled.SchedulerPipes.Event;
+import raft.harness.virtual.scheduled.SchedulerPipes.Request;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Runs programs in virtual time, and passes each event to the host or process that it is about. */
+final class Scheduler implements AutoCloseable {
+    /** These differ from one terminal to the next, and would move a program's memory. */
+    private static final Pattern OF_TERMINAL =
+            Pattern.compile(
+                    "_|SHLVL|OLDPWD|COLUMNS|LINES|WINDOWID|STY|(TMUX|SSH_|TERM|COLORTERM|LS_COLORS|XDG_SESSION_|SUDO_|VSCODE_|GNOME_TERMINAL_).*");
+
+    final VirtualTimeline timeline;
+
+    /** The packets between the nodes, as docker/faults/relay.c would write and read them. */
+    final Inflow sent;
+
+    final Outflow carried = new Outflow(this::carry);
+
+    private final SchedulerPipes pipes;
+    private final List<Consumer<Event>> hosts = new ArrayList<>();
+    private final Map<Integer, ScheduledProcess> programs = new HashMap<>();
+    private int programCount;
+
+    /**
+     * @param command starts the scheduler as root of the hosts' namespaces
+     */
+    Scheduler(List<String> command, long seed) throws IOException {
+        this.pipes =
+                new SchedulerPipes(
+                        Stream.concat(command.stream(), Stream.of(Long.toUnsignedString(seed)))
+                                .toList());
+        this.timeline = new VirtualTimeline(seed, this::advance);
+        this.sent = new Inflow(timeline);
+    }
+
+    void send(Request request, int subject, long number) {
+        send(request, subject, number, "");
+    }
+
+    void send(Request request, int subject, long number, String text) {
+        pipes.send(request, subject, number, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    void feed(int program, byte[] bytes) {
+        pipes.send(Request.INPUT, program, 0, bytes);
+    }
+
+    /** Returns the number of the new host. */
+    int addNode(LocalHost host, Forwarding.Mode mode, Consumer<Event> listener) {
+        return add(
+                host,
+                "1 " + (mode == Forwarding.Mode.LOOPBACK ? 1 : 0) + " " + host.node(),
+                listener);
+    }
+
+    int addClients(LocalHost host) {
+        return add(host, "0 0 the client", _ -> {});
+    }
+
+    private int add(LocalHost host, String traits, Consumer<Event> listener) {
+        send(Request.HOST, 0, host.namespaces(), host.address() + " " + traits);
+        hosts.add(listener);
+        return hosts.size() - 1;
+    }
+
+    /**
+     * @param logged learns when the program's log has grown
+     */
+    ScheduledProcess start(int host, ProcessBuilder command, Consumer<Event> logged) {
+        File log =
+                (command.redirectErrorStream() ? command.redirectOutput() : command.redirectError())
+                        .file();
+        List<String> texts = new ArrayList<>();
+        texts.add(log == null ? "/dev/null" : log.getAbsolutePath());
+        texts.add(Objects.requireNonNullElse(command.directory(), new File("")).getAbsolutePath());
+        new TreeMap<>(command.environment())
+                .forEach(
+                        (name, value) -> {
+                            if (!value.equals(System.getenv(name))
+                                    || !OF_TERMINAL.matcher(name).matches()) {
+                                texts.add(name + "=" + value);
+                            }
+                        });
+        texts.add("");
+        texts.addAll(command.command());
+        int number = ++programCount;
+        send(Request.START, number, host, String.join("\0", texts) + "\0");
+        ScheduledProcess process = new ScheduledProcess(this, number, logged);
+        programs.put(number, process);
+        return process;
+    }
+
+    private void carry(byte[] records) {
+        for (ByteBuffer rest = ByteBuffer.wrap(records); rest.hasRemaining(); ) {
+            byte[] frame = new byte[rest.getInt()];
+            rest.get(frame);
+            if (frame.length > 0) {
+                pipes.send(Request.PACKET, 0, 0, frame);
+            } else {
+                // A mark can return at once, because no packet is unreported while the lab runs.
+                sent.add(Ints.toByteArray(0));
+            }
+        }
+    }
+
+    private long advance(long untilNanos) {
+        send(Request.RUN, 0, untilNanos);
+        while (true) {
+            Event event = pipes.read();
+            switch (event.kind()) {
+                case IDLE -> {
+                    return event.nanos();
+                }
+                case PACKET -> {
+                    sent.add(Ints.toByteArray(event.bytes().length));
+                    sent.add(event.bytes());
+                }
+                case OUTPUT -> program(event).output.add(event.bytes());
+                case LOGGED -> program(event).logged.accept(event);
+                case ENDED -> {
+                    program(event).ended((int) event.number());
+                    programs.remove(event.subject());
+                }
+                case PORT, COUNTS -> hosts.get(event.subject()).accept(event);
+            }
+        }
+    }
+
+    private ScheduledProcess program(Event event) {
+        return Objects.requireNonNull(programs.get(event.subject()));
+    }
+
+    /** Any thread may call this. */
+    @Override
+    public void close() {
+        timeline.end(new VirtualTimeException("the run has ended", null));
+        pipes.close();
+    }
+}

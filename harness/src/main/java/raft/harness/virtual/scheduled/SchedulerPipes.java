@@ -1,0 +1,130 @@
+package raft.harness.virtual.scheduled;
+
+import raft.harness.cluster.VirtualTimeException;
+import raft.harness.support.os.OperatingSystem;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+
+/** The process of the scheduler, and its protocol. docker/faults/scheduler/lab.c describes that. */
+@SuppressWarnings("EnumOrdinal") // The enums repeat those of the protocol.
+final class SchedulerPipes implements AutoCloseable {
+    private static final int HEADER_BYTES = 32;
+    private static final long END_SECONDS = 10;
+
+    enum Request {
+        RUN,
+        PACKET,
+        HOST,
+        START,
+        INPUT,
+        SIGNAL,
+        PAUSE,
+        STRIKE,
+        ADJUST,
+        FLUSH,
+        POWER,
+        RESET
+    }
+
+    enum Kind {
+        IDLE,
+        PACKET,
+        OUTPUT,
+        LOGGED,
+        ENDED,
+        PORT,
+        COUNTS
+    }
+
+    /**
+     * @param subject the number of a host or of a program
+     */
+    @SuppressWarnings("ArrayRecordComponent") // Each event has one reader.
+    record Event(Kind kind, int subject, long number, long nanos, byte[] bytes) {}
+
+    private static final List<Kind> KINDS = List.of(Kind.values());
+
+    private final Process process;
+    private final DataInputStream events;
+
+    SchedulerPipes(List<String> command) throws IOException {
+        this.process = new ProcessBuilder(OperatingSystem.current().inOwnSession(command)).start();
+        this.events = new DataInputStream(process.getInputStream());
+    }
+
+    private static ByteBuffer newHeader() {
+        return ByteBuffer.allocate(HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    }
+
+    void send(Request request, int subject, long number, byte[] bytes) {
+        ByteBuffer header = newHeader().putInt(request.ordinal()).putInt(subject);
+        header.putLong(number).putLong(0).putLong(bytes.length);
+        try {
+            OutputStream requests = process.getOutputStream();
+            requests.write(header.array());
+            requests.write(bytes);
+            if (request == Request.RUN) {
+                requests.flush();
+            }
+        } catch (IOException e) {
+            // The scheduler has ended, and the next read says why.
+        }
+    }
+
+    /**
+     * @throws VirtualTimeException if the scheduler has ended
+     */
+    Event read() {
+        try {
+            ByteBuffer header = newHeader();
+            events.readFully(header.array());
+            Event event =
+                    new Event(
+                            KINDS.get(header.getInt()),
+                            header.getInt(),
+                            header.getLong(),
+                            header.getLong(),
+                            new byte[Math.toIntExact(header.getLong())]);
+            events.readFully(event.bytes);
+            return event;
+        } catch (IOException e) {
+            throw new VirtualTimeException(
+                    "virtual time does not work here, because "
+                            + lastWords()
+                            + "; leave --virtual-time out",
+                    e);
+        }
+    }
+
+    private String lastWords() {
+        try {
+            return Objects.requireNonNullElse(
+                    process.errorReader().readLine(), "the scheduler has ended");
+        } catch (IOException e) {
+            return "the scheduler has ended";
+        }
+    }
+
+    /** Waits until all programs are gone. Their parent ends only after them. */
+    @Override
+    public void close() {
+        process.children().forEach(ProcessHandle::destroyForcibly);
+        try {
+            process.getOutputStream().close();
+        } catch (IOException e) {
+            // It has ended already.
+        }
+        var _ =
+                process.onExit()
+                        .completeOnTimeout(process, END_SECONDS, TimeUnit.SECONDS)
+                        .join()
+                        .destroyForcibly();
+    }
+}
