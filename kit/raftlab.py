@@ -275,7 +275,7 @@ def _time_is_up(number: int, frame: FrameType | None) -> None:
 def _answer(function: Callable[..., Any], node: Node, request: dict[str, Any], traffic: Traffic) -> dict[str, Any]:
     node._forget_closed_connection()
     node._raw = b""
-    traffic.begin_request()
+    traffic.begin_request(is_connected=node._socket is not None)
     try:
         try:
             signal.setitimer(signal.ITIMER_REAL, request.get("timeout", 1000 * _TIMEOUT_SECONDS) / 1000)

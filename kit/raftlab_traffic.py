@@ -43,7 +43,10 @@ class Traffic:
         if event in _STARTS_OF_PROGRAMS:
             self._has_started_program = True
 
-    def begin_request(self) -> None:
+    def begin_request(self, is_connected: bool = False) -> None:
+        self._had_way_out = is_connected
+        if is_connected:
+            return
         try:
             descriptors = set(map(int, os.listdir("/dev/fd"))) - {0, 1, 2, self._channel_to_lab}
             self._had_way_out = _has_threads() or any(map(_leads_out, descriptors))

@@ -4,6 +4,9 @@
 #include <sys/file.h>
 
 #define SYNC_TIME_MAX (5 * TICK)
+/* Some syncs take so long that other threads and nodes get far ahead. */
+#define LONG_SYNC_TIME_MAX (40 * TICK)
+#define SYNCS_PER_LONG_SYNC 8
 #define LOCK_RETRY_TIME MILLISECOND
 
 /* Counts one change. Returns true if the program must be killed before it. */
@@ -27,7 +30,8 @@ static long await_disk(struct thread *thread) {
   struct disk *disk = &host_of(thread)->disk;
   struct wait *wait = &thread->wait;
   if (!wait->is_repeat) {
-    wait->progress = now + random_between(0, SYNC_TIME_MAX);
+    bool is_long = random_between(1, SYNCS_PER_LONG_SYNC) == 1;
+    wait->progress = now + random_between(0, is_long ? LONG_SYNC_TIME_MAX : SYNC_TIME_MAX);
     disk->slowed_count += disk->sync_delay > 0;
   }
   /* The lab may change the delay meanwhile. */

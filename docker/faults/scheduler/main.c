@@ -77,6 +77,7 @@ int main(int count, char **words) {
   raise_descriptor_limit();
   namespaces_create();
   processors_claim();
+  machine_trap_counter();
   signal(SIGPIPE, SIG_IGN);
   sigaction(SIGCHLD, &(struct sigaction){.sa_handler = SIG_DFL, .sa_flags = SA_NOCLDSTOP}, NULL);
   watchdog_start(count == 2);

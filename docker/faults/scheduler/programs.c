@@ -50,7 +50,6 @@ static _Noreturn void become(const struct host *host, const struct command *comm
   reset_signals();
   setsid();
   raise(SIGSTOP);
-  machine_trap_counter();
   environ = command->environment;
   if (calls_install_filter()) {
     execvp(command->words[0], command->words);

@@ -47,6 +47,15 @@ static void run_ready(void) {
   }
 }
 
+static bool is_any_host_stirred(void) {
+  for (int index = 0; index < host_count; index++) {
+    if (hosts[index].is_stirred) {
+      return true;
+    }
+  }
+  return false;
+}
+
 /* Does all that needs no choice. Returns when it must be called again. */
 static int64_t settle(void) {
   int64_t before;
@@ -59,7 +68,9 @@ static int64_t settle(void) {
       interrupts_deliver(program);
     }
   } while (now > before);
-  tokens_reap_closed();
+  if (is_any_host_stirred()) {
+    tokens_reap_closed();
+  }
   threads_sweep();
   programs_sweep();
   pagecache_write_back();

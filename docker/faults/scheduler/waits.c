@@ -6,6 +6,9 @@
 
 #include <sys/socket.h>
 
+/* A sleep of less than a tick ends at a multiple of this. Runtimes such as Go's poll with such sleeps. */
+#define NAP_GRID MILLISECOND
+
 /* Returns a copy of a thread's descriptor, or -1 if it has no such descriptor. */
 int waits_borrow(const struct thread *thread, int descriptor) {
   int copy = syscall(SYS_pidfd_getfd, thread->process->handle, descriptor, 0);
@@ -156,6 +159,9 @@ long waits_sleep(struct thread *thread) {
   int first = names_clock ? 2 : 0;
   long error = waits_limit_at(thread, argument(thread, first), is_absolute, is_wall_clock(argument(thread, 0)));
   long result = error ? error : waits_block(thread, 0, -EINTR);
+  if (result == BLOCKED && clocks_left(host_of(thread), thread->wait.deadline) < TICK) {
+    thread->due = (thread->due + NAP_GRID - 1) / NAP_GRID * NAP_GRID;
+  }
   if (result == -EINTR && !is_absolute) {
     struct timespec left = to_timespec(clocks_left(host_of(thread), thread->wait.deadline));
     STORE(thread, argument(thread, first + 1), left);

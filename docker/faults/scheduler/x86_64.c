@@ -89,7 +89,10 @@ bool machine_move_behind_call(struct thread *thread, const void *code, size_t si
   return found;
 }
 
-/* Programs take seeds from the counter of cycles. From now on, a reading of it raises SIGSEGV in this process and its children. */
+/*
+ * Programs take seeds from the counter of cycles. From now on, a reading of it raises SIGSEGV in this process and its children.
+ * The scheduler shares this setting, because a switch between two settings is slow. So it must not read a clock of the C library.
+ */
 void machine_trap_counter(void) {
   prctl(PR_SET_TSC, PR_TSC_SIGSEGV);
 }

@@ -1,5 +1,7 @@
 package raft.harness.support.files;
 
+import com.google.common.base.CharMatcher;
+
 import tools.jackson.databind.JsonNode;
 
 import java.util.stream.Collectors;
@@ -11,6 +13,9 @@ public final class JsonQuote {
     private static final int ELEMENT_MAX = 160;
     private static final int DEPTH_MAX = 6;
 
+    private static final CharMatcher CONTROL =
+            CharMatcher.inRange('\0', '\037').or(CharMatcher.is('\177')).precomputed();
+
     private JsonQuote() {}
 
     /**
@@ -18,7 +23,7 @@ public final class JsonQuote {
      */
     public static String of(String label, JsonNode body) {
         String text = (label.isEmpty() ? "" : label + " ") + brief(body, 0);
-        return cut(text.replaceAll("\\p{Cntrl}", "?"), QUOTE_MAX);
+        return cut(CONTROL.replaceFrom(text, '?'), QUOTE_MAX);
     }
 
     private static String brief(JsonNode value, int depth) {
