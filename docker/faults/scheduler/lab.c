@@ -14,7 +14,6 @@
  *   ADJUST    host                       text, like the launcher's file "wanted"
  *   FLUSH     host
  *   POWER     host
- *   RESET     host     the other host
  *
  *   event
  *   IDLE
@@ -23,7 +22,7 @@
  *   LOGGED    program  size of its log
  *   ENDED     program  exit status
  *   PORT      host     port              negative if it was closed
- *   COUNTS    host     what POWER and RESET have hit; for ADJUST, text like the launcher's file "seen"
+ *   COUNTS    host     the files that POWER has hit; for ADJUST, text like the launcher's file "seen"
  */
 #include "network.h"
 
@@ -41,8 +40,7 @@ enum request {
   REQUEST_STRIKE,
   REQUEST_ADJUST,
   REQUEST_FLUSH,
-  REQUEST_POWER,
-  REQUEST_RESET
+  REQUEST_POWER
 };
 
 struct header {
@@ -150,7 +148,7 @@ static void serve(const struct header *request, char *bytes) {
     run(request->number);
     break;
   case REQUEST_PACKET:
-    links_carry(frames_read(bytes, request->size));
+    frames_carry(bytes, request->size);
     break;
   case REQUEST_HOST:
     describe_host(request->number, bytes);
@@ -169,9 +167,6 @@ static void serve(const struct header *request, char *bytes) {
     break;
   case REQUEST_POWER:
     lab_tell(EVENT_COUNTS, request->subject, pagecache_lose(&hosts[request->subject]), NULL, 0);
-    break;
-  case REQUEST_RESET:
-    lab_tell(EVENT_COUNTS, request->subject, tcp_reset_all(&hosts[request->subject], &hosts[request->number]), NULL, 0);
     break;
   default:
     serve_program(request, bytes);

@@ -103,7 +103,7 @@ struct socket *addresses_find_receiver(const struct packet *packet);
 
 /* frames.c */
 void frames_write(const struct packet *packet);
-struct packet *frames_read(const char *bytes, size_t size);
+void frames_carry(const char *bytes, size_t size);
 
 /* links.c */
 struct packet *links_new_packet(enum packet_type type, struct side from, struct side to, size_t size);
@@ -144,7 +144,6 @@ void tcp_end_output(struct socket *socket);
 void tcp_stop_listening(struct socket *listener);
 void tcp_close(struct socket *socket);
 void tcp_arrive(struct packet *packet);
-int tcp_reset_all(struct host *host, const struct host *other);
 
 /* udp.c */
 long udp_connect(struct socket *socket, struct endpoint to);

@@ -287,15 +287,3 @@ void tcp_close(struct socket *socket) {
     tcp_end_output(socket);
   }
 }
-
-/* Breaks this host's ends of all connections with another one. What is on its way is lost. Returns their number. */
-int tcp_reset_all(struct host *host, const struct host *other) {
-  int count = 0;
-  FOREACH (socket, socket, &host->sockets) {
-    if (socket->type == SOCK_STREAM && socket->state == CONNECTED && socket->peer.host == other) {
-      break_connection(socket);
-      count++;
-    }
-  }
-  return count;
-}

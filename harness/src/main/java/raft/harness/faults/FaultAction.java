@@ -244,6 +244,26 @@ public sealed interface FaultAction {
         }
     }
 
+    /**
+     * Breaks TCP connections at both ends. The segment that is hit is lost, and so are all behind
+     * it.
+     *
+     * @param percent share of segments that are hit
+     */
+    record ConnectionReset(List<Link> links, int percent) implements Packets {
+        public static final String ONLY_VIRTUAL_TIME =
+                "the lab resets connections only for --run with --virtual-time";
+
+        public ConnectionReset {
+            links = sorted(links);
+        }
+
+        @Override
+        public String toString() {
+            return "reset the connection at " + percent + " % of segments on " + links;
+        }
+    }
+
     // ---- Processes ----
 
     /** Ends the nodes with SIGKILL. Healed by starting them again with their old data. */

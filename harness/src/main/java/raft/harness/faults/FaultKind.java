@@ -297,7 +297,17 @@ public enum FaultKind {
             Family.MEMBERSHIP, Target.NOT_LEADER, true, among -> among.ask(Change.REMOVE)),
     /** For a node that another fault has removed. */
     MEMBERSHIP_ASK_ADD(Family.MEMBERSHIP, Target.AWAY_LAST, true, among -> among.ask(Change.ADD)),
-    RAFT_ASK_TRANSFER(Family.RAFT, Target.NOT_LEADER, true, among -> among.ask(Change.TRANSFER));
+    RAFT_ASK_TRANSFER(Family.RAFT, Target.NOT_LEADER, true, among -> among.ask(Change.TRANSFER)),
+
+    // ---- For nodes with sockets in virtual time. ----
+
+    PACKETS_RESET(
+            Family.PACKETS,
+            Target.ANY,
+            true,
+            Parameter.of("percent", 1, 100, 5, 1, 20),
+            (among, number) ->
+                    new FaultAction.ConnectionReset(among.allLinks(), Math.toIntExact(number)));
 
     /** Groups of faults that users name on the command line. */
     public enum Family {

@@ -24,6 +24,7 @@ public final class SimulatedFaults {
             case FaultAction.Cut ignored -> "";
             case FaultAction.Flap ignored -> "";
 
+            case FaultAction.ConnectionReset _ -> FaultAction.ConnectionReset.ONLY_VIRTUAL_TIME;
             case FaultAction.Packets ignored -> "";
             case FaultAction.Kill ignored -> "";
             case FaultAction.Stop ignored -> "";

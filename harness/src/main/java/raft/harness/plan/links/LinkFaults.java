@@ -111,8 +111,8 @@ public final class LinkFaults {
     }
 
     /**
-     * Counts a message that a {@link FaultAction.PacketHold} affected. The caller applies that
-     * fault.
+     * Counts a message that a {@link FaultAction.PacketHold} or a reset affected. The caller
+     * applies that fault.
      */
     public void countAffected(ActiveFault fault) {
         Objects.requireNonNull(byId.get(fault.id())).affectedCount++;
@@ -153,7 +153,7 @@ public final class LinkFaults {
         int percent = Keyed.below(own, 100);
         return switch (active.fault.action()) {
             case FaultAction.Cut _ -> Passage.LOST;
-            case FaultAction.PacketHold _ -> Passage.FREE;
+            case FaultAction.PacketHold _, FaultAction.ConnectionReset _ -> Passage.FREE;
             case FaultAction.Flap flap ->
                     (nowNanos - active.sinceNanos) / (flap.periodMillis() * 500_000L) % 2 == 0
                             ? Passage.LOST

@@ -44,7 +44,9 @@ public interface Hosts extends AutoCloseable {
 
     /** Returns why these hosts cannot have a fault that others can have, or "". */
     default String whyNot(FaultAction action) {
-        return "";
+        return action instanceof FaultAction.ConnectionReset
+                ? FaultAction.ConnectionReset.ONLY_VIRTUAL_TIME
+                : "";
     }
 
     /** A network of the lab's own, in which the clients run. */

@@ -40,6 +40,9 @@ record PacketProbes(int sent, long arrived, Statistics before, Statistics after)
             return false;
         }
         return switch (packets) {
+            case FaultAction.ConnectionReset _ ->
+                    throw new IllegalArgumentException(
+                            FaultAction.ConnectionReset.ONLY_VIRTUAL_TIME);
             case FaultAction.PacketHold _ ->
                     throw new IllegalArgumentException(FaultAction.PacketHold.ONLY_PROGRAMS);
             case FaultAction.PacketDelay(var links, int delay, int jitter) ->

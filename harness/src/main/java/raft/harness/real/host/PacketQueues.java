@@ -235,6 +235,9 @@ final class PacketQueues {
 
     private static int percent(Packets packets) {
         return switch (packets) {
+            case FaultAction.ConnectionReset _ ->
+                    throw new IllegalArgumentException(
+                            FaultAction.ConnectionReset.ONLY_VIRTUAL_TIME);
             case FaultAction.PacketHold _ ->
                     throw new IllegalArgumentException(FaultAction.PacketHold.ONLY_PROGRAMS);
             case FaultAction.PacketReordering reordering -> reordering.percent();

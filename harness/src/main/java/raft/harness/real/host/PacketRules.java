@@ -69,6 +69,9 @@ public final class PacketRules {
     /** Returns what one fault does to packets, in the syntax of packets.c. */
     static String stage(FaultAction.Packets packets) {
         return switch (packets) {
+            case FaultAction.ConnectionReset _ ->
+                    throw new IllegalArgumentException(
+                            FaultAction.ConnectionReset.ONLY_VIRTUAL_TIME);
             case FaultAction.PacketHold _ ->
                     throw new IllegalArgumentException(FaultAction.PacketHold.ONLY_PROGRAMS);
             case FaultAction.PacketDelay(var links, int delay, int jitter) ->

@@ -34,6 +34,7 @@ final class Conversation implements Connection.Listener {
 
     private @Nullable Said unanswered;
     private long nanos;
+    private boolean isBroken;
 
     @SuppressWarnings("this-escape") // The decoder calls back only when it reads.
     Conversation(
@@ -94,7 +95,16 @@ final class Conversation implements Connection.Listener {
         if (stream.isClosed() && closed.add(side)) {
             decoder.closed(side);
         }
-        return () -> stream.arrivedUpTo(end);
+        return () -> {
+            if (!isBroken) {
+                stream.arrivedUpTo(end);
+            }
+        };
+    }
+
+    /** Nothing arrives from now on. */
+    void broke() {
+        isBroken = true;
     }
 
     private void drop(Side side) {

@@ -19,7 +19,15 @@ final class Network {
     private static final int ENDED_MAX = 2_000;
 
     /** The ends of a connection. The node with the lower number comes first. */
-    private record Ends(Transcript.Port one, Transcript.Port other) {}
+    private record Ends(Transcript.Port one, Transcript.Port other) {
+        static Ends of(ObservedNode from, ObservedNode to, Packet packet) {
+            var source = new Transcript.Port(from, packet.sourcePort());
+            var destination = new Transcript.Port(to, packet.destinationPort());
+            return from.number() < to.number()
+                    ? new Ends(source, destination)
+                    : new Ends(destination, source);
+        }
+    }
 
     /** A call whose transport gives its request and its answer the same number. */
     private record Call(ObservedNode caller, ObservedNode callee, long number) {}
@@ -54,15 +62,12 @@ final class Network {
     /** Takes a packet, and returns what to do each time it arrives. */
     Runnable add(ObservedNode from, ObservedNode to, Packet packet) {
         hasSeenPacket = true;
-        Transcript.Port source = new Transcript.Port(from, packet.sourcePort());
+
         Transcript.Port destination = new Transcript.Port(to, packet.destinationPort());
         if (packet.protocol() == Packet.UDP) {
             return packet.dataLength() == 0 ? () -> {} : datagram(from, destination, packet);
         }
-        Ends ends =
-                from.number() < to.number()
-                        ? new Ends(source, destination)
-                        : new Ends(destination, source);
+        Ends ends = Ends.of(from, to, packet);
         Conversation known = open.containsKey(ends) ? open.get(ends) : ended.get(ends);
         if (packet.opens()
                 && !packet.acknowledges()
@@ -83,6 +88,16 @@ final class Network {
             ended.put(ends, known);
         }
         return onArrival;
+    }
+
+    /** Notes that the lab has reset the connection of this segment. */
+    void broke(ObservedNode from, ObservedNode to, Packet segment) {
+        Ends ends = Ends.of(from, to, segment);
+        Conversation known = open.containsKey(ends) ? open.remove(ends) : ended.get(ends);
+        if (known != null) {
+            known.broke();
+            ended.put(ends, known);
+        }
     }
 
     private Runnable datagram(ObservedNode from, Transcript.Port to, Packet packet) {

@@ -130,6 +130,13 @@ final class Packet {
         return has(RST);
     }
 
+    /** Keeps the old checksum, so only the scheduler accepts the result. */
+    Packet asReset() {
+        byte[] copy = bytes.clone();
+        copy[headerEnd() + 13] = RST;
+        return new Packet(copy, nanos);
+    }
+
     int dataStart() {
         return headerEnd()
                 + (protocol() == TCP ? (bytes[headerEnd() + 12] & 0xf0) >> 2 : UDP_HEADER_BYTES);

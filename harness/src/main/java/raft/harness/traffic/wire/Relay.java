@@ -176,19 +176,27 @@ final class Relay implements Source, Carrier {
         Runnable onArrival = isReadable ? guarded(from, to, packet) : () -> {};
         List<Said> said = transcript.takeFresh();
         Link link = new Link(from.name(), to.name());
+        boolean isSegment = isReadable && packet.protocol() == Packet.TCP;
+        Runnable delivery =
+                isSegment && packet.dataLength() > 0 && transit.resets(link)
+                        ? () -> {
+                            network.broke(from, to, packet);
+                            pipes.write(RelayPipes.with(frame, packet.asReset()));
+                        }
+                        : () -> {
+                            onArrival.run();
+                            pipes.write(frame);
+                        };
         Transit.Parcel parcel =
                 new Transit.Parcel(
                         link,
-                        isReadable && packet.protocol() == Packet.TCP
+                        isSegment
                                 ? new Transit.Flow(
                                         link, packet.sourcePort(), packet.destinationPort())
                                 : null,
                         said.isEmpty() ? "" : said.getLast().typeWord(),
                         frame.length,
-                        () -> {
-                            onArrival.run();
-                            pipes.write(frame);
-                        });
+                        delivery);
         if (tellCues(said)) {
             stopped = parcel;
         } else {

@@ -1,5 +1,7 @@
 package raft.harness.traffic.wire;
 
+import com.google.common.primitives.Bytes;
+
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -33,6 +35,11 @@ final class RelayPipes implements AutoCloseable {
 
     static Packet packet(byte[] frame, long nanos) {
         return new Packet(Arrays.copyOfRange(frame, PACKET_AT, frame.length), nanos);
+    }
+
+    /** Returns the frame with another packet. */
+    static byte[] with(byte[] frame, Packet packet) {
+        return Bytes.concat(Arrays.copyOf(frame, PACKET_AT), packet.bytes);
     }
 
     /** Waits for the next frame. */

@@ -108,6 +108,19 @@ final class Transit {
         List.copyOf(active.values()).forEach(one -> heal(one.fault, nowNanos));
     }
 
+    /** Decides whether a segment with data breaks its connection, instead of arriving. */
+    boolean resets(Link link) {
+        for (Active one : active.values()) {
+            if (one.fault.action() instanceof FaultAction.ConnectionReset reset
+                    && reset.links().contains(link)
+                    && random.nextInt(100) < reset.percent()) {
+                links.countAffected(one.fault);
+                return true;
+            }
+        }
+        return false;
+    }
+
     void send(Parcel parcel, long nowNanos) {
         LinkFaults.Passage passage =
                 links.passage(parcel.link, parcel.bytes, random.nextLong(), nowNanos, _ -> {});

@@ -70,6 +70,7 @@ final class ProcessFaults {
 
     private static String reason(FaultAction action, Function<FaultAction, String> ofMachines) {
         return switch (action) {
+            case FaultAction.ConnectionReset _ -> FaultAction.ConnectionReset.ONLY_VIRTUAL_TIME;
             case FaultAction.PacketCorruption _ ->
                     "messages are lines of JSON, which arrive whole or not at all";
             case FaultAction.Cut _ -> "";

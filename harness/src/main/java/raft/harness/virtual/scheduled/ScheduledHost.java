@@ -71,11 +71,6 @@ final class ScheduledHost implements NodeHost {
         return askers.getLast();
     }
 
-    /** Breaks this host's ends of its connections with another. Returns their number. */
-    CompletableFuture<Long> resetConnections(ScheduledHost other) {
-        return ask(Request.RESET, other.number, "").thenApply(Event::number);
-    }
-
     /** The scheduler takes the same requests as a launcher. */
     private final class Adjustments implements Launcher.Folder {
         private String seen = "";

@@ -29,8 +29,7 @@ final class SchedulerPipes implements AutoCloseable {
         STRIKE,
         ADJUST,
         FLUSH,
-        POWER,
-        RESET
+        POWER
     }
 
     enum Kind {

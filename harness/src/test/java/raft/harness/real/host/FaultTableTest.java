@@ -29,6 +29,7 @@ import raft.harness.virtual.bin.ProgramSettings;
 import raft.testing.NeedsPrograms;
 
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -225,7 +226,10 @@ final class FaultTableTest {
                 Proxy.newProxyInstance(
                         type.getClassLoader(),
                         new Class<?>[] {type},
-                        (_, method, _) -> answers.get(method.getName())));
+                        (self, method, arguments) ->
+                                type == Hosts.class && method.isDefault()
+                                        ? InvocationHandler.invokeDefault(self, method, arguments)
+                                        : answers.get(method.getName())));
     }
 
     /** The shell of a host whose kernel supports everything. It runs nothing. */
