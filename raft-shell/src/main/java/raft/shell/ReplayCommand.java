@@ -100,7 +100,7 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
         CommandLine parser = Main.commandLine(Objects.requireNonNull(session), arguments);
         CommandLine command = Objects.requireNonNull(parser.getSubcommands().get(words.getFirst()));
         if (command.getCommand() instanceof TestCommand test) {
-            test.setReplay();
+            test.setReplay(line.mode() == ReplayLine.Mode.SCHEDULED ? line.original() : null);
         }
         return parser.setOut(histories.out()).setErr(histories.err()).execute(arguments);
     }

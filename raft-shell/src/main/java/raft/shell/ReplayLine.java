@@ -10,6 +10,8 @@ import raft.harness.judge.FindingSignature;
 import raft.harness.plan.NodeChoice;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.Scenario;
+import raft.harness.real.docker.engine.FaultTools;
+import raft.harness.virtual.scheduled.ScheduledCluster;
 import raft.harness.virtual.sim.ScenarioFile;
 import raft.harness.virtual.sim.Showed;
 import raft.shell.command.Consent;
@@ -31,13 +33,19 @@ import java.util.Objects;
  * option, so that it cannot become an option itself.
  *
  * @param options all but the words after {@code --}
- * @param seconds how long one try takes; 0 if it is unknown
+ * @param original null for a file outside its run
  */
-record ReplayLine(Mode mode, List<String> options, List<String> programArguments, double seconds) {
+record ReplayLine(
+        Mode mode,
+        List<String> options,
+        List<String> programArguments,
+        @Nullable SavedRun original) {
 
     enum Mode {
         /** One run in virtual time, which is saved. */
         VIRTUAL_TIME("test"),
+        /** One run under the scheduler, which is compared with the original. */
+        SCHEDULED("test"),
         /** One run in virtual time, in memory. */
         IN_MEMORY("sim", "replay"),
         /** Several tries, because a run in real time never repeats exactly. */
@@ -81,7 +89,11 @@ record ReplayLine(Mode mode, List<String> options, List<String> programArguments
                 run.results().waived().isEmpty() ? null : String.join(",", run.results().waived()));
         Path scenario = folder.resolve(ScenarioFile.NAME);
         Mode mode = Mode.TRUE_SPEED;
-        if (run.parameters().fromSearch() && repeatsFast(folder.resolve(SavedRun.PLAN))) {
+        if (run.parameters().cluster().equals(ScheduledCluster.KIND) && FaultTools.hasScheduler()) {
+            mode = Mode.SCHEDULED;
+            options.add("--virtual-time");
+            addSettings(run, options);
+        } else if (run.parameters().fromSearch() && repeatsFast(folder.resolve(SavedRun.PLAN))) {
             mode = Mode.FAST_CLOCKS;
             String workload = run.parameters().workload();
             add(options, "--plan", ShortPath.of(folder.resolve(SavedRun.PLAN)));
@@ -97,8 +109,12 @@ record ReplayLine(Mode mode, List<String> options, List<String> programArguments
         } else {
             addSettings(run, options);
         }
-        return new ReplayLine(
-                mode, options, subject.programArguments(), Math.max(0, run.results().seconds()));
+        return new ReplayLine(mode, options, subject.programArguments(), run);
+    }
+
+    /** Returns how long one try takes; 0 if that is unknown. */
+    double seconds() {
+        return original == null ? 0 : Math.max(0, original.results().seconds());
     }
 
     private static void addSettings(SavedRun run, List<String> options) throws IOException {
@@ -135,6 +151,7 @@ record ReplayLine(Mode mode, List<String> options, List<String> programArguments
         JsonNode limit = run.test().path("timeMillis");
         FaultPlan plan = PlanFile.content(run.folder().resolve(SavedRun.PLAN)).plan();
         if (run.test().has("planFile")
+                || run.parameters().cluster().equals(ScheduledCluster.KIND)
                 || plan.isStorm()
                 || plan.isPaced()
                 || plan.faults().isEmpty()) {
@@ -175,7 +192,7 @@ record ReplayLine(Mode mode, List<String> options, List<String> programArguments
         add(options, "--cluster", nodes.bin() == null ? "sim" : null);
         add(options, "--replay", file.toString());
         return new ReplayLine(
-                isOfRealTime(file) ? Mode.TRUE_SPEED : Mode.VIRTUAL_TIME, options, List.of(), 0);
+                isOfRealTime(file) ? Mode.TRUE_SPEED : Mode.VIRTUAL_TIME, options, List.of(), null);
     }
 
     private static ReplayLine ofPlan(Path file) throws IOException {
@@ -195,7 +212,7 @@ record ReplayLine(Mode mode, List<String> options, List<String> programArguments
         List<String> options = new ArrayList<>();
         add(options, "--plan", file.toString());
         if (repeatsFast(file)) {
-            return new ReplayLine(Mode.FAST_CLOCKS, options, List.of(), 0);
+            return new ReplayLine(Mode.FAST_CLOCKS, options, List.of(), null);
         }
         int nodeCount = PlanFile.nodeCount(file);
         add(
@@ -204,7 +221,7 @@ record ReplayLine(Mode mode, List<String> options, List<String> programArguments
                 nodeCount == 0 || SavedSubject.projectFixesNodes()
                         ? null
                         : Integer.toString(nodeCount));
-        return new ReplayLine(Mode.TRUE_SPEED, options, List.of(), 0);
+        return new ReplayLine(Mode.TRUE_SPEED, options, List.of(), null);
     }
 
     private static ReplayLine inMemory(Path file, List<String> nodes, Consent consent) {
@@ -212,7 +229,7 @@ record ReplayLine(Mode mode, List<String> options, List<String> programArguments
         if (consent.isGiven()) {
             options.add(Consent.OPTION);
         }
-        return new ReplayLine(Mode.IN_MEMORY, options, List.of(file.toString()), 0);
+        return new ReplayLine(Mode.IN_MEMORY, options, List.of(file.toString()), null);
     }
 
     private static boolean isOfRealTime(Path scenario) throws IOException {

@@ -1,14 +1,19 @@
 package raft.shell.test;
 
+import raft.harness.explain.report.RunDifference;
+import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.ShortPath;
+import raft.harness.judge.Outcome;
 import raft.harness.plan.Seed;
 import raft.harness.search.Original;
 import raft.harness.search.Reproduction;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
 import raft.harness.support.files.ShellWords;
+import raft.harness.virtual.sim.Divergence;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Decides whether a valid simulated test says anything about the run that it should repeat. */
@@ -71,5 +76,29 @@ final class RepeatedRun {
                                 + ".",
                         true)
                 : new Finding(looksPrinted ? seed.caveat() : "", false);
+    }
+
+    /** Compares a replay under the scheduler with its original, whatever their verdicts. */
+    static Finding ofScheduled(SavedRun original, SavedRun replay) throws IOException {
+        if (!isWhole(original) || !isWhole(replay)) {
+            return Finding.NONE;
+        }
+        RunDifference difference = RunDifference.of(original, replay);
+        if (difference == null) {
+            return new Finding(
+                    "This replay has the same history and messages as the original run.", false);
+        }
+        boolean isOfOtherLab =
+                !original.parameters().versions().equals(replay.parameters().versions());
+        return new Finding(
+                Divergence.ofScheduled(difference, isOfOtherLab),
+                difference.change().isEmpty()
+                        && Outcome.of(original.results().verdict()) == Outcome.VIOLATION);
+    }
+
+    private static boolean isWhole(SavedRun run) {
+        return run.isFinished()
+                && Files.exists(run.history())
+                && Outcome.of(run.results().verdict()) != Outcome.ERROR;
     }
 }

@@ -157,6 +157,7 @@ public final class TestCommand
     private String fromFile = "";
 
     private boolean isReplay;
+    private @Nullable SavedRun original;
     private boolean isLastTest;
     private @Nullable SearchTotals searched;
     private List<Gate> searchGates = List.of();
@@ -172,9 +173,14 @@ public final class TestCommand
         fromFile = line;
     }
 
-    /** Makes the tests tries of one saved run, so that an inconclusive one does not end them. */
-    public void setReplay() {
+    /**
+     * Makes the tests tries of one saved run, so that an inconclusive one does not end them.
+     *
+     * @param exact the run, if the scheduler must repeat it
+     */
+    public void setReplay(@Nullable SavedRun exact) {
         isReplay = true;
+        original = exact;
     }
 
     @Override
@@ -341,7 +347,7 @@ public final class TestCommand
         boolean mayDiffer =
                 request.asked().faults().planFile() != null
                         || (isReplay && !request.subject().isVirtual());
-        if (passCount > 0 && mayDiffer) {
+        if (passCount > 0 && mayDiffer && original == null) {
             status = ExitStatus.VALID;
             printer().printCaveats(List.of(ReplayCaveats.ofPlan(passCount, isReplay)));
         }
@@ -488,7 +494,12 @@ public final class TestCommand
                             ReplayCaveats.ofRun(
                                     test.settings.asked().faults(), results.messages()));
         }
-        if (status == ExitStatus.VALID && test.request.subject().isVirtual()) {
+        if (original != null) {
+            RepeatedRun.Finding finding =
+                    RepeatedRun.ofScheduled(original, new SavedRun(Path.of(results.run())));
+            printer().printCaveats(finding.note().isEmpty() ? List.of() : List.of(finding.note()));
+            status = status == ExitStatus.VALID && finding.doubtful() ? ExitStatus.UNKNOWN : status;
+        } else if (status == ExitStatus.VALID && test.request.subject().isVirtual()) {
             RepeatedRun.Finding finding = judgeRepetition(test, Path.of(results.run()));
             if (!finding.note().isEmpty()) {
                 tell(finding.note());

@@ -157,7 +157,7 @@ final class NodeMessages {
         return text.length() <= lengthMax ? text : text.substring(0, lengthMax) + "…";
     }
 
-    private static long micros(JsonNode millis) {
+    static long micros(JsonNode millis) {
         return Math.round(millis.asDouble(0) * 1000);
     }
 }

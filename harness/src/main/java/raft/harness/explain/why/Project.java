@@ -91,6 +91,15 @@ public record Project(Path folder, List<Path> named, List<Path> clients, boolean
                 : Stream.concat(named.stream(), walk().stream()).distinct().toList();
     }
 
+    /** Names a file of the nodes or the client that is newer than a time, or returns "". */
+    public String changedSince(long utcMillis) {
+        return Stream.concat(files().stream(), clients.stream())
+                .filter(file -> file.toFile().lastModified() > utcMillis)
+                .map(this::shown)
+                .findFirst()
+                .orElse("");
+    }
+
     /** Reads the files that may hold a part of Raft. Those that cannot be read are left out. */
     List<SourceFile> sources(List<Path> files) {
         List<SourceFile> sources = new ArrayList<>();

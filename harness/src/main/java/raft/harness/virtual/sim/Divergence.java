@@ -1,6 +1,9 @@
 package raft.harness.virtual.sim;
 
+import raft.harness.explain.report.RunDifference;
 import raft.harness.plan.NodeChoice;
+
+import java.util.Locale;
 
 /** The reasons why a replay has other events than its original, each with its remedy. */
 public final class Divergence {
@@ -55,5 +58,32 @@ public final class Divergence {
                 + event
                 + ", because the nodes or the lab are not deterministic; look for the cause with"
                 + " 'sim replay --check'.";
+    }
+
+    /**
+     * Describes a replay of unchanged programs under the scheduler.
+     *
+     * @param isOfOtherLab whether the lab, Java or the kernel has another version
+     */
+    public static String ofScheduled(RunDifference difference, boolean isOfOtherLab) {
+        String cause;
+        if (!difference.change().isEmpty()) {
+            cause =
+                    difference.change()
+                            + " has changed, so one pass proves little; try more seeds with 'test"
+                            + " --virtual-time --test-count 20'.";
+        } else if (isOfOtherLab) {
+            cause =
+                    "another version of the lab or of the system saved that one, so use that"
+                            + " version, or test again.";
+        } else {
+            cause =
+                    "a file or a variable is different, or the program reads something that the"
+                            + " scheduler does not control; see docs/virtual-time.md.";
+        }
+        return START
+                + String.format(
+                        Locale.ROOT, "it differs from %.3f s on, and ", difference.nanos() / 1e9)
+                + cause;
     }
 }
