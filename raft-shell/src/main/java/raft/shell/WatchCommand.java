@@ -10,13 +10,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-import raft.checker.history.HistoryIndex;
-import raft.checker.history.Reading;
 import raft.harness.explain.report.RunList;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.real.docker.engine.RunningCluster;
-import raft.harness.subject.follow.FollowedCluster;
-import raft.harness.subject.follow.Playhead;
 import raft.harness.subject.follow.RunningRun;
 import raft.harness.support.files.FileTools;
 import raft.harness.virtual.sim.ScenarioFile;
@@ -191,32 +187,12 @@ final class WatchCommand implements Callable<Integer>, InSession {
             return false;
         }
         Path scenario = folder.resolve(ScenarioFile.NAME);
-        String kind = new SavedRun(folder).parameters().cluster();
+
         if (Files.exists(scenario)
                 && !ScenarioFile.showed(scenario).simulation().equals(Showed.REAL_TIME)) {
             return false;
         }
-        List<String> nodes = RunningRun.nodesOf(folder);
-        if (nodes.isEmpty() || !Files.exists(folder.resolve(SavedRun.HISTORY))) {
-            throw new UsageException(
-                    run
-                            + " has not recorded the states of its nodes, so it cannot be played;"
-                            + " try 'history show'");
-        }
-        HistoryIndex history = HistoryIndex.open(folder.resolve(SavedRun.HISTORY), Reading.PLAIN);
-        Playhead playhead =
-                new Playhead(
-                        history.size() == 0
-                                ? 0
-                                : history.timeNanos(history.size() - 1) + 1_000_000_000);
-        Path real = folder.toRealPath();
-        var _ =
-                own.follow(
-                        Home.version(),
-                        run,
-                        kind,
-                        nodes,
-                        _ -> FollowedCluster.played(real, kind, nodes, playhead));
+        var _ = own.play(Home.version(), folder);
         return true;
     }
 

@@ -11,6 +11,7 @@ import raft.harness.cluster.LogLine;
 import raft.harness.cluster.LogWindow;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Transition;
+import raft.harness.subject.follow.FollowedCluster;
 import raft.shell.command.DurationOption;
 import raft.shell.command.Verb;
 import raft.shell.live.LiveCluster;
@@ -44,6 +45,18 @@ public final class LookCommands {
             DateTimeFormatter.ofPattern("HH:mm:ss.SSS").withZone(ZoneOffset.UTC);
 
     private LookCommands() {}
+
+    /** Shows the time of a {@link Transition}. */
+    public static String time(LiveCluster up, long millis) {
+        FollowedCluster played = up.played();
+        if (played == null && !up.isSimulated()) {
+            return CLOCK.format(Instant.ofEpochMilli(millis));
+        }
+        return String.format(
+                Locale.ROOT,
+                "%9.3f s",
+                played == null ? millis / 1e3 : played.sinceBegin(millis) / 1e9);
+    }
 
     @Command(
             name = "status",
@@ -230,6 +243,11 @@ public final class LookCommands {
             String name = node(node);
             if (cluster().isSimulated()) {
                 return simulated(name);
+            }
+            FollowedCluster played = cluster().played();
+            if (played != null) {
+                sayLast(played.cursor().output(name));
+                return 0;
             }
             Guest.Host host = cluster().host();
             if (host != null && host.record().isEmpty()) {
@@ -481,10 +499,7 @@ public final class LookCommands {
                 json(one);
                 return;
             }
-            String when =
-                    cluster().isSimulated()
-                            ? String.format(Locale.ROOT, "%9.3f s", one.millis() / 1e3)
-                            : CLOCK.format(Instant.ofEpochMilli(one.millis()));
+            String when = time(cluster(), one.millis());
             String line =
                     String.format(
                             "%s  %s  %-8s %s%s",

@@ -1,4 +1,6 @@
 package raft.shell.history;
+import raft.harness.explain.report.SavedRun;
+import raft.harness.subject.follow.FollowedCluster;
 
 import org.jspecify.annotations.Nullable;
 
@@ -210,7 +212,9 @@ public final class CheckCommand implements Callable<Integer>, InSession {
     /** Returns the history that this shell records, otherwise that of the latest run. */
     private Path latest() {
         LiveCluster up = session == null ? null : session.clusterOrNull();
-        soFar = up != null;
+        FollowedCluster played = up == null ? null : up.played();
+if (played != null) { return Path.of(played.host().record(), SavedRun.HISTORY); }
+soFar = up != null;
         if (up != null) {
             return up.historyFile();
         }

@@ -186,7 +186,11 @@ public final class LiveCluster implements AutoCloseable {
         Travel traveller = driver.travel;
         if (traveller == null) {
             throw new UsageException(
-                    "only simulated clusters can do this; start one with 'up sim' or 'load'");
+                    played() != null
+                            ? "this run is played from its files, so you can look at it but not"
+                                    + " change it; 'replay' runs it again"
+                            : "only simulated clusters can do this; start one with 'up sim' or"
+                                    + " 'load'");
         }
         return ask(
                 ignored -> {

@@ -6,8 +6,13 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.history.HistoryHeader;
 import raft.harness.cluster.Cluster;
 import raft.harness.explain.report.RepeatCommand;
+import raft.harness.explain.report.SavedRun;
 import raft.harness.run.SessionWaivers;
 import raft.harness.subject.Subject;
+import raft.harness.subject.follow.FollowedCluster;
+import raft.harness.subject.follow.Playhead;
+import raft.harness.subject.follow.RunningRun;
+import raft.harness.support.files.FileTools;
 import raft.harness.support.files.Secrets;
 import raft.harness.support.files.ShellWords;
 import raft.harness.virtual.sim.travel.Decision;
@@ -15,6 +20,7 @@ import raft.harness.workload.Workload;
 import raft.harness.workload.Workloads;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +77,10 @@ public final class Session implements AutoCloseable {
 
     private volatile @Nullable SessionFolder folder;
     private boolean judges = true;
+
+    /** Holds the folder of a played run's session, which is not worth keeping. */
+    private @Nullable Path scratch;
+
     private volatile Secrets secrets = new Secrets();
 
     private final AtomicReference<@Nullable Runnable> onInterrupt = new AtomicReference<>();
@@ -222,10 +232,22 @@ public final class Session implements AutoCloseable {
             Origin began,
             FolderMaker maker)
             throws IOException {
+        return take(histories(), version, kind, nodes, seed, began, maker);
+    }
+
+    private LiveCluster take(
+            Path root,
+            String version,
+            String kind,
+            List<String> nodes,
+            long seed,
+            Origin began,
+            FolderMaker maker)
+            throws IOException {
         announceEnd(end(true));
         SessionFolder files =
                 new SessionFolder(
-                        histories(),
+                        root,
                         version,
                         kind,
                         nodes.size(),
@@ -268,7 +290,7 @@ public final class Session implements AutoCloseable {
     }
 
     /**
-     * Joins a cluster of another process, or plays a run.
+     * Joins a cluster of another process.
      *
      * @param guest gets the folder of this shell's own run
      */
@@ -289,6 +311,40 @@ public final class Session implements AutoCloseable {
                 (path, header) ->
                         new LiveCluster(
                                 _ -> guest.apply(path), path, header, this::announce, 0, false));
+    }
+
+    /** Plays a run that has ended from its files. */
+    public FollowedCluster play(String version, Path run) throws IOException {
+        SavedRun saved = new SavedRun(run);
+        saved.requireKnownFormat();
+        List<String> nodes = RunningRun.nodesOf(run);
+        if (nodes.isEmpty() || !Files.exists(saved.history())) {
+            throw new UsageException(
+                    run
+                            + " has not recorded the states of its nodes, so it cannot be played;"
+                            + " try 'history show'");
+        }
+        String kind = saved.parameters().cluster();
+        FollowedCluster played =
+                FollowedCluster.played(run.toRealPath(), kind, nodes, Playhead.of(saved.history()));
+        Path root = Files.createTempDirectory("raft-played");
+        var _ =
+                take(
+                        root,
+                        version,
+                        kind,
+                        nodes,
+                        0,
+                        new Origin(
+                                "load " + ShellWords.quoted(run.toString()),
+                                null,
+                                null,
+                                null,
+                                SessionWaivers.NONE),
+                        (path, header) ->
+                                new LiveCluster(_ -> played, path, header, _ -> {}, 0, false));
+        scratch = root;
+        return played;
     }
 
     /**
@@ -335,7 +391,7 @@ public final class Session implements AutoCloseable {
         // An interrupted thread cannot write files.
         boolean wasInterrupted = Thread.interrupted();
         try {
-            if (!judges) {
+            if (!judges || up.played() != null) {
                 up.close();
                 return List.of();
             }
@@ -343,10 +399,22 @@ public final class Session implements AutoCloseable {
             return SessionEnd.lines(up, isReplaced, up.closeAndJudge(files));
         } finally {
             files.setRunning(false);
+            deleteScratch();
             if (wasInterrupted) {
                 Thread.currentThread().interrupt();
             }
         }
+    }
+
+    private void deleteScratch() {
+        try {
+            if (scratch != null) {
+                FileTools.deleteTree(scratch);
+            }
+        } catch (IOException e) {
+            announce(News.warning(scratch + " cannot be deleted: " + e.getMessage()));
+        }
+        scratch = null;
     }
 
     private void announceEnd(List<String> lines) {

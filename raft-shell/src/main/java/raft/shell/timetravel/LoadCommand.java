@@ -1,5 +1,7 @@
 package raft.shell.timetravel;
 
+import com.google.common.collect.ImmutableMap;
+
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
@@ -10,6 +12,8 @@ import picocli.CommandLine.Parameters;
 import raft.checker.history.HistoryHeader;
 import raft.checker.model.Isolation;
 import raft.harness.explain.report.RunList;
+import raft.harness.explain.report.SavedRun;
+import raft.harness.explain.why.Failure;
 import raft.harness.faults.Promise;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Outcome;
@@ -22,8 +26,10 @@ import raft.harness.run.SessionWaivers;
 import raft.harness.search.Original;
 import raft.harness.search.Reproduction;
 import raft.harness.subject.Simulated;
+import raft.harness.subject.follow.EventCursor;
 import raft.harness.support.files.ShellWords;
 import raft.harness.virtual.bin.ProgramRuns;
+import raft.harness.virtual.scheduled.ScheduledCluster;
 import raft.harness.virtual.sim.Divergence;
 import raft.harness.virtual.sim.NodeCode;
 import raft.harness.virtual.sim.ScenarioFile;
@@ -71,6 +77,7 @@ import java.util.stream.Stream;
             "",
             "Examples:",
             "  load 42",
+            "  load latest                 also a run of 'test --virtual-time'",
             "  load 7 --bug C6 --time-limit 10s",
             "  load --bug L1 --find        the first seed that shows this bug",
             "  load failing.json           a file from 'sim shrink' or 'save'"
@@ -131,7 +138,12 @@ public final class LoadCommand extends Verb {
         }
         Seed seed = what == null ? null : Seed.parse(what);
         if (what != null && seed == null) {
-            Path file = file(what);
+            Path named = named(what);
+            if (Files.isDirectory(named)
+                    && new SavedRun(named).parameters().cluster().equals(ScheduledCluster.KIND)) {
+                return recorded(named);
+            }
+            Path file = file(named, what);
             bug = programs.useNodesOf(file, bug, consent);
             findProgram();
             return JourneyFile.isOne(file)
@@ -176,8 +188,42 @@ public final class LoadCommand extends Verb {
         return scenario;
     }
 
-    /** Returns the file to load, given its path, a run's folder, or a name from 'history list'. */
-    private Path file(String word) {
+    /**
+     * Opens a run of unchanged programs. Going back would start them anew, so their record is used.
+     */
+    private int recorded(Path folder) throws IOException {
+        EventCursor cursor = session().play(Home.version(), folder).cursor();
+        var _ = cursor.goTo(0);
+        SavedRun run = new SavedRun(folder);
+        if (isJson()) {
+            json(
+                    ImmutableMap.of(
+                            "seed",
+                            run.parameters().seed(),
+                            "nodes",
+                            cluster().nodes(),
+                            "events",
+                            cursor.size(),
+                            "verdict",
+                            run.results().verdict()));
+            return 0;
+        }
+        say(
+                "loaded the record of seed "
+                        + run.parameters().seed()
+                        + ": "
+                        + count(cursor.size(), "event"));
+        Failure failure = cursor.failure();
+        if (failure != null) {
+            say(paint().bad("violation:"));
+            say(TextLines.wrap("  ", failure.claim(), width()));
+        }
+        say("the run is at its start; 'step', 'back' and 'goto' move in it");
+        return 0;
+    }
+
+    /** Takes a path, or a name from 'history list'. */
+    private Path named(String word) {
         Path path = Path.of(word);
         if (!Files.exists(path)) {
             try {
@@ -187,6 +233,12 @@ public final class LoadCommand extends Verb {
                         "'" + word + "' is not a seed, a file or a run: " + e.getMessage());
             }
         }
+        return path;
+    }
+
+    /** Returns the file to load, given its path or a run's folder. */
+    private static Path file(Path named, String word) {
+        Path path = named;
         if (Files.isDirectory(path)) {
             Path journey = path.resolve(Session.JOURNEY);
             path = Files.exists(journey) ? journey : path.resolve(ScenarioFile.NAME);

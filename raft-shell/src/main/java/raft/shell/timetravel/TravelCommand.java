@@ -1,5 +1,7 @@
 package raft.shell.timetravel;
 
+import com.google.common.collect.ImmutableMap;
+
 import raft.checker.Budget;
 import raft.checker.Verdict;
 import raft.checker.history.History;
@@ -8,6 +10,8 @@ import raft.harness.judge.Judge;
 import raft.harness.judge.Judges;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.RunRecord;
+import raft.harness.subject.follow.EventCursor;
+import raft.harness.subject.follow.FollowedCluster;
 import raft.harness.virtual.sim.travel.Moment;
 import raft.harness.virtual.sim.travel.Travel;
 import raft.shell.command.Verb;
@@ -36,6 +40,14 @@ public abstract class TravelCommand extends Verb {
             json(cluster().travel(TravelCommand::placeObject));
         } else {
             say(cluster().travel(TravelCommand::place));
+        }
+    }
+
+    protected final void here(EventCursor cursor) {
+        if (isJson()) {
+            json(ImmutableMap.of("event", cursor.eventCount(), "seconds", cursor.nanos() / 1e9));
+        } else {
+            say("at #" + cursor.eventCount() + ", " + seconds(cursor.nanos()));
         }
     }
 
@@ -168,6 +180,12 @@ public abstract class TravelCommand extends Verb {
     @Override
     public Integer call() throws IOException, InterruptedException {
         stop();
+        FollowedCluster played = cluster().played();
+        return played == null ? go() : goInRecord(played.cursor());
+    }
+
+    /** Runs the command on a run that is played from its files. Most commands refuse that. */
+    protected int goInRecord(EventCursor cursor) throws IOException, InterruptedException {
         return go();
     }
 

@@ -8,6 +8,8 @@ import picocli.CommandLine.Parameters;
 import raft.checker.Verdict;
 import raft.checker.history.HistoryEvent;
 import raft.checker.model.Isolation;
+import raft.harness.explain.why.Failure;
+import raft.harness.subject.follow.EventCursor;
 import raft.harness.virtual.sim.travel.Moment;
 import raft.harness.virtual.sim.travel.Travel;
 import raft.shell.command.DurationOption;
@@ -16,6 +18,7 @@ import raft.shell.live.LiveCluster;
 import raft.shell.live.UsageException;
 
 import java.util.Map;
+import java.util.Objects;
 
 /** Verbs that move a simulated cluster in time. */
 public final class TravelCommands {
@@ -46,6 +49,18 @@ public final class TravelCommands {
             }
             return tellBroken() ? 1 : 0;
         }
+
+        @Override
+        protected int goInRecord(EventCursor cursor) {
+            for (int i = 0; i < count; i++) {
+                if (!cursor.goTo(cursor.eventCount() + 1L)) {
+                    sayInText("no more events");
+                    break;
+                }
+                tell("", Objects.requireNonNull(cursor.last()));
+            }
+            return 0;
+        }
     }
 
     @Command(
@@ -63,7 +78,7 @@ public final class TravelCommands {
 
         @Override
         protected int go() throws InterruptedException {
-            if (far.matches("[0-9]{1,9}")) {
+            if (countsEvents()) {
                 long events = Long.parseLong(far);
                 cluster().travel(travel -> travel.goTo(Math.max(0, travel.eventCount() - events)));
             } else {
@@ -77,6 +92,21 @@ public final class TravelCommands {
             }
             here();
             return 0;
+        }
+
+        @Override
+        protected int goInRecord(EventCursor cursor) {
+            if (countsEvents()) {
+                var _ = cursor.goTo(cursor.eventCount() - Long.parseLong(far));
+            } else {
+                cursor.goToTime(cursor.nanos() - new DurationOption().convert(far).toNanos());
+            }
+            here(cursor);
+            return 0;
+        }
+
+        private boolean countsEvents() {
+            return far.matches("[0-9]{1,9}");
         }
     }
 
@@ -103,13 +133,58 @@ public final class TravelCommands {
                 return violation();
             }
             boolean reached = true;
-            if (place.matches("#?[0-9]{1,12}")) {
-                long event = Long.parseLong(place.replace("#", ""));
-                reached = cluster().travel(travel -> travel.goTo(event));
+            if (namesEvent()) {
+
+                reached = cluster().travel(travel -> travel.goTo(event()));
             } else {
                 goToTime(new DurationOption().convert(place).toNanos());
             }
             here();
+            return status(reached);
+        }
+
+        @Override
+        protected int goInRecord(EventCursor cursor) {
+            if (place.equals("violation")) {
+                return recordedViolation(cursor);
+            }
+            boolean reached = true;
+            if (namesEvent()) {
+                reached = cursor.goTo(event());
+            } else {
+                cursor.goToTime(new DurationOption().convert(place).toNanos());
+            }
+            here(cursor);
+            return status(reached);
+        }
+
+        private int recordedViolation(EventCursor cursor) {
+            Failure failure = cursor.failure();
+            if (failure == null) {
+                here(cursor);
+                sayInText("this run has recorded no violation");
+                return 0;
+            }
+            cursor.goTo(failure);
+            here(cursor);
+            if (isJson()) {
+                json(Map.of("broken", failure.claim()));
+            } else {
+                say(wrap(failure.claim()));
+            }
+            sayInText("'why' explains it; 'back' goes to the event before");
+            return statusAtViolation();
+        }
+
+        private boolean namesEvent() {
+            return place.matches("#?[0-9]{1,12}");
+        }
+
+        private long event() {
+            return Long.parseLong(place.replace("#", ""));
+        }
+
+        private int status(boolean reached) {
             if (!reached) {
                 sayInText("the run ends before event " + place);
             }

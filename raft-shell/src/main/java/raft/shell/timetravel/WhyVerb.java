@@ -8,17 +8,19 @@ import picocli.CommandLine.Parameters;
 
 import raft.checker.Verdict;
 import raft.harness.cluster.RoleStory;
+import raft.harness.explain.report.Explained;
 import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
+import raft.harness.subject.follow.EventCursor;
 import raft.harness.virtual.sim.travel.Moment;
 import raft.harness.virtual.sim.travel.Story;
 import raft.harness.virtual.sim.travel.Travel;
 import raft.shell.drive.LookCommands;
 import raft.shell.live.UsageException;
+import raft.shell.view.ExplanationView;
 import raft.shell.view.StoryView;
 import raft.shell.view.TextLines;
 
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
@@ -64,6 +66,22 @@ public final class WhyVerb extends TravelCommand {
             violation();
         } else {
             state(wanted);
+        }
+        return 0;
+    }
+
+    @Override
+    protected int goInRecord(EventCursor cursor) throws InterruptedException {
+        if (field != null) {
+            return go();
+        }
+        Explained explained = Explained.of(cursor.folder());
+        if (isJson()) {
+            json(explained == null ? Map.of("violation", false) : explained.diagnosis());
+        } else if (explained == null) {
+            say("this run has recorded no violation");
+        } else {
+            say(ExplanationView.lines(explained, true, List.of(), width()));
         }
         return 0;
     }
@@ -142,7 +160,8 @@ public final class WhyVerb extends TravelCommand {
     private void reportedRole(String node, String field) throws InterruptedException {
         if (!field.equals("role")) {
             throw new UsageException(
-                    "in containers, 'why' can explain only a node's role, for example 'why "
+                    (cluster().played() == null ? "in containers" : "in a recorded run")
+                            + ", 'why' can explain only a node's role, for example 'why "
                             + node
                             + "'; 'trace --node "
                             + node
@@ -155,7 +174,7 @@ public final class WhyVerb extends TravelCommand {
             say(node + " has not reported a change of its role");
         } else {
             for (RoleStory.Line line : story) {
-                String when = LookCommands.CLOCK.format(Instant.ofEpochMilli(line.millis())) + "  ";
+                String when = LookCommands.time(cluster(), line.millis()) + "  ";
                 say(TextLines.beside(when, line.words(), width()));
             }
         }

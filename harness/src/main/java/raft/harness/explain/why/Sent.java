@@ -106,7 +106,7 @@ public record Sent(
     }
 
     /** Says what it means, in a few words. */
-    String words() {
+    public String words() {
         if (gist == null || gist.kind() == Kind.OTHER || gist.kind() == Kind.PRE_VOTE) {
             return Words.harmless(type + " " + content);
         }

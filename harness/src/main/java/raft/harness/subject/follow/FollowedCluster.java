@@ -9,10 +9,12 @@ import raft.harness.real.host.GuestOfNodes;
 import raft.harness.system.SystemClients;
 import raft.harness.system.SystemUnderTest;
 
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** A cluster as the files of its run show it. If its nodes can be reached, it also has clients. */
 public final class FollowedCluster extends GuestOfNodes {
@@ -22,6 +24,7 @@ public final class FollowedCluster extends GuestOfNodes {
     private final Recording recording;
     private final @Nullable Playhead playhead;
     private @Nullable SystemClients clients;
+    private @Nullable EventCursor cursor;
 
     private FollowedCluster(
             Host host,
@@ -68,6 +71,14 @@ public final class FollowedCluster extends GuestOfNodes {
     /** Returns null if the run is followed live. */
     public @Nullable Playhead playhead() {
         return playhead;
+    }
+
+    /** Only for a run that has ended. The first call reads all its files. */
+    public EventCursor cursor() throws IOException {
+        if (cursor == null) {
+            cursor = new EventCursor(Path.of(host.record()), Objects.requireNonNull(playhead));
+        }
+        return cursor;
     }
 
     /** Returns the time of a {@link Transition} as nanoseconds since the run began. */

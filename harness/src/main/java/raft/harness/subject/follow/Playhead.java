@@ -1,5 +1,10 @@
 package raft.harness.subject.follow;
 
+import raft.checker.history.HistoryIndex;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
 /** The moment of a recorded run that is shown. It moves with real time. Thread-safe. */
 public final class Playhead {
     private final long endNanos;
@@ -9,6 +14,16 @@ public final class Playhead {
 
     public Playhead(long endNanos) {
         this.endNanos = endNanos;
+    }
+
+    /** Returns a playhead that ends a second after this history. */
+    public static Playhead of(Path historyFile) throws IOException {
+        try (HistoryIndex history = HistoryIndex.open(historyFile)) {
+            return new Playhead(
+                    history.size() == 0
+                            ? 0
+                            : history.timeNanos(history.size() - 1) + 1_000_000_000);
+        }
     }
 
     public long endNanos() {

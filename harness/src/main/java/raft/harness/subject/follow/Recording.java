@@ -45,6 +45,9 @@ final class Recording implements Inspection {
         long commit;
         String vote = "";
 
+        /** The newest change of its role; a sample may be older. */
+        @Nullable Transition lastRole;
+
         Node(String name, Path folder) {
             this.name = name;
             this.file =
@@ -57,6 +60,7 @@ final class Recording implements Inspection {
             switch (change.topic()) {
                 case "commit" -> commit = Long.parseLong(change.value());
                 case "term" -> vote = "";
+                case "role" -> lastRole = change.after().isEmpty() ? null : change;
                 case "vote" -> vote = change.value();
                 case "truncate" -> log.tailMap(Long.parseLong(change.value())).clear();
                 case "log" -> {
@@ -83,6 +87,7 @@ final class Recording implements Inspection {
             changes.clear();
             log.clear();
             commit = 0;
+            lastRole = null;
             vote = "";
         }
 
@@ -105,16 +110,16 @@ final class Recording implements Inspection {
                 json.put("votedFor", vote);
             }
             String leader = line.path("leader").isString() ? line.path("leader").asString() : null;
+            long term = line.path("term").asLong(0);
+            if (lastRole != null
+                    && lastRole.term() >= Math.max(1, term)
+                    && lastRole.millis() > sample.getValue().path("utc").asLong(Long.MAX_VALUE)) {
+                role = lastRole.after();
+                term = lastRole.term();
+                leader = role.equals("leader") ? name : null;
+            }
             return new NodeStatus(
-                    name,
-                    true,
-                    role,
-                    line.path("term").asLong(0),
-                    leader,
-                    committed,
-                    committed,
-                    last,
-                    json.toString());
+                    name, true, role, term, leader, committed, committed, last, json.toString());
         }
     }
 
