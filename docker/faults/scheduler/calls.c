@@ -24,6 +24,10 @@ struct call {
   const char *unsupported;
 };
 
+static long map_file(struct thread *thread) {
+  return argument(thread, 3) & MAP_SHARED ? disks_map(thread) : entropy_map_code(thread);
+}
+
 /* clang-format off */
 static const struct call calls[] = {
   /* Waiting */
@@ -95,7 +99,8 @@ static const struct call calls[] = {
   {SYS_mkdir,             disks_change_name},
   {SYS_mkdirat,           disks_change_name},
   {SYS_rmdir,             disks_change_name},
-  {SYS_mmap,              disks_map,          {HAS(2, PROT_WRITE), EQUALS(3, MAP_SHARED | MAP_ANONYMOUS, MAP_SHARED)}},
+  {SYS_mmap,              map_file,           {HAS(2, PROT_WRITE), EQUALS(3, MAP_SHARED | MAP_ANONYMOUS, MAP_SHARED)}},
+  {SYS_mmap,              map_file,           {HAS(2, PROT_EXEC), EQUALS(3, MAP_SHARED | MAP_ANONYMOUS, 0)}},
   {SYS_io_submit,         disks_submit},
   {SYS_flock,             disks_flock,        {EQUALS(1, LOCK_NB | LOCK_UN, 0)}},
   {SYS_fcntl,             disks_lock_range,   {IS(1, F_SETLKW)}},

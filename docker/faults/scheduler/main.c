@@ -10,7 +10,7 @@
  *   start reading  rounds.c chooses the threads, turns.c runs one, and calls.c lists the system calls at which it stops
  *   processes      programs.c, threads.c, exec.c, namespaces.c, and interrupts.c for signals
  *   waiting        waits.c, futexes.c, polls.c, and transfers.c for reads and writes
- *   time, chance   clocks.c, timers.c, random.c, processors.c
+ *   time, chance   clocks.c, timers.c, random.c, entropy.c, processors.c
  *   network        network.h, tokens.c
  *   files          disks.c, pagecache.c
  *   tools          injection.c, watchdog.c, x86_64.c, and the folder ../tracing

@@ -267,6 +267,10 @@ static inline __attribute__((always_inline)) bool is_processor_clock(int clock) 
 long disks_write(struct thread *thread, off_t offset, size_t size);
 handler disks_sync, disks_sync_all, disks_change_file, disks_change_name, disks_map, disks_submit, disks_flock, disks_lock_range;
 
+/* entropy.c */
+long entropy_read_file(struct thread *thread, const struct transfer *transfer);
+handler entropy_map_code;
+
 /* exec.c */
 void exec_prepare(struct thread *thread);
 void exec_release(struct process *process);
@@ -428,6 +432,8 @@ long stub_clock_gettime(int clock, struct timespec *time);
 long stub_gettimeofday(struct timeval *time, struct timezone *zone);
 long stub_time(long *seconds);
 long stub_getcpu(unsigned *processor, unsigned *node);
+unsigned stub_random_word(void);
+void machine_replace_function(struct thread *thread, uint64_t address, uintptr_t of_stub);
 void machine_replace_call(struct thread *thread, long call);
 uint64_t machine_stack(const struct thread *thread);
 bool machine_move_behind_call(struct thread *thread, const void *code, size_t size, uint64_t address);

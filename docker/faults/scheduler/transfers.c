@@ -123,8 +123,11 @@ static bool is_file(struct thread *thread) {
 long transfers_read(struct thread *thread) {
   const struct stat *status = &thread->wait.status;
   struct transfer transfer;
-  if (!waits_take_descriptor(thread, 0) || is_file(thread) || !describe(thread, &transfer)) {
+  if (!waits_take_descriptor(thread, 0) || !describe(thread, &transfer)) {
     return PASS;
+  }
+  if (is_file(thread)) {
+    return entropy_read_file(thread, &transfer);
   }
   struct token *token = tokens_find(thread);
   if (token) {

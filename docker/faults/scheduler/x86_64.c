@@ -17,7 +17,7 @@ static const unsigned char rdtsc[] = {0x0f, 0x31};
 static const unsigned char rdtscp[] = {0x0f, 0x01, 0xf9};
 
 static inline __attribute__((always_inline)) long call_kernel(long call, long first, void *second) {
-  __asm__ volatile("syscall" : "+a"(call) : "D"(first), "S"(second) : "rcx", "r11", "memory");
+  __asm__ volatile("syscall" : "+a"(call) : "D"(first), "S"(second), "d"(0L) : "rcx", "r11", "memory");
   return call;
 }
 
@@ -70,6 +70,22 @@ IN_STUB long stub_getcpu(unsigned *processor, unsigned *node) {
     *node = 0;
   }
   return 0;
+}
+
+IN_STUB unsigned stub_random_word(void) {
+  unsigned word = 0;
+  call_kernel(SYS_getrandom, (long)&word, (void *)sizeof word);
+  return word;
+}
+
+/* Makes the function at this address jump to a function of the stub. */
+void machine_replace_function(struct thread *thread, uint64_t address, uintptr_t of_stub) {
+  struct __attribute__((packed)) {
+    unsigned char move_to_rax[2];
+    uint64_t target;
+    unsigned char jump_to_rax[2];
+  } code = {{0x48, 0xb8}, thread->process->page->address - PAGE_SIZE + of_stub - (uintptr_t)__start_stub, {0xff, 0xe0}};
+  STORE(thread, address, code);
 }
 
 void machine_replace_call(struct thread *thread, long call) {

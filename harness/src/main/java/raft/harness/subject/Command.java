@@ -351,7 +351,9 @@ final class Command implements Subject {
                     Needs.NONE,
                     ScaledClock.TRUE,
                     setup.progress());
-            var hosts = new ScheduledHosts(places, tools.get(), mode, setup.simulation().seed());
+            Path built = build == null ? ClientCompiler.folderOf(compiledClient()) : build.folder();
+            var hosts =
+                    new ScheduledHosts(places, tools.get(), built, mode, setup.simulation().seed());
             opened = hosts;
             // The client's decoder belongs to the lab, so it stays outside the simulation.
             user.runInside(places.launcher(), ClientHost.MACHINE);

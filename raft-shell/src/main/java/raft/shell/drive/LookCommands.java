@@ -246,7 +246,11 @@ public final class LookCommands {
             }
             FollowedCluster played = cluster().played();
             if (played != null) {
-                sayLast(played.cursor().output(name));
+                List<String> printed = played.cursor().output(name);
+                if (printed.isEmpty()) {
+                    throw new UsageException(name + " has not written anything yet");
+                }
+                sayLast(printed);
                 return 0;
             }
             Guest.Host host = cluster().host();

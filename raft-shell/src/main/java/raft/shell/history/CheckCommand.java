@@ -1,6 +1,4 @@
 package raft.shell.history;
-import raft.harness.explain.report.SavedRun;
-import raft.harness.subject.follow.FollowedCluster;
 
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +21,9 @@ import raft.checker.model.Model;
 import raft.checker.model.Models;
 import raft.harness.explain.report.Results;
 import raft.harness.explain.report.RunList;
+import raft.harness.explain.report.SavedRun;
 import raft.harness.judge.Outcome;
+import raft.harness.subject.follow.FollowedCluster;
 import raft.shell.command.Candidates;
 import raft.shell.command.DurationOption;
 import raft.shell.command.ExitStatus;
@@ -213,8 +213,10 @@ public final class CheckCommand implements Callable<Integer>, InSession {
     private Path latest() {
         LiveCluster up = session == null ? null : session.clusterOrNull();
         FollowedCluster played = up == null ? null : up.played();
-if (played != null) { return Path.of(played.host().record(), SavedRun.HISTORY); }
-soFar = up != null;
+        if (played != null) {
+            return Path.of(played.host().record(), SavedRun.HISTORY);
+        }
+        soFar = up != null;
         if (up != null) {
             return up.historyFile();
         }

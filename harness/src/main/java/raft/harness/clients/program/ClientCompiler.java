@@ -1,5 +1,7 @@
 package raft.harness.clients.program;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.support.files.FileTools;
 
 import java.io.File;
@@ -50,6 +52,14 @@ public final class ClientCompiler {
                                 name));
         command.addAll(words.subList(at + 1, words.size()));
         return new Program(words, client.launcher(), command);
+    }
+
+    /** Returns the temporary folder of a {@link #compiled} client, or null if it has none. */
+    public static @Nullable Path folderOf(Program client) {
+        List<String> words = client.compiled();
+        return words.isEmpty()
+                ? null
+                : Path.of(words.get(words.indexOf("-cp") + 1).split(File.pathSeparator, 2)[0]);
     }
 
     private static boolean compile(String java, String classPath, Path source, Path classes)

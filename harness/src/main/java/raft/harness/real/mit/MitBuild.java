@@ -93,6 +93,11 @@ public final class MitBuild {
         this.scratch = FileTools.temporaryFolder("raft-mit");
     }
 
+    /** Returns the temporary folder with the node and the client. */
+    public Path folder() {
+        return scratch;
+    }
+
     public MitSolution solution() {
         return solution;
     }

@@ -40,6 +40,9 @@ public final class LocalHosts implements Hosts {
     /** The folder with a node's configuration files. No disk fault reaches it. */
     public static final String FILES_FOLDER = LocalDisk.SCRATCH + "/files";
 
+    /** In virtual time, the fixed name of the folder with programs that the lab has compiled. */
+    public static final String BUILT_FOLDER = LocalDisk.SCRATCH + "/built";
+
     /** These addresses exist only inside the lab's namespaces. */
     static final String SUBNET = "10.9.0.";
 

@@ -45,7 +45,7 @@ final class Recording implements Inspection {
         long commit;
         String vote = "";
 
-        /** The newest change of its role; a sample may be older. */
+        /** The newest change of its role or term; a sample may be older. */
         @Nullable Transition lastRole;
 
         Node(String name, Path folder) {
@@ -59,7 +59,10 @@ final class Recording implements Inspection {
             changes.add(change.withNumber(changes.size() + 1L));
             switch (change.topic()) {
                 case "commit" -> commit = Long.parseLong(change.value());
-                case "term" -> vote = "";
+                case "term" -> {
+                    vote = "";
+                    lastRole = change;
+                }
                 case "role" -> lastRole = change.after().isEmpty() ? null : change;
                 case "vote" -> vote = change.value();
                 case "truncate" -> log.tailMap(Long.parseLong(change.value())).clear();
@@ -114,7 +117,7 @@ final class Recording implements Inspection {
             if (lastRole != null
                     && lastRole.term() >= Math.max(1, term)
                     && lastRole.millis() > sample.getValue().path("utc").asLong(Long.MAX_VALUE)) {
-                role = lastRole.after();
+                role = lastRole.topic().equals("term") ? "follower" : lastRole.after();
                 term = lastRole.term();
                 leader = role.equals("leader") ? name : null;
             }

@@ -2,6 +2,8 @@ package raft.harness.virtual.scheduled;
 
 import com.google.common.collect.Iterables;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.clients.program.ClientHost;
 import raft.harness.cluster.Timeline;
 import raft.harness.faults.FaultAction;
@@ -11,6 +13,7 @@ import raft.harness.real.host.Hosts;
 import raft.harness.real.host.NodeHost;
 import raft.harness.real.netns.LocalHost;
 import raft.harness.real.netns.LocalHosts;
+import raft.harness.support.files.ShellWords;
 import raft.harness.support.os.Signal;
 
 import java.io.IOException;
@@ -26,12 +29,13 @@ public final class ScheduledHosts implements Hosts, ClientHost {
     private static final long COMMAND_MILLIS = 20_000;
 
     /**
-     * Hides what differs in each run: the addresses that the kernel draws, and the files of other
-     * JVMs.
+     * Hides what differs in each run: the addresses that the kernel draws, the figures of control
+     * groups, and the files of other JVMs.
      */
     private static final String LEVEL =
             """
             echo 1 >/proc/sys/net/ipv6/conf/eth0/disable_ipv6
+            mount -n -t tmpfs -o ro none /sys/fs/cgroup
             for folder in /tmp/hsperfdata_*; do
               mount -n -t tmpfs -o "mode=755,size=8m,uid=$(stat -c %%u "$folder")" none "$folder"
             done
@@ -47,13 +51,24 @@ public final class ScheduledHosts implements Hosts, ClientHost {
     /**
      * @param places with a host for the clients
      * @param tools the folder with the scheduler
+     * @param built a temporary folder with programs that the lab has compiled, or null
      */
-    public ScheduledHosts(LocalHosts places, Path tools, Forwarding.Mode mode, long seed)
+    public ScheduledHosts(
+            LocalHosts places, Path tools, @Nullable Path built, Forwarding.Mode mode, long seed)
             throws IOException {
         this.places = places;
         int count = 0;
         for (LocalHost place : Iterables.concat(places.nodeHosts(), List.of(places.clientHost()))) {
             place.shell().check(LEVEL.formatted(++count), COMMAND_MILLIS);
+            if (built != null) {
+                place.shell()
+                        .check(
+                                "mkdir %2$s && mount -n --bind %1$s %2$s"
+                                        .formatted(
+                                                ShellWords.quoted(built.toString()),
+                                                LocalHosts.BUILT_FOLDER),
+                                COMMAND_MILLIS);
+            }
         }
         this.scheduler =
                 new Scheduler(
@@ -61,7 +76,11 @@ public final class ScheduledHosts implements Hosts, ClientHost {
                                         places.asRoot().stream(),
                                         Stream.of(tools.resolve("scheduler").toString()))
                                 .toList(),
-                        seed);
+                        seed,
+                        word ->
+                                built == null
+                                        ? word
+                                        : word.replace(built.toString(), LocalHosts.BUILT_FOLDER));
         this.workers = scheduler.timeline.newThreads("hosts");
         this.clientHost = scheduler.addClients(places.clientHost());
         try {

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -39,12 +40,16 @@ final class Scheduler implements AutoCloseable {
     private final SchedulerPipes pipes;
     private final List<Consumer<Event>> hosts = new ArrayList<>();
     private final Map<Integer, ScheduledProcess> programs = new HashMap<>();
+    private final UnaryOperator<String> fixedNames;
     private int programCount;
 
     /**
      * @param command starts the scheduler as root of the hosts' namespaces
+     * @param fixedNames takes the random names of folders out of a program's arguments
      */
-    Scheduler(List<String> command, long seed) throws IOException {
+    Scheduler(List<String> command, long seed, UnaryOperator<String> fixedNames)
+            throws IOException {
+        this.fixedNames = fixedNames;
         this.pipes =
                 new SchedulerPipes(
                         Stream.concat(command.stream(), Stream.of(Long.toUnsignedString(seed)))
@@ -102,7 +107,7 @@ final class Scheduler implements AutoCloseable {
                             }
                         });
         texts.add("");
-        texts.addAll(command.command());
+        command.command().stream().map(fixedNames).forEach(texts::add);
         int number = ++programCount;
         send(Request.START, number, host, String.join("\0", texts) + "\0");
         ScheduledProcess process = new ScheduledProcess(this, number, logged);

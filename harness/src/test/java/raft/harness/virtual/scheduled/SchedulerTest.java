@@ -1,0 +1,139 @@
+package raft.harness.virtual.scheduled;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import raft.harness.real.docker.engine.FaultTools;
+import raft.harness.real.host.Tool;
+import raft.testing.NeedsPrograms;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Tests docker/faults/scheduler on single programs. */
+@NeedsPrograms({"python3", "unshare"})
+final class SchedulerTest {
+    private static final int STATUS_FAILED = 125;
+    private static final String CHANCE =
+            """
+            import os, random, socket, threading, time
+            order = []
+            def work(name):
+                for _ in range(20):
+                    time.sleep(3600)
+                    order.append(name)
+            threads = [threading.Thread(target=work, args=name) for name in "abc"]
+            [thread.start() for thread in threads]
+            [thread.join() for thread in threads]
+            print("".join(order), random.random(), hash("x"), open("/dev/urandom", "rb").read(8).hex(),
+                  open("/proc/sys/kernel/random/uuid").read(), time.time_ns(), os.getpid(), id(order),
+                  socket.create_server(("", 0)).getsockname())
+            """;
+
+    @TempDir private Path folder;
+    private String scheduler;
+
+    private record Ran(int status, String output) {}
+
+    @BeforeEach
+    void findScheduler() throws Exception {
+        assumeTrue(FaultTools.hasScheduler(), "virtual time needs Linux on x86-64");
+        Tool<Path> tools = FaultTools.find(_ -> {});
+        assumeTrue(tools.value() != null, tools.whyNot());
+        Ran probe = run("unshare", "-rnpf", "--mount-proc", "true");
+        assumeTrue(probe.status == 0, probe.output);
+        scheduler = tools.get().resolve("scheduler").toString();
+    }
+
+    private Ran run(String... command) throws Exception {
+        Path output = folder.resolve("output");
+        Process process =
+                new ProcessBuilder(command)
+                        .directory(folder.toFile())
+                        .redirectErrorStream(true)
+                        .redirectOutput(output.toFile())
+                        .start();
+        try {
+            return new Ran(process.waitFor(), Files.readString(output));
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    private Ran scheduled(int seed, String... command) throws Exception {
+        return run(
+                Stream.concat(
+                                Stream.of("unshare", "-rn", scheduler, Integer.toString(seed)),
+                                Stream.of(command))
+                        .toArray(String[]::new));
+    }
+
+    @Test
+    void callsBehaveAsOnLinux() throws Exception {
+        String tests = Path.of(getClass().getResource("/scheduler/calls.py").toURI()).toString();
+        for (Ran ran :
+                List.of(
+                        run("python3", tests),
+                        scheduled(1, "python3", tests),
+                        scheduled(2, "python3", tests))) {
+            assertThat(ran.output).contains("Ran 18 tests").endsWith("OK\n");
+        }
+    }
+
+    @Test
+    void theSeedDecidesOrderTimeAndChance() throws Exception {
+        Ran first = scheduled(1, "python3", "-c", CHANCE);
+        assertThat(first.status).as(first.output).isZero();
+        assertThat(scheduled(1, "python3", "-c", CHANCE)).isEqualTo(first);
+        assertThat(scheduled(2, "python3", "-c", CHANCE).output.split(" ", -1))
+                .doesNotContain(Arrays.copyOf(first.output.split(" ", -1), 5));
+    }
+
+    @Test
+    @Tag("slow")
+    @NeedsPrograms("g++")
+    void theSeedDecidesTheRandomDeviceOfCpp() throws Exception {
+        Files.writeString(
+                folder.resolve("draw.cc"),
+                """
+                #include <cstdio>
+                #include <random>
+                int main() { printf("%u", std::random_device()()); }
+                """);
+        assertThat(run("g++", "draw.cc").status).isZero();
+        assertThat(scheduled(1, "./a.out"))
+                .isEqualTo(scheduled(1, "./a.out"))
+                .isNotEqualTo(scheduled(2, "./a.out"));
+    }
+
+    @Test
+    void namesAnUnsupportedCall() throws Exception {
+        assertThat(
+                        scheduled(
+                                1,
+                                "python3",
+                                "-c",
+                                "import ctypes; ctypes.CDLL(None).signalfd(-1, bytes(128), 0)"))
+                .isEqualTo(
+                        new Ran(
+                                STATUS_FAILED,
+                                "the program uses signalfd, which the scheduler does not"
+                                        + " support\n"));
+    }
+
+    @Test
+    @Tag("slow")
+    void namesAThreadThatSpins() throws Exception {
+        Ran ran = scheduled(1, "sh", "-c", "while :; do :; done");
+        assertThat(ran.status).isEqualTo(STATUS_FAILED);
+        assertThat(ran.output).startsWith("a thread of the program (sh) spins").hasLineCount(1);
+    }
+}
