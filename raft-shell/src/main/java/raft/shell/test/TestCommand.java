@@ -217,9 +217,6 @@ public final class TestCommand
             boolean simulates = file != null && choice.bug() != null && choice.leavesClusterOpen();
             Subject subject =
                     subject(simulates ? choice.withCluster(ClusterKind.SIM.toString()) : choice);
-            require(
-                    !virtualTime || programs.search == null,
-                    "--search runs in real time; leave it or --virtual-time out");
             subject = virtualTime ? subject.inVirtualTime(this::tell) : subject;
             ProgramTest program =
                     subject instanceof Programs bin ? new ProgramTest(bin, programs) : null;
@@ -361,10 +358,9 @@ public final class TestCommand
             throws IOException, InterruptedException {
         Duration budget = programs.search;
         if (budget == null) {
-            return false;
-        }
-
-        Subject subject = request.subject();
+            return false; }
+// A search of --run uses real time.
+Subject subject = virtualTime ? subject(request.subject().choice()) : request.subject();
 
         subject.prepare(request.members());
         SearchOptions options = SearchConsole.options(subject, root());

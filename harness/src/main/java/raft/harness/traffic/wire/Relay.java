@@ -1,4 +1,5 @@
 package raft.harness.traffic.wire;
+import raft.harness.cluster.VirtualTimeException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -109,7 +110,10 @@ final class Relay implements Source, Carrier {
                     advance();
                 }
             }
-        } catch (IOException | RuntimeException e) {
+        } catch (VirtualTimeException e) {
+// The run gets the same exception, and reports it.
+close();
+} catch (IOException | RuntimeException e) {
             synchronized (messages) {
                 problem = isClosed ? "" : "the lab stopped carrying the nodes' packets (" + e + ")";
                 close();
