@@ -45,6 +45,7 @@ static long await_disk(struct thread *thread) {
   }
   disk->fails_next = false;
   disk->failed_count++;
+  lab_tell_counts(host_of(thread));
   return -EIO;
 }
 

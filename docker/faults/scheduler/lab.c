@@ -22,7 +22,8 @@
  *   LOGGED    program  size of its log
  *   ENDED     program  exit status
  *   PORT      host     port              negative if it was closed
- *   COUNTS    host     the files that POWER has hit; for ADJUST, text like the launcher's file "seen"
+ *   COUNTS    host                       text, like the launcher's file "seen"
+ *   POWER     host     how many files have lost data
  */
 #include "network.h"
 
@@ -64,7 +65,7 @@ void lab_tell(enum event event, int subject, int64_t number, const void *bytes, 
   if (size > 0) {
     fwrite(bytes, 1, size, stdout);
   }
-  if (event == EVENT_PACKET || event == EVENT_OUTPUT || event == EVENT_ENDED || event == EVENT_COUNTS) {
+  if (event == EVENT_PACKET || event == EVENT_OUTPUT || event == EVENT_ENDED || event == EVENT_POWER) {
     lab_awaited_since = MIN(lab_awaited_since, now);
   }
 }
@@ -103,15 +104,21 @@ static void start(const struct header *request, char *bytes) {
   free(texts);
 }
 
+void lab_tell_counts(const struct host *host) {
+  char seen[256];
+  int size = snprintf(seen, sizeof seen, "%ld 1 1 %" PRId64 " %" PRId64 " %" PRId64 " %" PRId64, host->adjustment, host->clock.wall_reads,
+                      host->clock.monotonic_reads, host->disk.slowed_count, host->disk.failed_count);
+  lab_tell(EVENT_COUNTS, host - hosts, 0, seen, size);
+}
+
 static void adjust(struct host *host, const char *text) {
   struct disk *disk = &host->disk;
-  long number = 0;
   long jump_ms = 0;
   int rate_percent = 100;
   long delay_ms = 0;
   int all_fail = 0;
   long failure = 0;
-  sscanf(text, "%ld %ld %d %ld %d %ld", &number, &jump_ms, &rate_percent, &delay_ms, &all_fail, &failure);
+  sscanf(text, "%ld %ld %d %ld %d %ld", &host->adjustment, &jump_ms, &rate_percent, &delay_ms, &all_fail, &failure);
   clocks_set(host, jump_ms * MILLISECOND, rate_percent);
   FOREACH (program, program, &all_programs) {
     program->has_news |= program->host == host && disk->sync_delay != delay_ms * MILLISECOND;
@@ -120,10 +127,7 @@ static void adjust(struct host *host, const char *text) {
   disk->fails_all = all_fail;
   disk->fails_next = failure == disk->failure ? disk->fails_next : failure != 0;
   disk->failure = failure;
-  char seen[256];
-  int size = snprintf(seen, sizeof seen, "%ld 1 1 %" PRId64 " %" PRId64 " %" PRId64 " %" PRId64, number, host->clock.wall_reads,
-                      host->clock.monotonic_reads, disk->slowed_count, disk->failed_count);
-  lab_tell(EVENT_COUNTS, host - hosts, 0, seen, size);
+  lab_tell_counts(host);
 }
 
 /* The program may have ended. */
@@ -166,7 +170,7 @@ static void serve(const struct header *request, char *bytes) {
     pagecache_flush(&hosts[request->subject]);
     break;
   case REQUEST_POWER:
-    lab_tell(EVENT_COUNTS, request->subject, pagecache_lose(&hosts[request->subject]), NULL, 0);
+    lab_tell(EVENT_POWER, request->subject, pagecache_lose(&hosts[request->subject]), NULL, 0);
     break;
   default:
     serve_program(request, bytes);

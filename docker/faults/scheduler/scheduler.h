@@ -15,8 +15,11 @@
 #define MILLISECOND 1000000L
 #define SECOND 1000000000L
 
-/* All waits end at a multiple of this. So one more reading of the clock, as for a line in a log, shifts nothing. */
-#define TICK (100 * MICROSECOND)
+/*
+ * All waits end at a multiple of this. So one more reading of the clock, as for a line in a log, shifts nothing.
+ * With a round number, two turns would often be exactly one timeout apart, and that nanosecond would decide.
+ */
+#define TICK 100618L
 
 #define HOSTS_MAX 64
 #define NAME_SIZE 64
@@ -81,6 +84,8 @@ struct host {
   bool hides_callers;
   /* Whether one of its descriptors may have become ready. */
   bool is_stirred;
+  /* The number of the lab's last request for its clocks and syncs. */
+  long adjustment;
   struct clock clock;
   struct disk disk;
   TAILQ_HEAD(, socket) sockets;
@@ -298,11 +303,13 @@ enum event {
   EVENT_LOGGED,
   EVENT_ENDED,
   EVENT_PORT,
-  EVENT_COUNTS
+  EVENT_COUNTS,
+  EVENT_POWER
 };
 
 extern int64_t lab_awaited_since;
 void lab_tell(enum event event, int subject, int64_t number, const void *bytes, size_t size);
+void lab_tell_counts(const struct host *host);
 void lab_serve(void);
 
 /* main.c */

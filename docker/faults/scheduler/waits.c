@@ -7,7 +7,7 @@
 #include <sys/socket.h>
 
 /* A sleep of less than a tick ends at a multiple of this. Runtimes such as Go's poll with such sleeps. */
-#define NAP_GRID MILLISECOND
+#define NAP_GRID (10 * TICK)
 
 /* Returns a copy of a thread's descriptor, or -1 if it has no such descriptor. */
 int waits_borrow(const struct thread *thread, int descriptor) {

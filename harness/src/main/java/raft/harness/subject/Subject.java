@@ -87,8 +87,10 @@ public sealed interface Subject permits InContainers, Simulated, Programs, Comma
      * @throws IOException if the option does not fit
      */
     default Subject inVirtualTime(Consumer<String> remarks) throws IOException {
-        if (isVirtual()) { return this; }
-throw new IOException("--virtual-time needs --run COMMAND without --image; leave it out");
+        if (isVirtual()) {
+            return this;
+        }
+        throw new IOException("--virtual-time needs --run COMMAND without --image; leave it out");
     }
 
     /**

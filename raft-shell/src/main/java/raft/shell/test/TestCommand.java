@@ -358,9 +358,10 @@ public final class TestCommand
             throws IOException, InterruptedException {
         Duration budget = programs.search;
         if (budget == null) {
-            return false; }
-// A search of --run uses real time.
-Subject subject = virtualTime ? subject(request.subject().choice()) : request.subject();
+            return false;
+        }
+        // A search of --run uses real time.
+        Subject subject = virtualTime ? subject(request.subject().choice()) : request.subject();
 
         subject.prepare(request.members());
         SearchOptions options = SearchConsole.options(subject, root());

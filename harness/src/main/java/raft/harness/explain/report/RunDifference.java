@@ -1,4 +1,6 @@
 package raft.harness.explain.report;
+import raft.checker.history.HistoryEvent;
+import java.util.stream.IntStream;
 
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +36,8 @@ public record RunDifference(long nanos, String change) {
     private static long ofHistories(SavedRun original, SavedRun replay) throws IOException {
         try (HistoryIndex one = HistoryIndex.open(original.history());
                 HistoryIndex other = HistoryIndex.open(replay.history())) {
-            int first = HistoryDiff.of(one, other).sameTimes();
+            int shorter = Math.min(one.size(), other.size());
+int first = IntStream.range(0, shorter).filter(i -> !isSame(one.event(i), other.event(i))).findFirst().orElse(shorter);
             return Stream.of(one, other)
                     .filter(history -> first < history.size())
                     .mapToLong(history -> history.timeNanos(first))
@@ -43,7 +46,13 @@ public record RunDifference(long nanos, String change) {
         }
     }
 
-    private static long ofMessages(SavedRun original, SavedRun replay) throws IOException {
+    /** The proof of a fault may count readings of a clock, which an added line of output changes. */
+private static boolean isSame(HistoryEvent one, HistoryEvent other) {
+ return one.process() == HistoryEvent.NEMESIS && one.type() != HistoryEvent.Type.INVOKE
+  ? one.timeNanos() == other.timeNanos() && one.key().equals(other.key()) : one.equals(other);
+}
+
+private static long ofMessages(SavedRun original, SavedRun replay) throws IOException {
         Path one = original.folder().resolve(NodeMessages.FILE);
         Path other = replay.folder().resolve(NodeMessages.FILE);
         if (!Files.exists(one) || !Files.exists(other)) {

@@ -1,11 +1,11 @@
 package raft.harness.traffic.wire;
-import raft.harness.cluster.VirtualTimeException;
 
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.ScaledClock;
 import raft.harness.cluster.Timeline;
+import raft.harness.cluster.VirtualTimeException;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.Cue;
 import raft.harness.faults.FaultOutcome;
@@ -111,9 +111,9 @@ final class Relay implements Source, Carrier {
                 }
             }
         } catch (VirtualTimeException e) {
-// The run gets the same exception, and reports it.
-close();
-} catch (IOException | RuntimeException e) {
+            // The run gets the same exception, and reports it.
+            close();
+        } catch (IOException | RuntimeException e) {
             synchronized (messages) {
                 problem = isClosed ? "" : "the lab stopped carrying the nodes' packets (" + e + ")";
                 close();

@@ -21,8 +21,6 @@ import raft.harness.virtual.scheduled.SchedulerPipes.Request;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -36,8 +34,11 @@ final class ScheduledHost implements NodeHost {
     private final Instruments instruments;
     private final Multiset<Integer> ports = HashMultiset.create();
 
-    /** Who waits for each of the next counts. */
-    private final Deque<CompletableFuture<Event>> askers = new ArrayDeque<>();
+    /** What the scheduler has last counted of the node's clocks and syncs. */
+    private String seen = "";
+
+    /** How many files the last power loss has hit. */
+    private CompletableFuture<Long> loss = CompletableFuture.completedFuture(0L);
 
     ScheduledHost(Scheduler scheduler, LocalHost place, Forwarding.Mode mode) throws IOException {
         this.scheduler = scheduler;
@@ -57,7 +58,9 @@ final class ScheduledHost implements NodeHost {
 
     private void hear(Event event) {
         if (event.kind() == SchedulerPipes.Kind.COUNTS) {
-            askers.remove().complete(event);
+            seen = new String(event.bytes(), StandardCharsets.UTF_8);
+        } else if (event.kind() == SchedulerPipes.Kind.POWER) {
+            loss.complete(event.number());
         } else if (event.number() > 0) {
             ports.add((int) event.number());
         } else {
@@ -65,26 +68,12 @@ final class ScheduledHost implements NodeHost {
         }
     }
 
-    private CompletableFuture<Event> ask(Request request, long argument, String text) {
-        scheduler.send(request, number, argument, text);
-        askers.add(new CompletableFuture<>());
-        return askers.getLast();
-    }
-
     /** The scheduler takes the same requests as a launcher. */
     private final class Adjustments implements Launcher.Folder {
-        private String seen = "";
 
         @Override
         public void write(String name, String line) {
-            var _ =
-                    ask(Request.ADJUST, 0, line)
-                            .thenAccept(
-                                    answer ->
-                                            seen =
-                                                    new String(
-                                                            answer.bytes(),
-                                                            StandardCharsets.UTF_8));
+            scheduler.send(Request.ADJUST, number, 0, line);
         }
 
         @Override
@@ -99,7 +88,6 @@ final class ScheduledHost implements NodeHost {
     }
 
     private final class Power implements PowerSwitch {
-        private long lostCount;
 
         @Override
         public void flush() {
@@ -112,13 +100,15 @@ final class ScheduledHost implements NodeHost {
 
         @Override
         public boolean restore() {
-            lostCount = scheduler.timeline.join(ask(Request.POWER, 0, "")).number();
+            loss = new CompletableFuture<>();
+            scheduler.send(Request.POWER, number, 0);
+            var _ = scheduler.timeline.join(loss);
             return true;
         }
 
         @Override
         public String evidence() {
-            return "has lost its power; files with unsynced data: " + lostCount;
+            return "has lost its power; files with unsynced data: " + loss.getNow(0L);
         }
     }
 

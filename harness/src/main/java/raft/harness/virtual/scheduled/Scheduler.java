@@ -146,7 +146,7 @@ final class Scheduler implements AutoCloseable {
                     program(event).ended((int) event.number());
                     programs.remove(event.subject());
                 }
-                case PORT, COUNTS -> hosts.get(event.subject()).accept(event);
+                case PORT, COUNTS, POWER -> hosts.get(event.subject()).accept(event);
             }
         }
     }

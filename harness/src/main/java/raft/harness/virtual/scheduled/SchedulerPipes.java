@@ -39,7 +39,8 @@ final class SchedulerPipes implements AutoCloseable {
         LOGGED,
         ENDED,
         PORT,
-        COUNTS
+        COUNTS,
+        POWER
     }
 
     /**
