@@ -68,9 +68,15 @@ static bool serve_call(struct thread *thread) {
   return true;
 }
 
-static void pass_signal(struct thread *thread, int signal) {
+/* Returns whether the thread runs on. A reading of the counter of cycles is like a call. */
+static bool pass_signal(struct thread *thread, int signal) {
   may_end_others = signal != SIGSEGV || !machine_emulate_counter(thread);
+  if (!may_end_others && ++thread->call_count > CALLS_PER_TURN) {
+    pause_busy(thread);
+    return false;
+  }
   resume(thread, may_end_others ? signal : 0);
+  return true;
 }
 
 /* Waits for the thread's next stop. Returns whether it runs on. */
@@ -85,8 +91,7 @@ static bool follow(struct thread *thread) {
   int event = status >> 16;
   switch (event) {
   case 0:
-    pass_signal(thread, WSTOPSIG(status));
-    return true;
+    return pass_signal(thread, WSTOPSIG(status));
   case PTRACE_EVENT_SECCOMP:
     thread->stop = AT_CALL_START;
     return serve_call(thread);

@@ -339,10 +339,10 @@ final class Command implements Subject {
         Hosts opened = places;
         try {
             Tool<Path> tools = FaultTools.find(setup.progress());
-            if (tools.value() == null) {
+            if (tools.value() == null || !Files.exists(tools.get().resolve("scheduler"))) {
                 throw new IOException(
                         "--virtual-time needs a small program, which the lab builds once; install"
-                                + " gcc, or start Docker");
+                                + " gcc with the headers of Linux 5.6 or later, or use a release");
             }
             places.addClientHost();
             places.create(

@@ -1,0 +1,153 @@
+package raft.shell;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import raft.harness.explain.report.SavedRun;
+import raft.harness.real.docker.engine.FaultTools;
+import raft.harness.real.netns.Namespaces;
+import raft.testing.NeedsPrograms;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Tests {@code --virtual-time} on the Raft with threads and TCP. */
+@Tag("containers") // Like containers, namespaces need the built lab.
+@NeedsPrograms({"python3", "gcc"})
+final class VirtualTimeTest {
+    private static final String TEST = "test --virtual-time --seed 1 ";
+    private static final String SAME = "This replay has the same history and messages";
+    private static final String MAIN = "def main() -> None:\n";
+
+    @TempDir private Path project;
+
+    @BeforeEach
+    void copyExample() throws IOException {
+        assumeTrue(FaultTools.hasScheduler(), "virtual time needs Linux on x86-64");
+        String problem = Namespaces.problem();
+        assumeTrue(problem.isEmpty(), problem);
+        Path bench = CommandRun.HOME.resolve("raft-shell/bench");
+        Files.copy(bench.resolve("threads/node.py"), project.resolve("node.py"));
+        Files.copy(bench.resolve("sockets/client.py"), project.resolve("client.py"));
+        Files.writeString(
+                project.resolve("raft.options"),
+                """
+                --run 'python3 node.py {index} {count}' --port '{8000+index}'
+                --client 'python3 client.py' --nodes 3 --rate 30 --concurrency 6
+                """);
+    }
+
+    private void edit(String old, String fresh) throws IOException {
+        Path node = project.resolve("node.py");
+        assertThat(node).content().containsOnlyOnce(old);
+        Files.writeString(node, Files.readString(node).replace(old, fresh));
+    }
+
+    private CommandRun start(String line, String... more) throws IOException {
+        return CommandRun.start(
+                project.resolve("said"),
+                project,
+                List.of(),
+                Stream.concat(Stream.of(line.split(" ")), Stream.of(more)).toList());
+    }
+
+    private String run(int status, String line, String... more) throws Exception {
+        CommandRun command = start(line, more);
+        assertThat(command.awaitEnd()).as(command.said()).isEqualTo(status);
+        return command.said().replaceAll("\\s+", " ");
+    }
+
+    @Test
+    void aStormRepeatsAlsoWithAnAddedPrint() throws Exception {
+        run(0, TEST + "--time-limit 12s");
+        String method = "def start_election(self) -> None:\n";
+        edit(method, method + "        print('my election')\n");
+
+        assertThat(run(0, "replay")).contains(SAME);
+        assertThat(run(0, "shell -c", "load latest; step 2000"))
+                .contains("prints: my election", "entries after", "#1 begins: ");
+        assertThat(project).isDirectoryNotContaining("glob:**.wal");
+    }
+
+    @Test
+    void eachFamilyOfFaultsIsProven() throws Exception {
+        run(
+                0,
+                TEST
+                        + "--time-limit 40s --fault-length 1s --faults"
+                        + " partition-one,packets-loss,packets-delay,packets-reset,kill-one,pause-one,clock-drift,disk-slow,disk-sync-fails-once,disk-lost-writes-all");
+
+        assertThat(new SavedRun(project.resolve("histories/latest")).resultsJson().get("faults"))
+                .filteredOn(fault -> fault.get("kind").asString().equals("packets-reset"))
+                .anySatisfy(
+                        reset -> assertThat(reset.toString()).containsPattern("affected [1-9]"));
+    }
+
+    @Test
+    void aMissingSyncIsFoundLoadedAndFixed() throws Exception {
+        String sync = "            os.fsync(self.file.fileno())";
+        String nothing = "            pass  # No sync.";
+        edit(sync, nothing);
+        run(1, TEST + "--time-limit 6s --rate 200 --fault-length 1s --faults disk-lost-writes-all");
+        Path found = project.resolve("histories/latest").toRealPath();
+
+        assertThat(
+                        run(
+                                0,
+                                "shell -c",
+                                "load latest; goto violation; why; goto 7; back 2; step; status"))
+                .containsSubsequence(
+                        "'why' explains it", "durability", "at #7,", "at #5,", "#6 ", "leader");
+        assertThat(run(254, "shell -c", "load latest; drop next")).contains("but not change it");
+
+        edit(nothing, sync);
+        assertThat(run(0, "replay", found.toString()))
+                .contains("not the original run", "node.py has changed");
+
+        // Without a visible change, the pass is no news about the bug.
+        Files.setLastModifiedTime(project.resolve("node.py"), FileTime.fromMillis(0));
+        assertThat(run(2, "replay", found.toString()))
+                .contains("not the original run", "does not control");
+    }
+
+    @Test
+    void anUnsupportedCallIsNoVerdict() throws Exception {
+        edit(
+                MAIN,
+                MAIN
+                        + "    import ctypes; threading.Timer(3, ctypes.CDLL(None).signalfd, (-1,"
+                        + " bytes(128), 0)).start()\n");
+
+        assertThat(run(255, TEST))
+                .contains("ERROR: virtual time does not work here")
+                .containsOnlyOnce("uses signalfd")
+                .doesNotContain("VIOLATION", "Exception");
+    }
+
+    @Test
+    void noProcessOutlivesAKilledLab() throws Exception {
+        CommandRun test = start(TEST + "--time-limit 1h --faults none");
+        test.await("operation", () -> test.said().contains(" ok "));
+        List<ProcessHandle> all = ProcessHandle.of(test.pid()).orElseThrow().descendants().toList();
+        assertThat(all).anyMatch(one -> one.info().commandLine().orElse("").contains("node.py"));
+
+        test.kill();
+
+        // A zombie has no command.
+        Instant deadline = Instant.now().plusSeconds(60);
+        while (all.stream().anyMatch(one -> one.info().command().isPresent())) {
+            assertThat(Instant.now()).isBefore(deadline);
+            Thread.sleep(50);
+        }
+    }
+}
