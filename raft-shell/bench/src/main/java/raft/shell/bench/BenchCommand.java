@@ -35,6 +35,7 @@ import java.util.concurrent.Callable;
             SimBench.class,
             StartBench.class,
             StoresBench.class,
+            VirtualTimeBench.class,
             TrackRecordBench.class,
             StormsBench.class,
             TransactionBench.class

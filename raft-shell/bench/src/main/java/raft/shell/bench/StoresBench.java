@@ -182,8 +182,8 @@ final class StoresBench implements Callable<Integer> {
                 / (System.nanoTime() - sinceNanos);
     }
 
-    private static double median(List<JsonNode> searches, ToDoubleFunction<JsonNode> figure) {
-        return searches.stream().mapToDouble(figure).sorted().toArray()[searches.size() / 2];
+    static <T> double median(List<T> runs, ToDoubleFunction<T> figure) {
+        return runs.stream().mapToDouble(figure).sorted().toArray()[runs.size() / 2];
     }
 
     static ProcessBuilder lab(Path project, Path store, String... words) {
