@@ -395,4 +395,14 @@ final class ClusterState {
                 && follows
                 && node.commitIndex() >= behind.getOrDefault(node.node(), 0L);
     }
+
+    /** Returns whether a fault has neither begun nor ended. */
+    boolean isAhead(long fault) {
+        return !awayBy.containsKey(fault) && !ended.contains(fault);
+    }
+
+    /** Returns a number that grows whenever a fault begins or ends. */
+    int faultChangeCount() {
+        return awayBy.size() + ended.size();
+    }
 }

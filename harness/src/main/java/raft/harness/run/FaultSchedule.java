@@ -1,5 +1,7 @@
 package raft.harness.run;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.cluster.ClusterTraits;
 import raft.harness.faults.Cue;
 import raft.harness.faults.FaultPlan;
@@ -37,6 +39,11 @@ final class FaultSchedule {
     private final boolean awaitsMessages;
     private long postponedMillis;
 
+    /** See {@link #alert()}; null after a change of {@link #armed}. */
+    private @Nullable List<Map.Entry<PlannedFault, Wait>> alert;
+
+    private int alertChangeCount;
+
     FaultSchedule(Run run, ActiveFaults active) {
         this.run = run;
         this.active = active;
@@ -55,14 +62,17 @@ final class FaultSchedule {
                 active.inject(fault, fault.endMillis() + postponedMillis);
             } else {
                 armed.put(fault, wait);
+                alert = null;
             }
         }
-        if (!armed.isEmpty()) {
+        if (!armed.isEmpty()
+                && alert().stream()
+                        .anyMatch(one -> isTriggered(one.getKey(), one.getValue(), nowMillis))) {
             injectTriggered(nowMillis);
         }
         long wakeMillis = Math.min(nextStartMillis(), active.healDue(nowMillis));
-        for (Wait wait : armed.values()) {
-            wakeMillis = Math.min(wakeMillis, wait.wakeMillis(nowMillis));
+        for (Map.Entry<PlannedFault, Wait> one : alert()) {
+            wakeMillis = Math.min(wakeMillis, one.getValue().wakeMillis(nowMillis));
         }
         if (awaitsMessages) {
             run.cluster.await(cues());
@@ -111,7 +121,7 @@ final class FaultSchedule {
 
     /** Returns the messages for which faults are waiting. */
     Set<Cue> cues() {
-        return Stream.concat(armed.values().stream(), active.waits())
+        return Stream.concat(alert().stream().map(Map.Entry::getValue), active.waits())
                 .map(Wait::cue)
                 .filter(Objects::nonNull)
                 .collect(Collectors.toSet());
@@ -158,10 +168,20 @@ final class FaultSchedule {
                         : Stream.concat(waiting.stream(), armed.keySet().stream()).toList());
         waiting.clear();
         armed.clear();
+        alert = null;
     }
 
     private boolean hasStormBegun() {
         return run.plan.isStorm() && active.hasInjectedAny();
+    }
+
+    /** Returns the armed faults that are not dormant. A long storm has thousands of the others. */
+    private List<Map.Entry<PlannedFault, Wait>> alert() {
+        if (alert == null || alertChangeCount != run.state.faultChangeCount()) {
+            alertChangeCount = run.state.faultChangeCount();
+            alert = armed.entrySet().stream().filter(one -> !one.getValue().isDormant()).toList();
+        }
+        return alert;
     }
 
     private void injectTriggered(long nowMillis) {
@@ -169,6 +189,7 @@ final class FaultSchedule {
             PlannedFault fault = entry.getKey();
             if (isTriggered(fault, entry.getValue(), nowMillis)) {
                 armed.remove(fault);
+                alert = null;
                 active.inject(fault, nowMillis + fault.durationMillis());
             }
         }

@@ -66,6 +66,13 @@ final class Wait {
         return false;
     }
 
+    /** Returns whether nothing can end the present step until another fault begins or ends. */
+    boolean isDormant() {
+        return isFirstStep
+                && steps.getFirst() instanceof Trigger.OfFault(long id, _)
+                && state.isAhead(id);
+    }
+
     boolean awaitsFault() {
         return steps.getFirst() instanceof Trigger.OfFault;
     }
