@@ -30,6 +30,7 @@ final class VirtualTimeTest {
     private static final String MAIN = "def main() -> None:\n";
 
     @TempDir private Path project;
+    private List<String> variables = List.of();
 
     @BeforeEach
     void copyExample() throws IOException {
@@ -57,7 +58,7 @@ final class VirtualTimeTest {
         return CommandRun.start(
                 project.resolve("said"),
                 project,
-                List.of(),
+                variables,
                 Stream.concat(Stream.of(line.split(" ")), Stream.of(more)).toList());
     }
 
@@ -118,6 +119,10 @@ final class VirtualTimeTest {
         Files.setLastModifiedTime(project.resolve("node.py"), FileTime.fromMillis(0));
         assertThat(run(2, "replay", found.toString()))
                 .contains("not the original run", "does not control");
+
+        variables = List.of("ONE_MORE=1");
+        assertThat(run(2, "replay", found.toString()))
+                .contains("the variable ONE_MORE is not the same");
     }
 
     @Test

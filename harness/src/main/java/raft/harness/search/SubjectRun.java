@@ -27,6 +27,7 @@ import raft.harness.subject.Setup;
 import raft.harness.subject.Subject;
 import raft.harness.support.files.Secrets;
 import raft.harness.support.files.ShellWords;
+import raft.harness.virtual.scheduled.Variables;
 import raft.harness.virtual.sim.ScenarioFile;
 import raft.harness.virtual.sim.Showed;
 import raft.harness.virtual.sim.SimulatedCluster;
@@ -237,7 +238,10 @@ public final class SubjectRun {
                         subject.arguments(),
                         choice.binArguments(),
                         context.optionsFile,
-                        context.fromSearch));
+                        context.fromSearch,
+                        subject.policy().has(Policy.Trait.IS_SCHEDULED)
+                                ? Variables.lengths()
+                                : Map.of()));
     }
 
     private Parameters.Command command() {

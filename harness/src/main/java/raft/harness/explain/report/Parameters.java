@@ -13,6 +13,7 @@ import raft.harness.support.files.ShellWords;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -71,6 +72,7 @@ public record Parameters(
      * @param optionsFile the project's file, if it names exactly what is under test
      * @param fromSearch whether a search has steered the run, or {@code raft search} has recorded
      *     it
+     * @param variableLengths only under the scheduler, where the environment can change a run
      */
     public record Source(
             List<String> arguments,
@@ -79,17 +81,19 @@ public record Parameters(
             long processStart,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> programArguments,
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String optionsFile,
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean fromSearch) {
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean fromSearch,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Long> variableLengths) {
         /** Returns the source of a run of this process. */
         public static Source here(List<String> arguments) {
-            return here(arguments, List.of(), null, false);
+            return here(arguments, List.of(), null, false, Map.of());
         }
 
         public static Source here(
                 List<String> arguments,
                 List<String> programArguments,
                 @Nullable Path optionsFile,
-                boolean fromSearch) {
+                boolean fromSearch,
+                Map<String, Long> variableLengths) {
             ProcessHandle self = ProcessHandle.current();
             return new Source(
                     arguments,
@@ -98,7 +102,8 @@ public record Parameters(
                     start(self),
                     programArguments,
                     optionsFile == null ? null : optionsFile.toString(),
-                    fromSearch);
+                    fromSearch,
+                    variableLengths);
         }
 
         public static boolean isAlive(long pid, long processStart) {

@@ -1,9 +1,10 @@
 package raft.harness.explain.report;
-import raft.checker.history.HistoryEvent;
-import java.util.stream.IntStream;
+
+import com.google.common.collect.Sets;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryIndex;
 import raft.harness.explain.why.Project;
 
@@ -13,6 +14,8 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -20,8 +23,9 @@ import java.util.stream.Stream;
  *
  * @param nanos the first different event or message, since the workload began
  * @param change what the user has changed since the original, or "" if the lab sees nothing
+ * @param variable one that only one run had, or that has another length; otherwise ""
  */
-public record RunDifference(long nanos, String change) {
+public record RunDifference(long nanos, String change, String variable) {
     private static final long NOWHERE = Long.MAX_VALUE;
 
     /** Returns null if both runs have the same history and the same messages. */
@@ -30,14 +34,19 @@ public record RunDifference(long nanos, String change) {
         long nanos = Math.min(ofHistories(original, replay), ofMessages(original, replay));
         return nanos == NOWHERE
                 ? null
-                : new RunDifference(Math.max(0, nanos), change(original, replay));
+                : new RunDifference(
+                        Math.max(0, nanos), change(original, replay), variable(original, replay));
     }
 
     private static long ofHistories(SavedRun original, SavedRun replay) throws IOException {
         try (HistoryIndex one = HistoryIndex.open(original.history());
                 HistoryIndex other = HistoryIndex.open(replay.history())) {
             int shorter = Math.min(one.size(), other.size());
-int first = IntStream.range(0, shorter).filter(i -> !isSame(one.event(i), other.event(i))).findFirst().orElse(shorter);
+            int first =
+                    IntStream.range(0, shorter)
+                            .filter(i -> !isSame(one.event(i), other.event(i)))
+                            .findFirst()
+                            .orElse(shorter);
             return Stream.of(one, other)
                     .filter(history -> first < history.size())
                     .mapToLong(history -> history.timeNanos(first))
@@ -46,13 +55,16 @@ int first = IntStream.range(0, shorter).filter(i -> !isSame(one.event(i), other.
         }
     }
 
-    /** The proof of a fault may count readings of a clock, which an added line of output changes. */
-private static boolean isSame(HistoryEvent one, HistoryEvent other) {
- return one.process() == HistoryEvent.NEMESIS && one.type() != HistoryEvent.Type.INVOKE
-  ? one.timeNanos() == other.timeNanos() && one.key().equals(other.key()) : one.equals(other);
-}
+    /**
+     * The proof of a fault may count readings of a clock, which an added line of output changes.
+     */
+    private static boolean isSame(HistoryEvent one, HistoryEvent other) {
+        return one.process() == HistoryEvent.NEMESIS && one.type() != HistoryEvent.Type.INVOKE
+                ? one.timeNanos() == other.timeNanos() && one.key().equals(other.key())
+                : one.equals(other);
+    }
 
-private static long ofMessages(SavedRun original, SavedRun replay) throws IOException {
+    private static long ofMessages(SavedRun original, SavedRun replay) throws IOException {
         Path one = original.folder().resolve(NodeMessages.FILE);
         Path other = replay.folder().resolve(NodeMessages.FILE);
         if (!Files.exists(one) || !Files.exists(other)) {
@@ -87,5 +99,19 @@ private static long ofMessages(SavedRun original, SavedRun replay) throws IOExce
         }
         return project.changedSince(
                 original.folder().resolve(SavedRun.TEST).toFile().lastModified());
+    }
+
+    private static String variable(SavedRun original, SavedRun replay) {
+        return Sets.symmetricDifference(lengths(original).entrySet(), lengths(replay).entrySet())
+                .stream()
+                .map(Map.Entry::getKey)
+                .sorted()
+                .findFirst()
+                .orElse("");
+    }
+
+    private static Map<String, Long> lengths(SavedRun run) {
+        Parameters.Source source = run.parameters().source();
+        return source == null ? Map.of() : source.variableLengths();
     }
 }

@@ -17,18 +17,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Runs programs in virtual time, and passes each event to the host or process that it is about. */
 final class Scheduler implements AutoCloseable {
-    /** These differ from one terminal to the next, and would move a program's memory. */
-    private static final Pattern OF_TERMINAL =
-            Pattern.compile(
-                    "_|SHLVL|OLDPWD|COLUMNS|LINES|WINDOWID|STY|(TMUX|SSH_|TERM|COLORTERM|LS_COLORS|XDG_SESSION_|SUDO_|VSCODE_|GNOME_TERMINAL_).*");
 
     final VirtualTimeline timeline;
 
@@ -98,14 +92,8 @@ final class Scheduler implements AutoCloseable {
         List<String> texts = new ArrayList<>();
         texts.add(log == null ? "/dev/null" : log.getAbsolutePath());
         texts.add(Objects.requireNonNullElse(command.directory(), new File("")).getAbsolutePath());
-        new TreeMap<>(command.environment())
-                .forEach(
-                        (name, value) -> {
-                            if (!value.equals(System.getenv(name))
-                                    || !OF_TERMINAL.matcher(name).matches()) {
-                                texts.add(name + "=" + value);
-                            }
-                        });
+        Variables.steady(command.environment())
+                .forEach((name, value) -> texts.add(name + "=" + value));
         texts.add("");
         command.command().stream().map(fixedNames).forEach(texts::add);
         int number = ++programCount;

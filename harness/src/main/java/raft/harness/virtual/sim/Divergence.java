@@ -76,6 +76,11 @@ public final class Divergence {
             cause =
                     "another version of the lab or of the system saved that one, so use that"
                             + " version, or test again.";
+        } else if (!difference.variable().isEmpty()) {
+            cause =
+                    "the variable "
+                            + difference.variable()
+                            + " is not the same, so use the environment of that run.";
         } else {
             cause =
                     "a file or a variable is different, or the program reads something that the"
