@@ -18,7 +18,7 @@ struct service {
   struct endpoint endpoint;
 };
 
-static TAILQ_HEAD(, service) services = TAILQ_HEAD_INITIALIZER(services);
+static TAILQ_HEAD(service_list, service) services = TAILQ_HEAD_INITIALIZER(services);
 
 static bool is_loopback(uint32_t address) {
   return address >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET || address == LOOPBACK6;

@@ -67,7 +67,7 @@ struct disk {
   int64_t failed_count;
   /* The program is killed before this many-th change of a file, unless that is 0. */
   int64_t strike;
-  TAILQ_HEAD(, dirty_file) dirty_files;
+  TAILQ_HEAD(dirty_file_list, dirty_file) dirty_files;
 };
 
 TAILQ_HEAD(packet_queue, packet);
@@ -88,7 +88,7 @@ struct host {
   long adjustment;
   struct clock clock;
   struct disk disk;
-  TAILQ_HEAD(, socket) sockets;
+  TAILQ_HEAD(socket_list, socket) sockets;
   struct packet_queue arriving;
 };
 

@@ -14,7 +14,7 @@ struct timer {
   uint64_t expiry_count;
 };
 
-static TAILQ_HEAD(, timer) timers = TAILQ_HEAD_INITIALIZER(timers);
+static TAILQ_HEAD(timer_list, timer) timers = TAILQ_HEAD_INITIALIZER(timers);
 
 static long read_timer(struct thread *thread, struct token *token, const struct transfer *transfer) {
   struct timer *timer = (struct timer *)token;

@@ -21,8 +21,8 @@
 /* Nothing shows when a broken token is closed, so the oldest are forgotten. They then act as Unix sockets without a peer. */
 #define BROKEN_MAX 4096
 
-static LIST_HEAD(, token) buckets[BUCKET_COUNT];
-static TAILQ_HEAD(, token) broken = TAILQ_HEAD_INITIALIZER(broken);
+static LIST_HEAD(token_bucket, token) buckets[BUCKET_COUNT];
+static TAILQ_HEAD(token_list, token) broken = TAILQ_HEAD_INITIALIZER(broken);
 static size_t broken_count;
 static uint32_t token_count;
 static char ballast[BALLAST_SIZE + 1];

@@ -18,6 +18,10 @@ import java.util.concurrent.TimeoutException;
 
 /** The threads and clocks of this machine. */
 final class RealTimeline implements Timeline {
+    static final Timeline INSTANCE = new RealTimeline();
+
+    private RealTimeline() {}
+
     @Override
     public long nanoTime() {
         return System.nanoTime();

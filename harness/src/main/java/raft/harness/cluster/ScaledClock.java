@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  * shows only this time. It never jumps, also when its speed changes. Thread-safe.
  */
 public final class ScaledClock {
-    public static final ScaledClock TRUE = of(Timeline.REAL);
+    public static final ScaledClock TRUE = of(Timeline.real());
 
     /**
      * A span with one speed.
@@ -43,7 +43,7 @@ public final class ScaledClock {
 
     /** Returns a clock whose speed can change. Its nodes need the launcher. */
     public static ScaledClock adjustable(int speed) {
-        return new ScaledClock(Timeline.REAL, speed, true);
+        return new ScaledClock(Timeline.real(), speed, true);
     }
 
     /** Returns a clock that keeps the speed of a timeline. */

@@ -16,7 +16,6 @@ import java.util.concurrent.Future;
  * it waits.
  */
 public interface Timeline {
-    Timeline REAL = new RealTimeline();
 
     long FOREVER = Long.MAX_VALUE;
 
@@ -27,6 +26,10 @@ public interface Timeline {
         /** Drops the tasks that have not begun. */
         @Override
         void close();
+    }
+
+    static Timeline real() {
+        return RealTimeline.INSTANCE;
     }
 
     /** Like {@link System#nanoTime}. */

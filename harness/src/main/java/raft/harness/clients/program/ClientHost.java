@@ -12,7 +12,7 @@ public interface ClientHost {
             new ClientHost() {
                 @Override
                 public Timeline timeline() {
-                    return Timeline.REAL;
+                    return Timeline.real();
                 }
 
                 @Override

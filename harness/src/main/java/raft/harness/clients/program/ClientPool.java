@@ -456,7 +456,7 @@ final class ClientPool implements AutoCloseable {
 
     /** A seed must not depend on the number of processors. */
     private int startingMax() {
-        return timeline.equals(Timeline.REAL) ? STARTING_MAX : Integer.MAX_VALUE;
+        return timeline.equals(Timeline.real()) ? STARTING_MAX : Integer.MAX_VALUE;
     }
 
     private synchronized int countAt(Node node) {

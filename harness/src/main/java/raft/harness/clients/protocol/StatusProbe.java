@@ -61,7 +61,7 @@ public final class StatusProbe implements Inspection, AutoCloseable {
             SystemUnderTest system,
             Map<String, InetSocketAddress> addresses,
             @Nullable Credentials credentials) {
-        this(system, addresses, credentials, null, Timeline.REAL);
+        this(system, addresses, credentials, null, Timeline.real());
     }
 
     /**

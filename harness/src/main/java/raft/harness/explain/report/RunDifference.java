@@ -59,7 +59,9 @@ public record RunDifference(long nanos, String change, String variable) {
      * The proof of a fault may count readings of a clock, which an added line of output changes.
      */
     private static boolean isSame(HistoryEvent one, HistoryEvent other) {
-        return one.process() == HistoryEvent.NEMESIS && one.type() != HistoryEvent.Type.INVOKE
+        boolean isProof =
+                one.process() == HistoryEvent.NEMESIS && one.type() != HistoryEvent.Type.INVOKE;
+        return isProof
                 ? one.timeNanos() == other.timeNanos() && one.key().equals(other.key())
                 : one.equals(other);
     }

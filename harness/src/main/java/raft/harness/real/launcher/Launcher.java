@@ -34,7 +34,7 @@ public final class Launcher {
 
         /** Returns the time in which the answers come. */
         default Timeline timeline() {
-            return Timeline.REAL;
+            return Timeline.real();
         }
     }
 

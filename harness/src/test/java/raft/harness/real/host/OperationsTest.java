@@ -115,7 +115,7 @@ final class OperationsTest {
     }
 
     private void retry() {
-        try (var lane = new Lane("requests", Timeline.REAL)) {
+        try (var lane = new Lane("requests", Timeline.real())) {
             operations.retryOn(lane);
             lane.submit(() -> true).join();
         }
