@@ -37,9 +37,8 @@ public final class ScheduledHosts implements Hosts, ClientHost {
             echo 1 >/proc/sys/net/ipv6/conf/eth0/disable_ipv6
             mount -n -t tmpfs -o ro none /sys/fs/cgroup
             for folder in /tmp/hsperfdata_*; do
-              mount -n -t tmpfs -o "mode=755,size=8m,uid=$(stat -c %%u "$folder")" none "$folder"
+              mount -n -t tmpfs -o "mode=755,size=8m,uid=$(stat -c %u "$folder")" none "$folder"
             done
-            ip link set eth0 address 02:00:00:00:00:%02x\
             """;
 
     private final LocalHosts places;
@@ -59,7 +58,12 @@ public final class ScheduledHosts implements Hosts, ClientHost {
         this.places = places;
         int count = 0;
         for (LocalHost place : Iterables.concat(places.nodeHosts(), List.of(places.clientHost()))) {
-            place.shell().check(LEVEL.formatted(++count), COMMAND_MILLIS);
+            place.shell()
+                    .check(
+                            LEVEL
+                                    + "ip link set eth0 address 02:00:00:00:00:%02x"
+                                            .formatted(++count),
+                            COMMAND_MILLIS);
             if (built != null) {
                 place.shell()
                         .check(
