@@ -342,18 +342,18 @@ public record Gate(String name, boolean passed, String words) {
                 : fault.injected.evidence().getFirst();
     }
 
+    private static boolean isLong(RunRecord.FaultRecord fault) {
+        return fault.planned.endMillis() - fault.planned.startMillis() >= LEADER_FAULT_MILLIS_MIN;
+    }
+
+    /** A short fault need not lead to an election. But if it does, that is evidence too. */
     private static void leaderChanged(RunRecord record, List<Gate> gates) {
         List<RunRecord.FaultRecord> aimed =
                 record.faults().stream()
-                        .filter(
-                                fault ->
-                                        fault.mustElect
-                                                && fault.wasInstalled()
-                                                && fault.planned.endMillis()
-                                                                - fault.planned.startMillis()
-                                                        >= LEADER_FAULT_MILLIS_MIN)
+                        .filter(fault -> fault.mustElect && fault.wasInstalled())
+                        .filter(fault -> isLong(fault) || ledToElection(record, fault))
                         .toList();
-        if (!aimed.isEmpty()) {
+        if (aimed.stream().anyMatch(Gate::isLong)) {
             long changed = aimed.stream().filter(fault -> ledToElection(record, fault)).count();
             gates.add(
                     new Gate(

@@ -489,6 +489,23 @@ final class TestRunTest {
     }
 
     @Test
+    void anElectionDuringAShortFaultIsEvidenceToo() throws Exception {
+        var usual = cluster.onInject;
+        cluster.onInject =
+                fault -> {
+                    cluster.leaderYields = false;
+                    return usual.apply(fault);
+                };
+        FaultPlan plan =
+                new FaultPlan(
+                        List.of(
+                                new PlannedFault(
+                                        1, FaultKind.PARTITION_LEADER_ALONE, 2_000, 3_000, NODES),
+                                PLAN.faults().getLast()));
+        assertThat(failed(run(plan, (_, _) -> cluster))).isEmpty();
+    }
+
+    @Test
     void clientGetsANewProcessNumberAfterAnUnknownOutcome() throws Exception {
         cluster.answer =
                 (asked, right) ->
