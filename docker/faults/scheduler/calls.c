@@ -164,6 +164,10 @@ bool calls_install_filter(void) {
   return filter_install();
 }
 
+bool calls_is_poll(long number) {
+  return number == SYS_poll || number == SYS_ppoll || number == SYS_select || number == SYS_pselect6;
+}
+
 void calls_refuse(const struct thread *thread, const char *what) {
   fail("%s uses %s, which the scheduler does not support", host_of(thread)->name, what);
 }

@@ -187,6 +187,8 @@ struct thread {
   /* How many turns in a row it has ended without waiting for anything. */
   int busy_turns;
   int call_count;
+  /* Polls in this turn since the last call that moved data. */
+  int poll_count;
   struct wait wait;
   struct user_regs_struct registers;
 };
@@ -242,6 +244,7 @@ static inline struct host *host_of(const struct thread *thread) {
 /* calls.c */
 bool calls_install_filter(void);
 handler calls_handle;
+bool calls_is_poll(long number);
 _Noreturn void calls_refuse(const struct thread *thread, const char *what);
 
 /* clocks.c */

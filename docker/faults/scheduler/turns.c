@@ -6,6 +6,8 @@
 /* So time passes even if threads only wake each other. */
 #define TURN_TIME (2 * MICROSECOND)
 #define CALLS_PER_TURN 1000
+/* Nothing arrives during a turn, so more polls without data would only cost time. */
+#define POLLS_PER_TURN 64
 /* A busy thread pauses one tick longer each time, up to this many. That makes a busy wait cheap. */
 #define BUSY_TICKS_MAX 20
 
@@ -45,7 +47,7 @@ static void answer(struct thread *thread, long result) {
 
 /* Returns whether the thread runs on. */
 static bool serve_call(struct thread *thread) {
-  if (++thread->call_count > CALLS_PER_TURN) {
+  if (++thread->call_count > CALLS_PER_TURN || thread->poll_count >= POLLS_PER_TURN) {
     pause_busy(thread);
     return false;
   }
@@ -58,6 +60,11 @@ static bool serve_call(struct thread *thread) {
     return false;
   }
   waits_forget(thread);
+  if (calls_is_poll(call) || result == -EAGAIN) {
+    thread->poll_count++;
+  } else if (result > 0) {
+    thread->poll_count = 0;
+  }
   if (result != PASS) {
     answer(thread, result);
   } else if (thread->stop == AT_CALL_END) {
@@ -118,6 +125,7 @@ void turns_run(struct thread *thread) {
   thread->process->processor_time += TURN_TIME;
   thread->due = now;
   thread->call_count = 0;
+  thread->poll_count = 0;
   watchdog_watch(thread);
   clocks_begin_turn(thread->process);
   bool runs = true;

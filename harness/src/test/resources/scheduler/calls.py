@@ -42,6 +42,13 @@ class Waits(unittest.TestCase):
             pass
         self.assertTrue(done.is_set())
 
+    def test_a_thread_that_polls_starves_no_other(self):
+        reader, writer = os.pipe()
+        later(os.write, writer, b"x")
+        while not select.select([reader], [], [], 0)[0]:
+            pass
+        self.assertEqual(os.read(reader, 9), b"x")
+
     def test_an_alarm_interrupts_a_sleep(self):
         signal.signal(signal.SIGALRM, signal.default_int_handler)
         with self.assertRaises(KeyboardInterrupt):

@@ -108,7 +108,7 @@ final class VirtualTimeTest {
                                 "shell -c",
                                 "load latest; goto violation; why; goto 7; back 2; step; status"))
                 .containsSubsequence(
-                        "'why' explains it", "durability", "at #7,", "at #5,", "#6 ", "leader");
+                        "'why' explains it", "First wrong step", "at #7,", "at #5,", "#6 ", "leader");
         assertThat(run(254, "shell -c", "load latest; drop next")).contains("but not change it");
 
         edit(nothing, sync);
@@ -123,6 +123,22 @@ final class VirtualTimeTest {
         variables = List.of("ONE_MORE=1");
         assertThat(run(2, "replay", found.toString()))
                 .contains("the variable ONE_MORE is not the same");
+    }
+
+    @Test
+    void aKillStrikesBetweenTwoChangesOfFiles() throws Exception {
+        String method = "def write(self, record: dict[str, Any]) -> None:\n";
+        edit(
+                method,
+                method + "        os.mkdir('a'); os.mkdir('b'); os.rmdir('b'); os.rmdir('a')\n");
+
+        assertThat(
+                        run(
+                                1,
+                                TEST
+                                        + "--faults kill-one --fault-length 500ms --time-limit 40s"
+                                        + " --rate 100"))
+                .contains("FileExistsError");
     }
 
     @Test

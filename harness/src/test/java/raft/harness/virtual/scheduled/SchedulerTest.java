@@ -84,7 +84,7 @@ final class SchedulerTest {
                         run("python3", tests),
                         scheduled(1, "python3", tests),
                         scheduled(2, "python3", tests))) {
-            assertThat(ran.output).contains("Ran 18 tests").endsWith("OK\n");
+            assertThat(ran.output).contains("Ran 19 tests").endsWith("OK\n");
         }
     }
 
