@@ -108,7 +108,14 @@ final class VirtualTimeTest {
                                 "shell -c",
                                 "load latest; goto violation; why; goto 7; back 2; step; status"))
                 .containsSubsequence(
-                        "'why' explains it", "First wrong step", "at #7,", "at #5,", "#6 ", "leader");
+                        "'why' explains it",
+                        "First wrong step",
+                        "at #7,",
+                        "at #5,",
+                        "#6 ",
+                        "leader");
+        assertThat(run(0, "shell -c", "load latest; faults; goto 1s; faults"))
+                .containsSubsequence("no active faults", "disk-lost-writes-all #1: ");
         assertThat(run(254, "shell -c", "load latest; drop next")).contains("but not change it");
 
         edit(nothing, sync);

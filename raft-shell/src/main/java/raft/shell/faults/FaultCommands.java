@@ -5,9 +5,13 @@ import com.google.common.base.Splitter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
+import raft.harness.explain.why.FaultSpan;
 import raft.harness.faults.FaultKind;
+import raft.harness.faults.FaultWords;
+import raft.harness.subject.follow.FollowedCluster;
 import raft.shell.live.FaultInForce;
 import raft.shell.live.UsageException;
+import raft.shell.view.TextLines;
 
 import java.util.List;
 import java.util.regex.Pattern;
@@ -98,8 +102,31 @@ public final class FaultCommands {
                 description = "numbers of faults, nodes, or kinds or families of faults")
         List<String> words = List.of();
 
+        private void sayRecorded(List<FaultSpan> active) {
+            if (isJson()) {
+                json(active);
+            } else if (active.isEmpty()) {
+                say(none(List.of()));
+            } else {
+                active.forEach(
+                        fault ->
+                                say(
+                                        TextLines.wrap(
+                                                "",
+                                                fault.name()
+                                                        + ": "
+                                                        + FaultWords.action(fault.effect()),
+                                                width())));
+            }
+        }
+
         @Override
         public Integer call() {
+            FollowedCluster played = cluster().played();
+            if (played != null) {
+                sayRecorded(played.activeFaults());
+                return 0;
+            }
             List<String> which = selectors(words);
             List<FaultInForce> faults = matching(cluster().faults(), which);
             if (isJson()) {

@@ -448,6 +448,15 @@ public final class LiveCluster implements AutoCloseable {
                 : null;
     }
 
+    /** Updates {@link #latest} after a move in a played run. */
+    public void lookAt(FollowedCluster played) throws InterruptedException {
+        ask(
+                _ -> {
+                    driver.lookout.read(played);
+                    return true;
+                });
+    }
+
     /** See {@link Cluster#whyNoLeader}. */
     public String whyNoLeader() throws InterruptedException {
         return ask(Cluster::whyNoLeader);

@@ -60,9 +60,9 @@ final class Lookout {
         }
     }
 
-    /** Reads the status of simulated nodes, which takes no time. */
-    void read(Travel travel) {
-        latest = travel.statuses(STATUS_MILLIS).join();
+    /** Reads the status of simulated or recorded nodes, which takes no time. */
+    void read(Inspection nodes) {
+        latest = nodes.statuses(STATUS_MILLIS).join();
     }
 
     private void answered(List<NodeStatus> seen) {

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 import raft.harness.cluster.NodeStatus;
+import raft.harness.explain.why.FaultSpan;
+import raft.harness.subject.follow.FollowedCluster;
 import raft.shell.command.SafeOutput;
 import raft.shell.live.FaultInForce;
 import raft.shell.live.LiveCluster;
@@ -39,7 +41,6 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
  * The prompt: reads a line, runs it, and repeats.
@@ -416,14 +417,13 @@ public final class Repl {
         if (silent > 0) {
             text.append(" | silent nodes: ").append(silent);
         }
-        List<FaultInForce> faults = up.faults();
-        text.append(
-                faults.isEmpty()
-                        ? " | no active faults"
-                        : " | "
-                                + faults.stream()
-                                        .map(FaultInForce::words)
-                                        .collect(Collectors.joining(", ")));
+        FollowedCluster played = up.played();
+        List<String> faults =
+                played == null
+                        ? up.faults().stream().map(FaultInForce::words).toList()
+                        : played.activeFaults().stream().map(FaultSpan::kind).toList();
+        text.append(" | ")
+                .append(faults.isEmpty() ? "no active faults" : String.join(", ", faults));
         Tally tally = up.tally();
         if (tally != null) {
             text.append(" | ").append(tally.workload()).append(": ").append(tally.words());

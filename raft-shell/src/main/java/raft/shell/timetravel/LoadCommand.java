@@ -27,6 +27,7 @@ import raft.harness.search.Original;
 import raft.harness.search.Reproduction;
 import raft.harness.subject.Simulated;
 import raft.harness.subject.follow.EventCursor;
+import raft.harness.subject.follow.FollowedCluster;
 import raft.harness.support.files.ShellWords;
 import raft.harness.virtual.bin.ProgramRuns;
 import raft.harness.virtual.scheduled.ScheduledCluster;
@@ -191,9 +192,11 @@ public final class LoadCommand extends Verb {
     /**
      * Opens a run of unchanged programs. Going back would start them anew, so their record is used.
      */
-    private int recorded(Path folder) throws IOException {
-        EventCursor cursor = session().play(Home.version(), folder).cursor();
+    private int recorded(Path folder) throws IOException, InterruptedException {
+        FollowedCluster played = session().play(Home.version(), folder);
+        EventCursor cursor = played.cursor();
         var _ = cursor.goTo(0);
+        cluster().lookAt(played);
         SavedRun run = new SavedRun(folder);
         if (isJson()) {
             json(

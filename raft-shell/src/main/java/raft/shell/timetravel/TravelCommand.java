@@ -181,7 +181,12 @@ public abstract class TravelCommand extends Verb {
     public Integer call() throws IOException, InterruptedException {
         stop();
         FollowedCluster played = cluster().played();
-        return played == null ? go() : goInRecord(played.cursor());
+        if (played == null) {
+            return go();
+        }
+        int status = goInRecord(played.cursor());
+        cluster().lookAt(played);
+        return status;
     }
 
     /** Runs the command on a run that is played from its files. Most commands refuse that. */

@@ -8,6 +8,7 @@ import raft.harness.explain.report.Explained;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.why.Facts;
 import raft.harness.explain.why.Failure;
+import raft.harness.explain.why.FaultSpan;
 import raft.harness.judge.Rules;
 import raft.harness.virtual.sim.travel.Moment;
 
@@ -105,6 +106,15 @@ public final class EventCursor {
         return facts.failures().stream()
                 .min(Comparator.comparingLong(Failure::toNanos))
                 .orElse(null);
+    }
+
+    /** Any thread may call this. */
+    List<FaultSpan> activeFaults() {
+        long now = nanos();
+        return facts.faults().stream()
+                .filter(fault -> !fault.status().equals("skipped"))
+                .filter(fault -> fault.askedNanos() <= now && now < fault.endNanos(Long.MAX_VALUE))
+                .toList();
     }
 
     /** Returns the lines that a node has printed so far. */

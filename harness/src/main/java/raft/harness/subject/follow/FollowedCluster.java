@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.Outcomes.Ending;
+import raft.harness.explain.why.FaultSpan;
 import raft.harness.real.host.GuestOfNodes;
 import raft.harness.system.SystemClients;
 import raft.harness.system.SystemUnderTest;
@@ -24,7 +25,7 @@ public final class FollowedCluster extends GuestOfNodes {
     private final Recording recording;
     private final @Nullable Playhead playhead;
     private @Nullable SystemClients clients;
-    private @Nullable EventCursor cursor;
+    private volatile @Nullable EventCursor cursor;
 
     private FollowedCluster(
             Host host,
@@ -79,6 +80,12 @@ public final class FollowedCluster extends GuestOfNodes {
             cursor = new EventCursor(Path.of(host.record()), Objects.requireNonNull(playhead));
         }
         return cursor;
+    }
+
+    /** Returns the recorded faults at the {@link #cursor}, once that exists. */
+    public List<FaultSpan> activeFaults() {
+        EventCursor at = cursor;
+        return at == null ? List.of() : at.activeFaults();
     }
 
     /** Returns the time of a {@link Transition} as nanoseconds since the run began. */

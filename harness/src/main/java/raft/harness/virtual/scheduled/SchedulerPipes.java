@@ -59,16 +59,21 @@ final class SchedulerPipes implements AutoCloseable {
         this.events = new DataInputStream(process.getInputStream());
     }
 
-    private static ByteBuffer newHeader() {
-        return ByteBuffer.allocate(HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    private static ByteBuffer fieldsOf(byte[] header) {
+        return ByteBuffer.wrap(header).order(ByteOrder.LITTLE_ENDIAN);
     }
 
     void send(Request request, int subject, long number, byte[] bytes) {
-        ByteBuffer header = newHeader().putInt(request.ordinal()).putInt(subject);
-        header.putLong(number).putLong(0).putLong(bytes.length);
+        byte[] header = new byte[HEADER_BYTES];
+        fieldsOf(header)
+                .putInt(request.ordinal())
+                .putInt(subject)
+                .putLong(number)
+                .putLong(0)
+                .putLong(bytes.length);
         try {
             OutputStream requests = process.getOutputStream();
-            requests.write(header.array());
+            requests.write(header);
             requests.write(bytes);
             if (request == Request.RUN) {
                 requests.flush();
@@ -83,8 +88,9 @@ final class SchedulerPipes implements AutoCloseable {
      */
     Event read() {
         try {
-            ByteBuffer header = newHeader();
-            events.readFully(header.array());
+            byte[] first = new byte[HEADER_BYTES];
+            events.readFully(first);
+            ByteBuffer header = fieldsOf(first);
             Event event =
                     new Event(
                             KINDS.get(header.getInt()),
