@@ -19,7 +19,7 @@ static bool mount_own_processes(void) {
 /* Returns in a new process. The old one only passes on the exit status. */
 void namespaces_create(void) {
   outer_processes = open("/proc", O_PATH | O_CLOEXEC);
-  pid_t child = unshare(CLONE_NEWPID | CLONE_NEWCGROUP) ? -1 : fork();
+  pid_t child = unshare(CLONE_NEWPID) ? -1 : fork();
   if (child > 0) {
     int status = 0;
     waitpid(child, &status, 0);

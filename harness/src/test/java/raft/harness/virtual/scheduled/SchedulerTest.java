@@ -114,6 +114,15 @@ final class SchedulerTest {
                 .isNotEqualTo(scheduled(2, "./a.out"));
     }
 
+    /** Java's JMX throws if the two do not fit together. */
+    @Test
+    void aProgramKeepsItsControlGroupsAndTheirMounts() throws Exception {
+        String show =
+                "cat /proc/self/cgroup; grep ' - cgroup' /proc/self/mountinfo | cut -d' ' -f4,5 |"
+                        + " sort";
+        assertThat(scheduled(1, "sh", "-c", show)).isEqualTo(run("sh", "-c", show));
+    }
+
     @Test
     void namesAnUnsupportedCall() throws Exception {
         assertThat(
