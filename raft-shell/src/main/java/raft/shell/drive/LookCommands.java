@@ -41,7 +41,7 @@ import java.util.stream.Stream;
 
 /** Shell commands that show the cluster, and {@code wait}. */
 public final class LookCommands {
-    public static final DateTimeFormatter CLOCK =
+    private static final DateTimeFormatter CLOCK =
             DateTimeFormatter.ofPattern("HH:mm:ss.SSS").withZone(ZoneOffset.UTC);
 
     private LookCommands() {}

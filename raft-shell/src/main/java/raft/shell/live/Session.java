@@ -78,9 +78,6 @@ public final class Session implements AutoCloseable {
     private volatile @Nullable SessionFolder folder;
     private boolean judges = true;
 
-    /** Holds the folder of a played run's session, which is not worth keeping. */
-    private @Nullable Path scratch;
-
     private volatile Secrets secrets = new Secrets();
 
     private final AtomicReference<@Nullable Runnable> onInterrupt = new AtomicReference<>();
@@ -327,7 +324,8 @@ public final class Session implements AutoCloseable {
         String kind = saved.parameters().cluster();
         FollowedCluster played =
                 FollowedCluster.played(run.toRealPath(), kind, nodes, Playhead.of(saved.history()));
-        Path root = Files.createTempDirectory("raft-played");
+        // This session changes nothing, so it is not worth keeping.
+        Path root = FileTools.temporaryFolder("raft-played");
         var _ =
                 take(
                         root,
@@ -343,7 +341,7 @@ public final class Session implements AutoCloseable {
                                 SessionWaivers.NONE),
                         (path, header) ->
                                 new LiveCluster(_ -> played, path, header, _ -> {}, 0, false));
-        scratch = root;
+
         return played;
     }
 
@@ -399,22 +397,11 @@ public final class Session implements AutoCloseable {
             return SessionEnd.lines(up, isReplaced, up.closeAndJudge(files));
         } finally {
             files.setRunning(false);
-            deleteScratch();
+
             if (wasInterrupted) {
                 Thread.currentThread().interrupt();
             }
         }
-    }
-
-    private void deleteScratch() {
-        try {
-            if (scratch != null) {
-                FileTools.deleteTree(scratch);
-            }
-        } catch (IOException e) {
-            announce(News.warning(scratch + " cannot be deleted: " + e.getMessage()));
-        }
-        scratch = null;
     }
 
     private void announceEnd(List<String> lines) {
