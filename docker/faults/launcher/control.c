@@ -1,10 +1,11 @@
 /*
  * The launcher's side of its control folder. Each file is one line, and is replaced as a whole.
  *
- *   wanted      by the lab: NUMBER JUMP_MS RATE_PERCENT SYNC_DELAY_MS ALL_SYNCS_FAIL FAILURE
- *               Each new FAILURE other than 0 makes one sync fail.
+ *   wanted      by the lab: NUMBER JUMP_MS RATE_PERCENT SYNC_DELAY_MS ALL_SYNCS_FAIL FAILURE FIRST_HANGING HOLD_MS
+ *               Each new FAILURE other than 0 makes one sync fail. A new FIRST_HANGING other than 0 lets that many-th sync hang,
+ *               and all later ones. HOLD_MS is only for the scheduler.
  *   speed       by the lab: SPEED SINCE LEAD. At the true monotonic time SINCE, the clocks were LEAD ahead; both are nanoseconds.
- *   seen        the answer to a new NUMBER: NUMBER PROCESSES PROCESSES_WITH_THIS_CLOCK WALL_READS MONOTONIC_READS SLOWED FAILED
+ *   seen        the answer to a new NUMBER: NUMBER PROCESSES PROCESSES_WITH_THIS_CLOCK WALL_READS MONOTONIC_READS SLOWED FAILED HUNG
  *               Only readings of a wrong clock count. A failed sync renews the answer, because the program may end at once.
  *   synced      the files that the program has synced last, and when: INODE:SECOND...
  *   problem     why the launcher cannot work
@@ -23,6 +24,7 @@ struct request {
   long delay_ms;
   int all_fail;
   long failure;
+  long first_hanging;
 };
 
 const char *control_folder;
@@ -67,17 +69,22 @@ void control_tell_synced(const char *files) {
 void control_answer(void) {
   char line[LINE_SIZE];
   struct clock_report clocks = clocks_report();
-  snprintf(line, sizeof line, "%ld %d %d %" PRIu64 " %" PRIu64 " %ld %ld", last_number, clocks.process_count, clocks.current_count,
-           clocks.wall_reads, clocks.monotonic_reads, syncs_slowed, syncs_failed);
+  snprintf(line, sizeof line, "%ld %d %d %" PRIu64 " %" PRIu64 " %ld %ld %ld", last_number, clocks.process_count, clocks.current_count,
+           clocks.wall_reads, clocks.monotonic_reads, syncs_slowed, syncs_failed, syncs_hung);
   write_line("seen", line);
 }
 
 static struct request read_request(void) {
   char line[LINE_SIZE];
   struct request request = {.rate_percent = 100};
-  sscanf(read_line("wanted", line), "%ld %ld %d %ld %d %ld", &request.number, &request.jump_ms, &request.rate_percent, &request.delay_ms,
-         &request.all_fail, &request.failure);
+  sscanf(read_line("wanted", line), "%ld %ld %d %ld %d %ld %ld", &request.number, &request.jump_ms, &request.rate_percent, &request.delay_ms,
+         &request.all_fail, &request.failure, &request.first_hanging);
   return request;
+}
+
+/* A crash point cannot wait for the next control_read. */
+long control_first_hanging(void) {
+  return read_request().first_hanging;
 }
 
 /* Reads what an earlier start of the node has left. */
@@ -96,7 +103,7 @@ void control_read(void) {
     return;
   }
   clocks_set(request.jump_ms, request.rate_percent);
-  syncs_set(request.delay_ms, request.all_fail);
+  syncs_set(request.delay_ms, request.all_fail, request.first_hanging);
   if (request.failure != last_failure) {
     syncs_fail_next(request.failure != 0);
   }

@@ -176,6 +176,7 @@ struct clock_report clocks_report(void);
 extern const char *control_folder;
 void control_begin(void);
 void control_read(void);
+long control_first_hanging(void);
 void control_read_speed(void);
 void control_answer(void);
 void control_tell_synced(const char *files);
@@ -257,7 +258,8 @@ int64_t sleeps_start(const struct thread *thread);
 /* syncs.c */
 extern long syncs_slowed;
 extern long syncs_failed;
-void syncs_set(long delay_ms, bool fail_all);
+extern long syncs_hung;
+void syncs_set(long delay_ms, bool fail_all, long hang_from);
 void syncs_fail_next(bool fails);
 void syncs_start(struct thread *thread);
 

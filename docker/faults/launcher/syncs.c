@@ -17,6 +17,10 @@ struct synced_file {
 
 long syncs_slowed;
 long syncs_failed;
+long syncs_hung;
+static long first_hanging;
+/* Since first_hanging has changed. */
+static long sync_count;
 static int64_t delay;
 static bool all_fail;
 static bool next_fails;
@@ -41,13 +45,27 @@ static void release(struct thread *thread) {
   threads_resume(thread, 0);
 }
 
+static void set_hanging(long first) {
+  sync_count = first == first_hanging ? sync_count : 0;
+  first_hanging = first;
+}
+
+static bool hangs(void) {
+  return first_hanging > 0 && sync_count >= first_hanging;
+}
+
+static void release_later(struct thread *thread) {
+  threads_set_alarm(thread, hangs() ? INT64_MAX : thread->held_since + delay / clocks_speed(), release);
+}
+
 /* A new delay also applies to the threads that are already held. */
-void syncs_set(long delay_ms, bool fail_all) {
+void syncs_set(long delay_ms, bool fail_all, long hang_from) {
+  set_hanging(hang_from);
   delay = delay_ms * MILLISECOND;
   all_fail = fail_all;
   for (struct thread *thread = LIST_FIRST(&all_threads); thread; thread = LIST_NEXT(thread, link)) {
     if (thread->held_since) {
-      threads_set_alarm(thread, thread->held_since + delay / clocks_speed(), release);
+      release_later(thread);
     }
   }
 }
@@ -88,11 +106,14 @@ static void note_file(struct thread *thread) {
 
 void syncs_start(struct thread *thread) {
   note_file(thread);
-  if (!delay) {
+  set_hanging(control_first_hanging());
+  sync_count++;
+  if (!delay && !hangs()) {
     fail_if_wanted(thread);
     return;
   }
-  syncs_slowed++;
+  syncs_slowed += delay > 0;
+  syncs_hung += hangs();
   thread->held_since = true_time(CLOCK_MONOTONIC);
-  threads_set_alarm(thread, thread->held_since + delay / clocks_speed(), release);
+  release_later(thread);
 }

@@ -9,12 +9,23 @@
 #define SYNCS_PER_LONG_SYNC 8
 #define LOCK_RETRY_TIME MILLISECOND
 
-/* Counts one change. Returns true if the program must be killed before it. */
-static bool is_struck(struct thread *thread) {
+/* Counts one change. Returns true if it must not begin, because the program is killed before it, or because the disk hangs. */
+static bool is_stopped(struct thread *thread) {
   struct disk *disk = &host_of(thread)->disk;
-  bool is_due = !thread->wait.is_repeat && disk->strike > 0 && --disk->strike == 0;
-  thread->process->program->is_doomed |= is_due;
-  return is_due;
+  struct wait *wait = &thread->wait;
+  if (wait->is_repeat) {
+    return false;
+  }
+  wait->is_hanging = disk->first_hanging > 0 && ++disk->change_count >= disk->first_hanging;
+  if (wait->is_hanging) {
+    disk->hung_count++;
+    wait->wants_news = true;
+    thread->due = NEVER;
+    return true;
+  }
+  bool is_struck = disk->strike > 0 && --disk->strike == 0;
+  thread->process->program->is_doomed |= is_struck;
+  return is_struck;
 }
 
 static bool is_log(const struct thread *thread) {
@@ -62,7 +73,7 @@ long disks_write(struct thread *thread, off_t offset, size_t size) {
     long result = disks_sync(thread);
     return result ? result : PASS;
   }
-  if (is_struck(thread)) {
+  if (is_stopped(thread)) {
     return BLOCKED;
   }
   if (mode & O_APPEND) {
@@ -80,7 +91,7 @@ long disks_sync(struct thread *thread) {
   if (is_log(thread)) {
     return 0;
   }
-  long result = is_struck(thread) ? BLOCKED : await_disk(thread);
+  long result = is_stopped(thread) ? BLOCKED : await_disk(thread);
   if (result == 0) {
     pagecache_flush_file(thread);
   }
@@ -88,7 +99,7 @@ long disks_sync(struct thread *thread) {
 }
 
 long disks_sync_all(struct thread *thread) {
-  long result = is_struck(thread) ? BLOCKED : await_disk(thread);
+  long result = is_stopped(thread) ? BLOCKED : await_disk(thread);
   /* The call sync cannot report an error. */
   if (result == 0 || (result == -EIO && machine_call(thread) == SYS_sync)) {
     pagecache_flush(host_of(thread));
@@ -102,7 +113,7 @@ long disks_change_file(struct thread *thread) {
   if (!waits_take_descriptor(thread, machine_call(thread) == SYS_copy_file_range ? 2 : 0) || is_log(thread)) {
     return PASS;
   }
-  if (is_struck(thread)) {
+  if (is_stopped(thread)) {
     return BLOCKED;
   }
   pagecache_flush_file(thread);
@@ -110,7 +121,7 @@ long disks_change_file(struct thread *thread) {
 }
 
 long disks_change_name(struct thread *thread) {
-  return is_struck(thread) ? BLOCKED : PASS;
+  return is_stopped(thread) ? BLOCKED : PASS;
 }
 
 long disks_map(struct thread *thread) {
@@ -122,7 +133,7 @@ long disks_map(struct thread *thread) {
 
 /* Asynchronous writes count as synced. On the nodes' disks in memory, they are complete when the call returns. */
 long disks_submit(struct thread *thread) {
-  if (is_struck(thread)) {
+  if (is_stopped(thread)) {
     return BLOCKED;
   }
   pagecache_flush(host_of(thread));

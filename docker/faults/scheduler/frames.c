@@ -76,14 +76,16 @@ void frames_write(const struct packet *packet) {
   lab_tell(EVENT_PACKET, 0, 0, &frame, size);
 }
 
-/* The lab may have turned a segment into a reset. Both ends get that, as from a firewall. */
+/* The lab may have turned a segment into two resets, one for each end. The first does for both. */
 void frames_carry(const char *bytes, size_t size) {
   const struct frame *frame = (const void *)bytes;
   struct side from = {&hosts[frame->own.from_host], {frame->own.from_address, ntohs(frame->udp.source)}, frame->own.from_socket};
   struct side to = {&hosts[frame->own.to_host], {frame->own.to_address, ntohs(frame->udp.dest)}, frame->own.to_socket};
   if (frame->own.type == DATA && frame->tcp.rst) {
+    if (ntohl(frame->receiver) == to.host->address) {
     links_carry(links_new_packet(RST, from, to, 0));
     links_carry(links_new_packet(RST, to, from, 0));
+    }
     return;
   }
   struct packet *packet = links_new_packet(frame->own.type, from, to, size - data_offset(frame->own.type));

@@ -106,8 +106,8 @@ static void start(const struct header *request, char *bytes) {
 
 void lab_tell_counts(const struct host *host) {
   char seen[256];
-  int size = snprintf(seen, sizeof seen, "%ld 1 1 %" PRId64 " %" PRId64 " %" PRId64 " %" PRId64, host->adjustment, host->clock.wall_reads,
-                      host->clock.monotonic_reads, host->disk.slowed_count, host->disk.failed_count);
+  int size = snprintf(seen, sizeof seen, "%ld 1 1 %" PRId64 " %" PRId64 " %" PRId64 " %" PRId64 " %" PRId64, host->adjustment, host->clock.wall_reads,
+                      host->clock.monotonic_reads, host->disk.slowed_count, host->disk.failed_count, host->disk.hung_count);
   lab_tell(EVENT_COUNTS, host - hosts, 0, seen, size);
 }
 
@@ -118,12 +118,17 @@ static void adjust(struct host *host, const char *text) {
   long delay_ms = 0;
   int all_fail = 0;
   long failure = 0;
-  sscanf(text, "%ld %ld %d %ld %d %ld", &host->adjustment, &jump_ms, &rate_percent, &delay_ms, &all_fail, &failure);
+  long first_hanging = 0;
+  long hold_ms = 0;
+  sscanf(text, "%ld %ld %d %ld %d %ld %ld %ld", &host->adjustment, &jump_ms, &rate_percent, &delay_ms, &all_fail, &failure, &first_hanging, &hold_ms);
+  holds_set(host, hold_ms * MILLISECOND);
   clocks_set(host, jump_ms * MILLISECOND, rate_percent);
   FOREACH (program, program, &all_programs) {
-    program->has_news |= program->host == host && disk->sync_delay != delay_ms * MILLISECOND;
+    program->has_news |= program->host == host && (disk->sync_delay != delay_ms * MILLISECOND || disk->first_hanging != first_hanging);
   }
   disk->sync_delay = delay_ms * MILLISECOND;
+  disk->change_count = disk->first_hanging == first_hanging ? disk->change_count : 0;
+  disk->first_hanging = first_hanging;
   disk->fails_all = all_fail;
   disk->fails_next = failure == disk->failure ? disk->fails_next : failure != 0;
   disk->failure = failure;

@@ -9,6 +9,10 @@ static bool may_run(const struct thread *thread) {
   return thread->process && !thread->is_held && !thread->process->program->is_paused;
 }
 
+static int64_t next_turn(const struct thread *thread) {
+  return MAX(thread->due, thread->held_until);
+}
+
 static void add_at_random_place(struct thread *thread) {
   if (ready_count == ready_room) {
     ready_room = 2 * ready_room + 1;
@@ -24,11 +28,11 @@ static int64_t find_ready(void) {
   int64_t next = NEVER;
   ready_count = 0;
   FOREACH (thread, thread, &all_threads) {
-    if (thread->due < next && may_run(thread)) {
-      if (thread->due <= now) {
+    if (next_turn(thread) < next && may_run(thread)) {
+      if (next_turn(thread) <= now) {
         add_at_random_place(thread);
       } else {
-        next = thread->due;
+        next = next_turn(thread);
       }
     }
   }
@@ -39,7 +43,7 @@ static void run_ready(void) {
   for (size_t index = 0; index < ready_count; index++) {
     struct thread *thread = ready[index];
     /* An earlier turn may have ended it, or have run it for a signal. */
-    if (may_run(thread) && thread->due <= now) {
+    if (may_run(thread) && next_turn(thread) <= now) {
       struct program *program = thread->process->program;
       turns_run(thread);
       interrupts_deliver(program);

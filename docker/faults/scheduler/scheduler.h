@@ -67,7 +67,19 @@ struct disk {
   int64_t failed_count;
   /* The program is killed before this many-th change of a file, unless that is 0. */
   int64_t strike;
+  /* Unless this is 0, that many-th change of a file hangs, and so do all later ones. */
+  int64_t first_hanging;
+  int64_t change_count;
+  int64_t hung_count;
   TAILQ_HEAD(dirty_file_list, dirty_file) dirty_files;
+};
+
+struct holds {
+  /* 0 if no thread is held back. */
+  int64_t longest;
+  /* The next hold comes after this time, and after so many more calls. */
+  int64_t next;
+  int spared_count;
 };
 
 TAILQ_HEAD(packet_queue, packet);
@@ -88,6 +100,7 @@ struct host {
   long adjustment;
   struct clock clock;
   struct disk disk;
+  struct holds holds;
   TAILQ_HEAD(socket_list, socket) sockets;
   struct packet_queue arriving;
 };
@@ -149,6 +162,8 @@ struct process {
 /* What a system call keeps while it blocks. */
 struct wait {
   bool is_repeat;
+  /* Whether the call has not begun, because the disk hangs. */
+  bool is_hanging;
   struct deadline deadline;
   /* The scheduler's copy of the call's descriptor, or 0. */
   int descriptor;
@@ -178,6 +193,8 @@ struct thread {
   TAILQ_ENTRY(thread) link;
   /* When it gets its next turn, in virtual time. */
   int64_t due;
+  /* It gets no turn before this time, even if it is due (holds.c). */
+  int64_t held_until;
   /* Null once the thread has ended. */
   struct process *process;
   pid_t id;
@@ -286,6 +303,10 @@ void exec_release(struct process *process);
 /* futexes.c */
 handler futexes_call;
 void futexes_see_end(const struct process *process);
+
+/* holds.c */
+bool holds_catch(struct thread *thread);
+void holds_set(struct host *host, int64_t longest);
 
 /* injection.c */
 long injection_call(struct thread *thread, long call, const uint64_t arguments[ARGUMENT_COUNT]);

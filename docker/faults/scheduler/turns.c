@@ -51,12 +51,15 @@ static bool serve_call(struct thread *thread) {
     pause_busy(thread);
     return false;
   }
+  if (holds_catch(thread)) {
+    return false;
+  }
   long call = machine_call(thread);
   waits_unwatch(thread);
   long result = calls_handle(thread);
   links_deliver_local();
   if (result == BLOCKED) {
-    thread->wait.is_repeat = true;
+    thread->wait.is_repeat = !thread->wait.is_hanging;
     return false;
   }
   waits_forget(thread);

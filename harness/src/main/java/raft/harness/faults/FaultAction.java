@@ -30,7 +30,7 @@ public sealed interface FaultAction {
     default boolean mayRestart() {
         return switch (this) {
             case Kill _, Stop _, RollingRestart _, MemoryLimit _, Membership _ -> true;
-            case Disk disk -> !(disk instanceof SlowDisk);
+            case Disk disk -> !(disk instanceof SlowDisk || disk instanceof HangingDisk);
             default -> false;
         };
     }
@@ -251,8 +251,9 @@ public sealed interface FaultAction {
      * @param percent share of segments that are hit
      */
     record ConnectionReset(List<Link> links, int percent) implements Packets {
-        public static final String ONLY_VIRTUAL_TIME =
-                "the lab resets connections only for --run with --virtual-time";
+        public static final String NEEDS_RELAY =
+                "the lab resets connections only where it carries the packets: with --virtual-time,"
+                        + " and in a paced plan";
 
         public ConnectionReset {
             links = sorted(links);
@@ -317,6 +318,25 @@ public sealed interface FaultAction {
         @Override
         public String toString() {
             return "restart " + nodes + " one after the other";
+        }
+    }
+
+    /**
+     * Holds single threads back, again and again, while the others run.
+     *
+     * @param holdMillis the longest hold
+     */
+    record HeldThreads(List<String> nodes, int holdMillis) implements FaultAction {
+        public static final String ONLY_VIRTUAL_TIME =
+                "the lab holds single threads back only for --run with --virtual-time";
+
+        public HeldThreads {
+            nodes = List.copyOf(nodes);
+        }
+
+        @Override
+        public String toString() {
+            return "hold threads back for up to " + holdMillis + " ms on " + nodes;
         }
     }
 
@@ -570,6 +590,26 @@ public sealed interface FaultAction {
         @Override
         public String toString() {
             return "one failed sync on " + nodes;
+        }
+    }
+
+    /**
+     * Lets a node run up to a crash point. That step of its disk waits until the heal, and so do
+     * all later ones.
+     *
+     * @param step counts the syncs from 1; in virtual time, also the changes of files
+     */
+    record HangingDisk(List<String> nodes, int step) implements OfSyncs {
+        public static final String ONLY_OTHER_STORES =
+                "this fault is for other stores with sockets; use disk-slow";
+
+        public HangingDisk {
+            nodes = List.copyOf(nodes);
+        }
+
+        @Override
+        public String toString() {
+            return "the disk hangs at its step " + step + " on " + nodes;
         }
     }
 

@@ -299,7 +299,7 @@ public enum FaultKind {
     MEMBERSHIP_ASK_ADD(Family.MEMBERSHIP, Target.AWAY_LAST, true, among -> among.ask(Change.ADD)),
     RAFT_ASK_TRANSFER(Family.RAFT, Target.NOT_LEADER, true, among -> among.ask(Change.TRANSFER)),
 
-    // ---- For nodes with sockets in virtual time. ----
+    // ---- For nodes with sockets. ----
 
     PACKETS_RESET(
             Family.PACKETS,
@@ -307,7 +307,24 @@ public enum FaultKind {
             true,
             Parameter.of("percent", 1, 100, 5, 1, 20),
             (among, number) ->
-                    new FaultAction.ConnectionReset(among.allLinks(), Math.toIntExact(number)));
+                    new FaultAction.ConnectionReset(among.allLinks(), Math.toIntExact(number))),
+    /**
+     * Like {@link #PARTITION_ONE}, but the relay loses what it holds back, and the message that has
+     * started the fault.
+     */
+    PARTITION_RESET(Family.PARTITION, Target.ANY, true, among -> among.split(1)),
+    DISK_HANG(
+            Family.DISK,
+            Target.ANY,
+            true,
+            Parameter.of("step", 1, 10_000, 1, 2, 3, 4),
+            (among, number) -> new FaultAction.HangingDisk(among.first(), Math.toIntExact(number))),
+    PAUSE_THREADS(
+            Family.PAUSE,
+            Target.ANY,
+            true,
+            Parameter.of("holdMillis", 1, 600_000, 100, 20, 1_000),
+            (among, number) -> new FaultAction.HeldThreads(among.order(), Math.toIntExact(number)));
 
     /** Groups of faults that users name on the command line. */
     public enum Family {

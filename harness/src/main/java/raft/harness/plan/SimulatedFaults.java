@@ -24,7 +24,9 @@ public final class SimulatedFaults {
             case FaultAction.Cut ignored -> "";
             case FaultAction.Flap ignored -> "";
 
-            case FaultAction.ConnectionReset _ -> FaultAction.ConnectionReset.ONLY_VIRTUAL_TIME;
+            case FaultAction.HeldThreads _ -> FaultAction.HeldThreads.ONLY_VIRTUAL_TIME;
+            case FaultAction.HangingDisk _ -> FaultAction.HangingDisk.ONLY_OTHER_STORES;
+            case FaultAction.ConnectionReset _ -> FaultAction.ConnectionReset.NEEDS_RELAY;
             case FaultAction.Packets ignored -> "";
             case FaultAction.Kill ignored -> "";
             case FaultAction.Stop ignored -> "";
@@ -52,6 +54,7 @@ public final class SimulatedFaults {
     public static Set<FaultKind> inStorms() {
         Set<FaultKind> kinds = ALL.kinds();
         kinds.addAll(Episodes.faultsInRealTime());
+        kinds.removeAll(Episodes.FAULTS_OF_SOCKETS);
         // Our node may wait for ever after some disk faults.
         kinds.remove(FaultKind.PARTITION_BARE_MAJORITY);
         // Its timers use the monotonic clock, so a jump starts no election.

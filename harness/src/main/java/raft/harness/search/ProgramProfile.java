@@ -106,6 +106,7 @@ final class ProgramProfile {
             possible.removeAll(
                     Set.of(
                             FaultKind.DISK_SLOW,
+                            FaultKind.DISK_HANG,
                             FaultKind.DISK_SLOW_FOLLOWERS,
                             FaultKind.DISK_SYNC_FAILS_ONCE));
         }

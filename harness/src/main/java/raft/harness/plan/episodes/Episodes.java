@@ -108,6 +108,14 @@ public final class Episodes {
                     .distinct()
                     .toList();
 
+    /** The kinds that only a search of nodes with sockets uses. */
+    public static final Set<FaultKind> FAULTS_OF_SOCKETS =
+            Sets.immutableEnumSet(
+                    FaultKind.PARTITION_RESET,
+                    FaultKind.PACKETS_RESET,
+                    FaultKind.DISK_HANG,
+                    FaultKind.PAUSE_THREADS);
+
     private Episodes() {}
 
     private static Series outlines(String name, int length, RaftOperation operation) {
@@ -140,6 +148,7 @@ public final class Episodes {
         // The transfer shows that a store without readable messages may have a bare majority.
         Set<FaultKind> kinds = EnumSet.of(FaultKind.DISK_SLOW, FaultKind.RAFT_ASK_TRANSFER);
         kinds.addAll(FaultChoice.STORM_KINDS);
+        kinds.addAll(FAULTS_OF_SOCKETS);
         DRAWN.forEach(episode -> kinds.addAll(episode.needs().faults()));
         kinds.removeIf(kind -> kind.family() == FaultKind.Family.CLOCK);
         return kinds;

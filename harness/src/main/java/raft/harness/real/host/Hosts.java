@@ -44,8 +44,8 @@ public interface Hosts extends AutoCloseable {
 
     /** Returns why these hosts cannot have a fault that others can have, or "". */
     default String whyNot(FaultAction action) {
-        return action instanceof FaultAction.ConnectionReset
-                ? FaultAction.ConnectionReset.ONLY_VIRTUAL_TIME
+        return action instanceof FaultAction.HeldThreads
+                ? FaultAction.HeldThreads.ONLY_VIRTUAL_TIME
                 : "";
     }
 

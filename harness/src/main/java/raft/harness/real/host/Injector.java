@@ -201,6 +201,10 @@ final class Injector implements AutoCloseable {
             case FaultAction.Kill(var names) -> onEach(names, n -> n.process.kill(id));
             case FaultAction.Stop(var names) -> onEach(names, n -> n.process.stop(id));
             case FaultAction.Pause(var names) -> onEach(names, n -> n.process.pause(id));
+            case FaultAction.HeldThreads held ->
+                    onTime(held.nodes(), n -> n.launched.inject(id, held));
+            case FaultAction.HangingDisk hang ->
+                    onTime(hang.nodes(), n -> n.launched.inject(id, hang));
             case FaultAction.RollingRestart(var names) -> roll(id, names);
             case FaultAction.ClockStrobe strobe -> strobe(id, strobe);
             case FaultAction.Clock clock -> onClocks(clock, n -> n.launched.inject(id, clock));
@@ -279,6 +283,10 @@ final class Injector implements AutoCloseable {
             case FaultAction.Kill(var names) -> healOnEach(names, n -> n.process.restart(id));
             case FaultAction.Stop(var names) -> healOnEach(names, n -> n.process.restart(id));
             case FaultAction.Pause(var names) -> healOnEach(names, n -> n.process.resume(id));
+            case FaultAction.HeldThreads held ->
+                    onTime(held.nodes(), n -> n.launched.heal(id, held));
+            case FaultAction.HangingDisk hang ->
+                    onTime(hang.nodes(), n -> n.launched.heal(id, hang));
             case FaultAction.RollingRestart(var names) -> endRoll(id, names);
             case FaultAction.ClockReset ignored -> CompletableFuture.completedFuture(NOTHING_LEFT);
             case FaultAction.Clock clock ->
@@ -644,7 +652,13 @@ final class Injector implements AutoCloseable {
 
     private CompletableFuture<FaultOutcome> onClocks(
             FaultAction.Clock action, Function<Node, FaultOutcome> work) {
-        return all(action.nodes().stream()
+        return onTime(action.nodes(), work);
+    }
+
+    /** Such work must not wait for a node that is starting. */
+    private CompletableFuture<FaultOutcome> onTime(
+            List<String> names, Function<Node, FaultOutcome> work) {
+        return all(names.stream()
                         .map(this::node)
                         .map(node -> node.time.submit(() -> work.apply(node)))
                         .toList())

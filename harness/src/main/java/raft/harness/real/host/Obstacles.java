@@ -57,6 +57,7 @@ final class Obstacles {
         }
         return switch (action) {
             case FaultAction.PacketHold _ -> FaultAction.PacketHold.ONLY_PROGRAMS;
+            case FaultAction.ConnectionReset _ -> FaultAction.ConnectionReset.NEEDS_RELAY;
             case FaultAction.PacketLoss _ -> "";
             case FaultAction.PacketRate _ -> whyNoRate;
             case FaultAction.Packets _ -> whyNoQueues;
@@ -93,9 +94,11 @@ final class Obstacles {
 
     private static String toDisk(Instruments tools, FaultAction.Disk action) {
         if (tools.hasLibrary()) {
-            return action instanceof FaultAction.CutFile || action instanceof FaultAction.OldFile
-                    ? FaultAction.ONLY_OTHER_STORES
-                    : "";
+            return switch (action) {
+                case FaultAction.CutFile _, FaultAction.OldFile _ -> FaultAction.ONLY_OTHER_STORES;
+                case FaultAction.HangingDisk _ -> FaultAction.HangingDisk.ONLY_OTHER_STORES;
+                default -> "";
+            };
         }
         return switch (action) {
             case FaultAction.FullDisk _ ->
@@ -148,7 +151,7 @@ final class Obstacles {
             case FaultAction.Kill ignored -> Family.KILL;
             case FaultAction.Stop ignored -> Family.KILL;
             case FaultAction.RollingRestart ignored -> Family.KILL;
-            case FaultAction.Pause ignored -> Family.PAUSE;
+            case FaultAction.Pause _, FaultAction.HeldThreads _ -> Family.PAUSE;
             case FaultAction.Clock ignored -> Family.CLOCK;
             case FaultAction.Disk ignored -> Family.DISK;
             case FaultAction.CpuQuota ignored -> Family.RESOURCES;

@@ -236,8 +236,7 @@ final class PacketQueues {
     private static int percent(Packets packets) {
         return switch (packets) {
             case FaultAction.ConnectionReset _ ->
-                    throw new IllegalArgumentException(
-                            FaultAction.ConnectionReset.ONLY_VIRTUAL_TIME);
+                    throw new IllegalArgumentException(FaultAction.ConnectionReset.NEEDS_RELAY);
             case FaultAction.PacketHold _ ->
                     throw new IllegalArgumentException(FaultAction.PacketHold.ONLY_PROGRAMS);
             case FaultAction.PacketReordering reordering -> reordering.percent();

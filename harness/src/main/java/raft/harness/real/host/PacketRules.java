@@ -70,8 +70,7 @@ public final class PacketRules {
     static String stage(FaultAction.Packets packets) {
         return switch (packets) {
             case FaultAction.ConnectionReset _ ->
-                    throw new IllegalArgumentException(
-                            FaultAction.ConnectionReset.ONLY_VIRTUAL_TIME);
+                    throw new IllegalArgumentException(FaultAction.ConnectionReset.NEEDS_RELAY);
             case FaultAction.PacketHold _ ->
                     throw new IllegalArgumentException(FaultAction.PacketHold.ONLY_PROGRAMS);
             case FaultAction.PacketDelay(var links, int delay, int jitter) ->

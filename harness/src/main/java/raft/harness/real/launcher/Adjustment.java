@@ -27,6 +27,7 @@ public final class Adjustment {
     private final boolean needsEffect;
     private final long deadline;
     private final long failedBefore;
+    private final long hungBefore;
     private long asked;
     private Launcher.@Nullable Seen first;
 
@@ -40,6 +41,7 @@ public final class Adjustment {
         this.needsEffect = injects && !(action instanceof FaultAction.ClockReset);
         Launcher.Seen before = launcher.seen();
         this.failedBefore = before == null ? 0 : before.failedSyncs();
+        this.hungBefore = before == null ? 0 : before.hungSteps();
         if (injects) {
             launcher.add(fault, action);
         } else {
@@ -110,6 +112,12 @@ public final class Adjustment {
                             has + "; readings of them so far: ",
                             late);
             case FaultAction.Clock _ -> counted(wall, has + "; readings of it so far: ", late);
+            case FaultAction.HeldThreads _ -> found(Status.INSTALLED, has);
+            case FaultAction.HangingDisk _ ->
+                    counted(
+                            to.hungSteps() - Math.min(hungBefore, from.hungSteps()),
+                            has + "; calls that wait: ",
+                            late);
             case FaultAction.SlowDisk _ ->
                     counted(to.slowedSyncs() - from.slowedSyncs(), has + "; slowed so far: ", late);
             default ->

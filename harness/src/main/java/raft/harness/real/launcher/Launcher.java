@@ -52,7 +52,8 @@ public final class Launcher {
             long wallReads,
             long monotonicReads,
             long slowedSyncs,
-            long failedSyncs) {
+            long failedSyncs,
+            long hungSteps) {
         boolean hasWantedClock() {
             return processCount > 0 && currentCount == processCount;
         }
@@ -64,6 +65,8 @@ public final class Launcher {
     private final TreeMap<Long, Integer> rates = new TreeMap<>();
     private final Map<Long, Integer> delays = new TreeMap<>();
     private final Set<Long> failures = new TreeSet<>();
+    private final Map<Long, Integer> hangs = new TreeMap<>();
+    private final Map<Long, Integer> holds = new TreeMap<>();
     private long failure;
     private long number;
     private @Nullable String whyTrueClockAtFirst;
@@ -200,6 +203,8 @@ public final class Launcher {
             case FaultAction.ClockDrift drift -> rates.put(fault, drift.ratePercent());
             case FaultAction.ClockReset _ -> jumps.clear();
             case FaultAction.SlowDisk slow -> delays.put(fault, slow.syncMillis());
+            case FaultAction.HangingDisk hang -> hangs.put(fault, hang.step());
+            case FaultAction.HeldThreads held -> holds.put(fault, held.holdMillis());
             case FaultAction.DiskErrors _ -> failures.add(fault);
             case FaultAction.FailedSync _ -> failure = fault;
             default -> throw new IllegalArgumentException("the launcher cannot " + action);
@@ -210,6 +215,8 @@ public final class Launcher {
         jumps.remove(fault);
         rates.remove(fault);
         delays.remove(fault);
+        hangs.remove(fault);
+        holds.remove(fault);
         failures.remove(fault);
         failure = failure == fault ? 0 : failure;
     }
@@ -229,6 +236,8 @@ public final class Launcher {
         jumps.clear();
         rates.clear();
         delays.clear();
+        hangs.clear();
+        holds.clear();
         failures.clear();
         failure = 0;
         sendQuietly();
@@ -254,6 +263,10 @@ public final class Launcher {
         return delays.values().stream().mapToLong(millis -> millis).sum();
     }
 
+    private static int oldest(Map<Long, Integer> byFault) {
+        return byFault.values().stream().findFirst().orElse(0);
+    }
+
     /** Sends the settings, and returns the number of this request. */
     synchronized long send() throws IOException {
         folder.write(
@@ -268,18 +281,22 @@ public final class Launcher {
                         + " "
                         + (failures.isEmpty() ? 0 : 1)
                         + " "
-                        + failure);
+                        + failure
+                        + " "
+                        + oldest(hangs)
+                        + " "
+                        + oldest(holds));
         return number;
     }
 
     /** Returns the launcher's last answer, or null if there is none. */
     @Nullable Seen seen() throws IOException {
         String line = folder.read("seen").strip();
-        if (!line.matches("[0-9]+( [0-9]+){6}")) {
+        if (!line.matches("[0-9]+( [0-9]+){7}")) {
             return null;
         }
         long[] n = Stream.of(line.split(" ")).mapToLong(Long::parseLong).toArray();
-        return new Seen(n[0], n[1], n[2], n[3], n[4], n[5], n[6]);
+        return new Seen(n[0], n[1], n[2], n[3], n[4], n[5], n[6], n[7]);
     }
 
     /** Describes the settings that faults like this one change. */
@@ -295,6 +312,14 @@ public final class Launcher {
                                     + (jumpMillis() == 0
                                             ? ""
                                             : " and a jump of " + jumpMillis() + " ms");
+        }
+        if (action instanceof FaultAction.HeldThreads) {
+            return holds.isEmpty()
+                    ? "no held threads"
+                    : "threads that are held back for up to " + oldest(holds) + " ms";
+        }
+        if (!hangs.isEmpty()) {
+            return "a disk that hangs at its step " + oldest(hangs);
         }
         return !failures.isEmpty()
                 ? "failing syncs"

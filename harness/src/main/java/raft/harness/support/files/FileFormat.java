@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 public enum FileFormat {
     TEST(1),
     RESULTS(1),
-    PLAN(8),
+    PLAN(9),
     SCENARIO(6),
     SESSION(2),
     SCRIPT(1),
@@ -39,7 +39,7 @@ public enum FileFormat {
     SEARCH(1),
     SEARCH_LINES(1),
     FINDING_LINES(1),
-    OUTLINE_POSITION(1);
+    OUTLINE_POSITION(2);
 
     public static final String FIELD = "schema";
 

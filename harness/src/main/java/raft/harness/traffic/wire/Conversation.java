@@ -107,6 +107,10 @@ final class Conversation implements Connection.Listener {
         isBroken = true;
     }
 
+    boolean isBroken() {
+        return isBroken;
+    }
+
     private void drop(Side side) {
         transcript.missed("too much data was under way between the nodes");
         streams.remove(side);

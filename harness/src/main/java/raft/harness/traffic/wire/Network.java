@@ -100,6 +100,12 @@ final class Network {
         }
     }
 
+    boolean isBroken(ObservedNode from, ObservedNode to, Packet segment) {
+        Ends ends = Ends.of(from, to, segment);
+        Conversation known = open.containsKey(ends) ? null : ended.get(ends);
+        return known != null && known.isBroken();
+    }
+
     private Runnable datagram(ObservedNode from, Transcript.Port to, Packet packet) {
         int life = datagramLives.getOrDefault(from, 0);
         List<Runnable> onArrival = new ArrayList<>(1);

@@ -130,11 +130,22 @@ final class Packet {
         return has(RST);
     }
 
-    /** Keeps the old checksum, so only the scheduler accepts the result. */
+    /** Keeps the old checksum, which no virtual link verifies. */
     Packet asReset() {
         byte[] copy = bytes.clone();
         copy[headerEnd() + 13] = RST;
         return new Packet(copy, nanos);
+    }
+
+    /** Returns the reset with which a closed port would answer this segment. */
+    Packet answeredByReset() {
+        Packet answer = asReset();
+        answer.fields.putInt(12, destination()).putInt(16, source());
+        answer.fields
+                .putShort(headerEnd(), (short) destinationPort())
+                .putShort(headerEnd() + 2, (short) sourcePort());
+        answer.fields.putInt(headerEnd() + 4, acknowledged());
+        return answer;
     }
 
     int dataStart() {

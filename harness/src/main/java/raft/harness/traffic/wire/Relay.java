@@ -60,8 +60,11 @@ final class Relay implements Source, Carrier {
     private volatile boolean isClosed;
     private volatile String problem = "";
 
-    /** The packet with the cue, if the fault is to hit it. */
+    /** The packet with the cue. */
     private Transit.@Nullable Parcel stopped;
+
+    /** Whether every fault hits {@link #stopped}. Otherwise only one that loses its cue does. */
+    private boolean meetsFault;
 
     private long stillUntilNanos;
     private long wakeNanos = Long.MAX_VALUE;
@@ -142,9 +145,8 @@ final class Relay implements Source, Carrier {
         if (isClosed) {
             return;
         }
-        if (!isStill && stopped != null) {
-            transit.send(stopped, clock.nanoTime());
-            stopped = null;
+        if (!isStill) {
+            sendStopped();
         }
         transcript.nowNanos = clock.utcNanos();
         if (!isStill) {
@@ -159,6 +161,13 @@ final class Relay implements Source, Carrier {
             wakeUps.offer(true);
         }
         pipes.flush();
+    }
+
+    private void sendStopped() {
+        if (stopped != null) {
+            transit.send(stopped, clock.nanoTime());
+            stopped = null;
+        }
     }
 
     private void take(byte[] frame) {
@@ -181,16 +190,19 @@ final class Relay implements Source, Carrier {
         List<Said> said = transcript.takeFresh();
         Link link = new Link(from.name(), to.name());
         boolean isSegment = isReadable && packet.protocol() == Packet.TCP;
-        Runnable delivery =
-                isSegment && packet.dataLength() > 0 && transit.resets(link)
-                        ? () -> {
-                            network.broke(from, to, packet);
-                            pipes.write(RelayPipes.with(frame, packet.asReset()));
-                        }
-                        : () -> {
-                            onArrival.run();
-                            pipes.write(frame);
-                        };
+        boolean canReset = isSegment && packet.dataLength() > 0;
+        Transit.Delivery delivery =
+                isLost -> {
+                    // A kernel may ignore a reset. No data may then arrive behind the lab's back.
+                    if (canReset && (isLost || network.isBroken(from, to, packet))) {
+                        network.broke(from, to, packet);
+                        pipes.write(RelayPipes.with(frame, packet.asReset()));
+                        pipes.write(RelayPipes.answering(frame, packet.answeredByReset()));
+                    } else {
+                        onArrival.run();
+                        pipes.write(frame);
+                    }
+                };
         Transit.Parcel parcel =
                 new Transit.Parcel(
                         link,
@@ -201,7 +213,8 @@ final class Relay implements Source, Carrier {
                         said.isEmpty() ? "" : said.getLast().typeWord(),
                         frame.length,
                         delivery);
-        if (tellCues(said)) {
+        meetsFault = tellCues(said);
+        if (isStill) {
             stopped = parcel;
         } else {
             transit.send(parcel, clock.nanoTime());
@@ -228,18 +241,18 @@ final class Relay implements Source, Carrier {
     /** Returns whether the faults that follow must hit these messages too. */
     private boolean tellCues(List<Said> all) {
         Consumer<Completion> run = listener;
-        boolean meetsFault = false;
+        boolean meets = false;
         for (Said said : run == null || !messages.showsLeaders() ? List.<Said>of() : all) {
             for (Completion.Heard heard : said.heard(awaited)) {
                 isStill = true;
                 stillUntilNanos = clock.nanoTime() + STILL_NANOS_MAX * clock.speed();
-                meetsFault |= heard.cue().meetsFault();
+                meets |= heard.cue().meetsFault();
                 if (run != null) {
                     run.accept(heard);
                 }
             }
         }
-        return meetsFault;
+        return meets;
     }
 
     // ---- What the run asks for ----
@@ -263,6 +276,9 @@ final class Relay implements Source, Carrier {
     @Override
     public FaultOutcome change(ActiveFault fault, boolean injects) {
         synchronized (messages) {
+            if (!meetsFault && !(injects && Transit.losesAll(fault))) {
+                sendStopped();
+            }
             String words;
             if (injects) {
                 transit.inject(fault, clock.nanoTime());

@@ -16,8 +16,11 @@ final class RelayPipes implements AutoCloseable {
     /** This frame comes back after all packets that the nodes have sent before it. */
     static final byte[] MARK = {};
 
-    /** After the receiver's address, the kernel's header, and that of Ethernet. */
-    private static final int PACKET_AT = 4 + 10 + 14;
+    /** After the receiver's address and the kernel's header. */
+    private static final int ETHERNET_AT = 4 + 10;
+
+    private static final int MAC_BYTES = 6;
+    private static final int PACKET_AT = ETHERNET_AT + 14;
 
     private static final int BUFFER_BYTES = 1 << 16;
 
@@ -40,6 +43,15 @@ final class RelayPipes implements AutoCloseable {
     /** Returns the frame with another packet. */
     static byte[] with(byte[] frame, Packet packet) {
         return Bytes.concat(Arrays.copyOf(frame, PACKET_AT), packet.bytes);
+    }
+
+    /** Returns a frame that brings a packet to the sender of this frame. */
+    static byte[] answering(byte[] frame, Packet packet) {
+        return ByteBuffer.wrap(with(frame, packet))
+                .putInt(packet.destination())
+                .put(ETHERNET_AT, frame, ETHERNET_AT + MAC_BYTES, MAC_BYTES)
+                .put(ETHERNET_AT + MAC_BYTES, frame, ETHERNET_AT, MAC_BYTES)
+                .array();
     }
 
     /** Waits for the next frame. */

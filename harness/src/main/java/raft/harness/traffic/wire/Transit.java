@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultAction;
+import raft.harness.faults.FaultKind;
 import raft.harness.faults.Link;
 import raft.harness.plan.links.Fate;
 import raft.harness.plan.links.LinkFaults;
@@ -25,7 +26,8 @@ import java.util.SplittableRandom;
  *
  * <p>A datagram may be lost, repeated or overtaken. A segment of TCP is only delayed, with all
  * behind it, because the kernel would send it again. A program sees no difference, except that it
- * need not wait for the kernel's timers, which know no fast clocks.
+ * need not wait for the kernel's timers, which know no fast clocks. Only a reset of the connection
+ * loses segments.
  */
 final class Transit {
     /** The least time after which TCP repeats a lost segment. */
@@ -39,9 +41,16 @@ final class Transit {
     /**
      * @param flow null for a datagram
      * @param type the type of the last message in it, or ""
-     * @param delivery hands it to its receiver
      */
-    record Parcel(Link link, @Nullable Flow flow, String type, int bytes, Runnable delivery) {}
+    record Parcel(Link link, @Nullable Flow flow, String type, int bytes, Delivery delivery) {}
+
+    /** Hands a packet to its receiver. */
+    interface Delivery {
+        /**
+         * @param isLost whether a segment with data must reset its connection instead
+         */
+        void deliver(boolean isLost);
+    }
 
     private static final class Waiting {
         final Parcel parcel;
@@ -50,6 +59,7 @@ final class Transit {
         final Set<Long> holders;
 
         long dueNanos;
+        boolean isLost;
 
         Waiting(Parcel parcel, Set<Long> holders, long dueNanos) {
             this.parcel = parcel;
@@ -97,6 +107,7 @@ final class Transit {
             for (Waiting one : queue) {
                 if (one.holders.remove(fault.id())) {
                     one.dueNanos = Math.max(one.dueNanos, dueNanos);
+                    one.isLost |= losesAll(fault);
                 }
             }
         }
@@ -108,8 +119,13 @@ final class Transit {
         List.copyOf(active.values()).forEach(one -> heal(one.fault, nowNanos));
     }
 
-    /** Decides whether a segment with data breaks its connection, instead of arriving. */
-    boolean resets(Link link) {
+    /** Returns whether a partition resets the connections whose data it has held back. */
+    static boolean losesAll(ActiveFault fault) {
+        return fault.kind().equals(FaultKind.PARTITION_RESET.label());
+    }
+
+    /** Decides whether a segment breaks its connection, instead of arriving. */
+    private boolean resets(Link link) {
         for (Active one : active.values()) {
             if (one.fault.action() instanceof FaultAction.ConnectionReset reset
                     && reset.links().contains(link)
@@ -140,7 +156,9 @@ final class Transit {
             }
         }
         long late = !passage.isLost() ? passage.lateNanos() : holders.isEmpty() ? REPEAT_NANOS : 0;
-        add(new Waiting(parcel, holders, nowNanos + late), nowNanos);
+        Waiting first = new Waiting(parcel, holders, nowNanos + late);
+        first.isLost = !isDatagram && resets(parcel.link);
+        add(first, nowNanos);
         if (isDatagram && passage.twice()) {
             long again = random.nextBoolean() ? 0 : random.nextLong(REPEAT_NANOS);
             add(new Waiting(parcel, new HashSet<>(holders), nowNanos + late + again), nowNanos);
@@ -165,7 +183,7 @@ final class Transit {
     private void add(Waiting one, long nowNanos) {
         Object key = one.parcel.flow == null ? one : one.parcel.flow;
         if (one.holders.isEmpty() && one.dueNanos <= nowNanos && !queues.containsKey(key)) {
-            one.parcel.delivery.run();
+            one.parcel.delivery.deliver(one.isLost);
         } else if (waitingBytes < WAITING_BYTES_MAX) {
             waitingBytes += one.parcel.bytes;
             queues.computeIfAbsent(key, _ -> new ArrayDeque<>()).add(one);
@@ -180,20 +198,20 @@ final class Transit {
             return nextDueNanos;
         }
         nextDueNanos = Long.MAX_VALUE;
-        List<Parcel> due = new ArrayList<>();
+        List<Waiting> due = new ArrayList<>();
         for (Deque<Waiting> queue : queues.values()) {
             while (!queue.isEmpty() && queue.getFirst().holders.isEmpty()) {
                 if (queue.getFirst().dueNanos > nowNanos) {
                     nextDueNanos = Math.min(nextDueNanos, queue.getFirst().dueNanos);
                     break;
                 }
-                due.add(queue.removeFirst().parcel);
+                due.add(queue.removeFirst());
             }
         }
         queues.values().removeIf(Deque::isEmpty);
-        for (Parcel parcel : due) {
-            waitingBytes -= parcel.bytes;
-            parcel.delivery.run();
+        for (Waiting one : due) {
+            waitingBytes -= one.parcel.bytes;
+            one.parcel.delivery.deliver(one.isLost);
         }
         return nextDueNanos;
     }

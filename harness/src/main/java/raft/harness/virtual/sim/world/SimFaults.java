@@ -249,7 +249,10 @@ final class SimFaults {
             case FaultAction.FailedSync(List<String> names) -> {
                 return failSync(change, named(names), evidence);
             }
-            case FaultAction.CpuQuota _, FaultAction.MemoryLimit _ ->
+            case FaultAction.HeldThreads _,
+                    FaultAction.HangingDisk _,
+                    FaultAction.CpuQuota _,
+                    FaultAction.MemoryLimit _ ->
                     throw new IllegalStateException("not simulated: " + fault.action());
             case FaultAction.Membership _, FaultAction.RaftCommand _, FaultAction.AdminRequest _ ->
                     throw new IllegalStateException(
@@ -320,7 +323,10 @@ final class SimFaults {
                     named(damage.nodes()).forEach(node -> evidence.add(world.start(node)));
             case FaultAction.FailedSync(List<String> names) ->
                     named(names).forEach(node -> evidence.add(world.start(node)));
-            case FaultAction.CpuQuota _, FaultAction.MemoryLimit _ ->
+            case FaultAction.HeldThreads _,
+                    FaultAction.HangingDisk _,
+                    FaultAction.CpuQuota _,
+                    FaultAction.MemoryLimit _ ->
                     throw new IllegalStateException("not simulated: " + fault.action());
             case FaultAction.Membership _, FaultAction.RaftCommand _, FaultAction.AdminRequest _ ->
                     throw new IllegalStateException(

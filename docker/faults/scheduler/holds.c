@@ -1,0 +1,63 @@
+/*
+ * Holds single threads back, as a busy machine does. A thread can be held when it wakes, when it wakes another one, and before it sends
+ * or syncs. The other threads of its node go on, so they get between two of its steps.
+ */
+#include "scheduler.h"
+
+#include <linux/futex.h>
+
+/* Each of these many powers of two is equally likely, for the length of a hold and for the calls between two holds. */
+#define SCALE_COUNT 6
+
+static int64_t up_to_any_scale(int64_t most) {
+  int64_t limit = most >> random_between(0, SCALE_COUNT - 1);
+  return random_between(limit / 2, limit);
+}
+
+static bool is_at_point(struct thread *thread) {
+  if (thread->wait.is_repeat) {
+    return true;
+  }
+  switch (machine_call(thread)) {
+  case SYS_futex:
+    return (argument(thread, 1) & FUTEX_CMD_MASK) == FUTEX_WAKE;
+  case SYS_write:
+  case SYS_writev:
+    /* A line of output must not change the run. */
+    return (int)argument(thread, 0) > STDERR_FILENO;
+  case SYS_sendto:
+  case SYS_sendmsg:
+  case SYS_fsync:
+  case SYS_fdatasync:
+    return true;
+  default:
+    return false;
+  }
+}
+
+/* Returns whether the thread must wait before its call is served. */
+bool holds_catch(struct thread *thread) {
+  struct holds *holds = &host_of(thread)->holds;
+  if (!holds->longest || now < holds->next || !is_at_point(thread) || holds->spared_count-- > 0) {
+    return false;
+  }
+  int64_t length = up_to_any_scale(holds->longest);
+  thread->held_until = clocks_round(now + length);
+  /* Some holds overlap, and most of the time there is none. */
+  holds->next = now + random_between(0, 4 * length);
+  holds->spared_count = up_to_any_scale(1 << (SCALE_COUNT - 1));
+  return true;
+}
+
+/* 0 lets all threads of the host go on. */
+void holds_set(struct host *host, int64_t longest) {
+  if (longest == host->holds.longest) {
+    return;
+  }
+  host->holds = (struct holds){.longest = longest};
+  FOREACH (thread, thread, &all_threads) {
+    if (thread->process && host_of(thread) == host) {
+      thread->held_until = 0;
+    }
+  }
+}
