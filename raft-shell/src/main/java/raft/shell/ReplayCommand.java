@@ -58,8 +58,8 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
             paramLabel = "DURATION",
             converter = DurationOption.class,
             description =
-                    "in real time: about how long to try (default: up to five tries, or 45s with"
-                            + " fast clocks)")
+                    "about how long to try (default: up to five tries, or 45s for most findings of"
+                            + " a search)")
     private @Nullable Duration budget;
 
     @Mixin private Consent consent = new Consent();
@@ -87,7 +87,7 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
             throw new UsageException(
                     "the replay of a session has no JSON output; leave --output out");
         }
-        if (line.mode() == ReplayLine.Mode.FAST_CLOCKS && budget != null) {
+        if (line.mode() == ReplayLine.Mode.SEARCH && budget != null) {
             words.add("--budget=" + Math.max(1, budget.toSeconds()) + "s");
         } else if (line.mode() == ReplayLine.Mode.TRUE_SPEED) {
             words.add("--test-count=" + tries(line.seconds() + START_SECONDS));
@@ -100,7 +100,10 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
         CommandLine parser = Main.commandLine(Objects.requireNonNull(session), arguments);
         CommandLine command = Objects.requireNonNull(parser.getSubcommands().get(words.getFirst()));
         if (command.getCommand() instanceof TestCommand test) {
-            test.setReplay(line.mode() == ReplayLine.Mode.SCHEDULED ? line.original() : null);
+            // A test plays all episodes of a search with one load, which gives another run.
+            SavedRun original = line.mode() == ReplayLine.Mode.SCHEDULED ? line.original() : null;
+            test.setReplay(
+                    original == null || original.parameters().fromSearch() ? null : original);
         }
         return parser.setOut(histories.out()).setErr(histories.err()).execute(arguments);
     }

@@ -50,7 +50,11 @@ record ReplayLine(
         IN_MEMORY("sim", "replay"),
         /** Several tries, because a run in real time never repeats exactly. */
         TRUE_SPEED("test"),
-        FAST_CLOCKS("search");
+        /**
+         * The plan of a finding: in virtual time if it was found there, and otherwise with fast
+         * clocks.
+         */
+        SEARCH("search");
 
         private final String command;
 
@@ -89,12 +93,16 @@ record ReplayLine(
                 run.results().waived().isEmpty() ? null : String.join(",", run.results().waived()));
         Path scenario = folder.resolve(ScenarioFile.NAME);
         Mode mode = Mode.TRUE_SPEED;
-        if (run.parameters().cluster().equals(ScheduledCluster.KIND) && FaultTools.hasScheduler()) {
+        boolean isOfSearch =
+                run.parameters().fromSearch() && needsSearch(folder.resolve(SavedRun.PLAN));
+        if (!isOfSearch
+                && run.parameters().cluster().equals(ScheduledCluster.KIND)
+                && FaultTools.hasScheduler()) {
             mode = Mode.SCHEDULED;
             options.add("--virtual-time");
             addSettings(run, options);
-        } else if (run.parameters().fromSearch() && repeatsFast(folder.resolve(SavedRun.PLAN))) {
-            mode = Mode.FAST_CLOCKS;
+        } else if (isOfSearch) {
+            mode = Mode.SEARCH;
             String workload = run.parameters().workload();
             add(options, "--plan", ShortPath.of(folder.resolve(SavedRun.PLAN)));
             // A search chooses the keys of its registers itself.
@@ -211,8 +219,8 @@ record ReplayLine(
         }
         List<String> options = new ArrayList<>();
         add(options, "--plan", file.toString());
-        if (repeatsFast(file)) {
-            return new ReplayLine(Mode.FAST_CLOCKS, options, List.of(), null);
+        if (needsSearch(file)) {
+            return new ReplayLine(Mode.SEARCH, options, List.of(), null);
         }
         int nodeCount = PlanFile.nodeCount(file);
         add(
@@ -236,9 +244,12 @@ record ReplayLine(
         return ScenarioFile.showed(scenario).simulation().equals(Showed.REAL_TIME);
     }
 
-    private static boolean repeatsFast(Path plan) throws IOException {
+    private static boolean needsSearch(Path plan) throws IOException {
         PlanFile.Content saved = PlanFile.content(plan);
         FindingSignature finding = saved.finding();
+        if (finding != null && saved.reproducer() != null && FaultTools.hasScheduler()) {
+            return true;
+        }
         return finding != null
                 && finding.kind().countsAtAnySpeed()
                 && saved.plan().isPaced()

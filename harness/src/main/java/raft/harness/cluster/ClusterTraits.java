@@ -24,6 +24,8 @@ public record ClusterTraits(
         String whyNoRelay) {
     /** The traits that a cluster has or lacks. */
     public enum Flag {
+        /** Its programs run under the scheduler, where computing takes no time. */
+        IS_SCHEDULED,
         /**
          * The first write may take many seconds on a busy machine, so the first fault waits for it.
          */

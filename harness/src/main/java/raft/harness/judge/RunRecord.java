@@ -172,6 +172,9 @@ public final class RunRecord {
     /** The minority that was cut off while the cluster was stuck; empty if there was no fault. */
     public List<String> stuckWithout = List.of();
 
+    /** Whether that majority took a write. */
+    public boolean lacksOnlyReads;
+
     private final Map<String, EnumMap<Type, Long>> counts = new TreeMap<>();
 
     /**
@@ -615,7 +618,7 @@ public final class RunRecord {
     /** Says how far a stuck cluster came. */
     private String progress() {
         if (!finalReads.hasBegun()) {
-            return "accepted no write";
+            return lacksOnlyReads ? "accepted a write, but served no read" : "accepted no write";
         }
         if (!finalReads.isComplete()) {
             return "served " + finalReads.done + " of " + finalReads.wanted + " final reads";

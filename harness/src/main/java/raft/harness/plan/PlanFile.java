@@ -12,6 +12,7 @@ import raft.harness.judge.FindingKind;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.RunRecord;
 import raft.harness.support.files.FileFormat;
+import raft.harness.support.files.FileTools;
 import raft.harness.support.files.UserJson;
 
 import tools.jackson.databind.DeserializationFeature;
@@ -45,7 +46,8 @@ public final class PlanFile {
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String brokenRule,
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean staleRead,
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable FindingSignature signature,
-            List<PlannedFault.Line> faults) {
+            List<PlannedFault.Line> faults,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Reproducer virtualTime) {
         private @Nullable FindingSignature finding() {
             if (brokenRule == null) {
                 return null;
@@ -57,8 +59,13 @@ public final class PlanFile {
         }
     }
 
-    /** A plan, and the violation that it once showed, if its file names one. */
-    public record Content(FaultPlan plan, @Nullable FindingSignature finding) {}
+    /**
+     * A plan, and the violation that it once showed, if its file names one.
+     *
+     * @param reproducer null unless a search in virtual time has saved the plan
+     */
+    public record Content(
+            FaultPlan plan, @Nullable FindingSignature finding, @Nullable Reproducer reproducer) {}
 
     /**
      * Returns the content of plan.json. If the record of a run is given, the content also says
@@ -85,7 +92,31 @@ public final class PlanFile {
                 finding,
                 plan.faults().stream()
                         .map(fault -> PlannedFault.Line.of(fault, resolved.get(fault.id())))
-                        .toList());
+                        .toList(),
+                null);
+    }
+
+    /**
+     * Adds to a saved plan how to repeat its run.
+     *
+     * @param finding what a replay must check
+     */
+    public static void keep(Reproducer reproducer, @Nullable FindingSignature finding, Path file)
+            throws IOException {
+        Document saved = UserJson.read(file, "a fault plan").as(Document.class, JSON);
+        Document named = document(FaultPlan.NONE, null, finding);
+        var whole =
+                new Document(
+                        SCHEMA,
+                        saved.storm,
+                        saved.electionMillis,
+                        named.brokenRule,
+                        named.staleRead,
+                        finding,
+                        saved.faults,
+                        reproducer);
+        FileTools.replace(
+                file, JSON.writerWithDefaultPrettyPrinter().writeValueAsString(whole) + "\n");
     }
 
     /** Returns a file's field "storm". Null leaves it out. */
@@ -205,7 +236,8 @@ public final class PlanFile {
         try {
             return new Content(
                     plan(document.schema, faults, document.storm, document.electionMillis),
-                    document.finding());
+                    document.finding(),
+                    document.virtualTime);
         } catch (IllegalArgumentException e) {
             throw new IOException(file + ": " + e.getMessage(), e);
         }

@@ -188,6 +188,11 @@ final class ActiveFaults {
 
     // ---- When a fault ends ----
 
+    /** Notes that the plan still moves, so that no fault gives up on the event that ends it. */
+    void renewPatience(long nowMillis) {
+        changedMillis = nowMillis;
+    }
+
     /** Heals the faults that are due. Returns when to check again, or {@code Long.MAX_VALUE}. */
     long healDue(long nowMillis) {
         if (!installing.isEmpty() || !healing.isEmpty()) {
@@ -244,15 +249,20 @@ final class ActiveFaults {
                 : UNTIL_PATIENCE_MILLIS;
     }
 
-    /** Returns whether a fault has left a bare majority, which has not taken a write yet. */
+    /** Returns whether a fault has left a bare majority, which has not served its clients yet. */
     boolean awaitsMajority() {
         return inForce.values().stream().anyMatch(this::awaitsMajority);
     }
 
     private boolean awaitsMajority(Fault fault) {
         return fault.planned.kind() == FaultKind.PARTITION_BARE_MAJORITY
-                && run.state.isRecovering()
+                && (run.state.isRecovering() || awaitsRead(fault))
                 && run.record.stuckNanos == 0;
+    }
+
+    /** Only a probe is sure to send reads. */
+    private boolean awaitsRead(Fault fault) {
+        return run.plan.isPaced() && requests.probes(fault.planned) && run.state.owesRead();
     }
 
     private void giveUpOnMajority(Fault fault) {
@@ -262,10 +272,13 @@ final class ActiveFaults {
                 && !run.cluster.messages().mayHaveOtherVoters()
                 && !run.record.hasChangedMembers()
                 && run.record.faults().stream().noneMatch(RunRecord.FaultRecord::wasLeftInForce)
-                && run.state.hasWrittenInVain()
+                && (run.state.isRecovering()
+                        ? run.state.hasWrittenInVain()
+                        : run.state.hasReadInVain())
                 && run.record.hadDataAt(run.now())
                 && 2 * run.state.away().size() < run.cluster.nodes().size()) {
             run.record.stuckNanos = run.stallNanos();
+            run.record.lacksOnlyReads = !run.state.isRecovering();
             run.record.stuckWithout = run.state.away().stream().sorted().toList();
         } else {
             heal(fault);

@@ -142,6 +142,8 @@ final class Clients {
                 run.state.acknowledged(invocation.index());
             }
             run.state.writeEnded(RunRecord.isDecided(event), run.now());
+        } else {
+            run.state.readEnded(event.type() == Type.OK);
         }
         avoidUnsupportedCas(event);
         workload.completed(event);

@@ -59,6 +59,10 @@ final class ClusterState {
     /** Number of writes that ended since {@link #recoveringSinceNanos}. */
     private long vainWriteCount;
 
+    private boolean hasEverRead;
+    private boolean owesRead;
+    private long vainReadCount;
+
     /** The last known commit index of each node. */
     private final Map<String, Long> commitIndexes = new HashMap<>();
 
@@ -168,6 +172,15 @@ final class ClusterState {
         return vainWriteCount >= VAIN_WRITES_MIN;
     }
 
+    /** Returns whether a cluster that can read has served no read since {@link #beginRecovery}. */
+    boolean owesRead() {
+        return owesRead;
+    }
+
+    boolean hasReadInVain() {
+        return vainReadCount >= VAIN_WRITES_MIN;
+    }
+
     View view() {
         List<String> lagging = new ArrayList<>(members);
         List<String> longest = List.copyOf(behind.keySet());
@@ -260,6 +273,8 @@ final class ClusterState {
     void beginRecovery(long nowNanos) {
         recoveringSinceNanos = nowNanos;
         vainWriteCount = 0;
+        vainReadCount = 0;
+        owesRead = hasEverRead;
     }
 
     /**
@@ -290,6 +305,12 @@ final class ClusterState {
             leaderTerm = message.term();
             newestTerm = Math.max(newestTerm, leaderTerm);
         }
+    }
+
+    void readEnded(boolean isServed) {
+        hasEverRead |= isServed;
+        owesRead &= !isServed;
+        vainReadCount++;
     }
 
     void writeInvoked(long index) {

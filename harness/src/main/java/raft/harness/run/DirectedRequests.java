@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.Value;
+import raft.harness.cluster.ClusterTraits;
 import raft.harness.faults.ClientPattern;
 import raft.harness.faults.PlannedFault;
 import raft.harness.workload.DataType;
@@ -23,6 +24,7 @@ import java.util.Objects;
  */
 final class DirectedRequests {
     private static final int BURST_CLIENTS = 6;
+    private static final int BURST_PER_ELECTION = 40;
 
     /** A probe is repeated until it succeeds, for at most this many elections. */
     private static final int PROBE_ELECTIONS = 2;
@@ -72,7 +74,7 @@ final class DirectedRequests {
     }
 
     void faultChanged(PlannedFault fault, boolean hasStarted) {
-        if (patterns.get(fault.id()) == ClientPattern.PROBE) {
+        if (probes(fault)) {
             beginProbe();
             // A write in flight may keep the leader from confirming the reads.
             nextWriteNanos = run.now() + pauseNanos();
@@ -80,6 +82,10 @@ final class DirectedRequests {
         if (!hasStarted) {
             patterns.remove(fault.id());
         }
+    }
+
+    boolean probes(PlannedFault fault) {
+        return patterns.get(fault.id()) == ClientPattern.PROBE;
     }
 
     private void beginProbe() {
@@ -97,6 +103,13 @@ final class DirectedRequests {
 
     private long electionNanos() {
         return run.electionMillis() * 1_000_000;
+    }
+
+    /** Nodes that compute in no time would take thousands of writes in each election. */
+    private long burstGapNanos() {
+        return run.traits.has(ClusterTraits.Flag.IS_SCHEDULED)
+                ? electionNanos() / BURST_PER_ELECTION
+                : 0;
     }
 
     private long pauseNanos() {
@@ -151,7 +164,11 @@ final class DirectedRequests {
                 && run.now() >= nextBurstNanos) {
             // Spread the writes, so that every round of a slow cluster has some.
             nextBurstNanos =
-                    run.now() + Math.min(2 * pauseNanos(), burstLatencyNanos / BURST_CLIENTS);
+                    run.now()
+                            + Math.clamp(
+                                    burstLatencyNanos / BURST_CLIENTS,
+                                    burstGapNanos(),
+                                    2 * pauseNanos());
             // A leader that is cut off cannot answer. Hasty clients give it a long stale tail.
             return write(
                     Purpose.BURST,

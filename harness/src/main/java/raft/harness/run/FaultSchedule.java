@@ -70,6 +70,9 @@ final class FaultSchedule {
                         .anyMatch(one -> isTriggered(one.getKey(), one.getValue(), nowMillis))) {
             injectTriggered(nowMillis);
         }
+        if (run.plan.isPaced() && waits().anyMatch(wait -> wait.isUnderWay(nowMillis))) {
+            active.renewPatience(nowMillis);
+        }
         long wakeMillis = Math.min(nextStartMillis(), active.healDue(nowMillis));
         for (Map.Entry<PlannedFault, Wait> one : alert()) {
             wakeMillis = Math.min(wakeMillis, one.getValue().wakeMillis(nowMillis));
@@ -119,12 +122,13 @@ final class FaultSchedule {
         run.options = run.options.with(endMillis * 1_000_000, run.options.operationTimeoutNanos());
     }
 
+    private Stream<Wait> waits() {
+        return Stream.concat(alert().stream().map(Map.Entry::getValue), active.waits());
+    }
+
     /** Returns the messages for which faults are waiting. */
     Set<Cue> cues() {
-        return Stream.concat(alert().stream().map(Map.Entry::getValue), active.waits())
-                .map(Wait::cue)
-                .filter(Objects::nonNull)
-                .collect(Collectors.toSet());
+        return waits().map(Wait::cue).filter(Objects::nonNull).collect(Collectors.toSet());
     }
 
     /** Returns whether a paced plan has no fault left, and the cluster has taken a write since. */

@@ -73,6 +73,12 @@ final class Wait {
                 && state.isAhead(id);
     }
 
+    /** Returns whether the present step is sure to end, though perhaps after a long time. */
+    boolean isUnderWay(long nowMillis) {
+        return nowMillis < endMillis
+                && (steps.getFirst() instanceof Trigger.Lapse || (!isFirstStep && countsWrites()));
+    }
+
     boolean awaitsFault() {
         return steps.getFirst() instanceof Trigger.OfFault;
     }

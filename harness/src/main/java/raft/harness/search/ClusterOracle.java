@@ -34,6 +34,7 @@ final class ClusterOracle implements Shrinker.Oracle {
     private final SearchListener listener;
     private final Finding original;
     private final Deadline end;
+    private final Duration countingTime;
     private final Deadline reducingEnd;
 
     /** The smallest part of the original plan that has shown the finding. */
@@ -53,6 +54,7 @@ final class ClusterOracle implements Shrinker.Oracle {
         this.listener = listener;
         this.smallest = finding.scenario().plan();
         this.end = Deadline.after(time);
+        this.countingTime = time.dividedBy(5);
         this.reducingEnd = Deadline.after(time.multipliedBy(2).dividedBy(3));
     }
 
@@ -60,6 +62,9 @@ final class ClusterOracle implements Shrinker.Oracle {
     Finding smallest() throws IOException, InterruptedException {
         if (!smallest.faults().isEmpty() && firstFailing(List.of(FaultPlan.NONE)) < 0) {
             var _ = new Shrinker(this).fewerFaults(original.run().scenario().with(smallest));
+        }
+        if (original.run().isVirtual()) {
+            return smallestInVirtualTime();
         }
         Finding once = counted(1);
         int rounds = PlanParts.rounds(smallest);
@@ -72,6 +77,36 @@ final class ClusterOracle implements Shrinker.Oracle {
         return reproduced == null
                 ? original.seenIn(0, runCount, 1)
                 : reproduced.seenIn(1, 1 + more.runCount(), rounds);
+    }
+
+    /** One round of the smallest plan may be too rare. The last failed run is then the result. */
+    private Finding smallestInVirtualTime() throws IOException, InterruptedException {
+        Finding last = reproduced == null ? original : reproduced;
+        boolean isOneRound =
+                last.run().scenario().plan().faults().size() <= smallest.faults().size();
+        if (!isOneRound && reproduced != null) {
+            SeedTrials once = withOtherSeeds(Playback.of(scenario(smallest), false));
+            for (RunResult run : once.failed()) {
+                Finding shown = original.in(run);
+                if (shown != null) {
+                    return shown.seenIn(once.failed().size(), once.runCount(), 1);
+                }
+            }
+        }
+        SeedTrials same = withOtherSeeds(Playback.of(last.run()));
+        return last.seenIn(same.failed().size(), same.runCount(), 1);
+    }
+
+    private SeedTrials withOtherSeeds(Playback playback) throws IOException, InterruptedException {
+        var trials = new SeedTrials(pool, original.signature(), listener);
+        Deadline starts = Deadline.after(countingTime);
+        trials.play(
+                playback,
+                Runner.Conditions.ofReplay(original, false),
+                width,
+                count -> count < SeedTrials.USUAL_COUNT && !starts.hasPassed() && !end.hasPassed(),
+                end.plus(RealLoop.GRACE));
+        return trials;
     }
 
     private Finding counted(int rounds) throws IOException, InterruptedException {
@@ -142,12 +177,7 @@ final class ClusterOracle implements Shrinker.Oracle {
                                 scenario(plans.get(index)),
                                 original,
                                 false,
-                                run -> {
-                                    Finding shown = Finding.of(run);
-                                    ended.add(
-                                            new Attempt(
-                                                    index, original.isSame(shown) ? shown : null));
-                                });
+                                run -> ended.add(new Attempt(index, original.in(run))));
             }
             listener.progress(
                     "shrinking: %d faults after %d runs, at most %d s left"

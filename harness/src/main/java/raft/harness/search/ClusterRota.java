@@ -35,6 +35,7 @@ final class ClusterRota {
     private final Deadline youth = Deadline.after(Duration.ofMinutes(2));
     private final Set<Integer> unprovenSizes = new HashSet<>();
     private volatile boolean offersMembers;
+    private boolean hasBegun;
     private int count = 1;
     private int plainCount = 1;
     private int memberCount;
@@ -60,8 +61,22 @@ final class ClusterRota {
         return offersMembers || youth.hasPassed();
     }
 
+    /**
+     * Returns a cluster for nodes that have not started yet. Only number 0 has a disk that can lose
+     * power.
+     */
     Shape first() {
-        return new Shape(0, sized(StormPlanner.size(0)), false, false, false);
+        int number = hasBegun ? count++ : 0;
+        hasBegun = true;
+        return new Shape(number, firstSize(), false, false, false);
+    }
+
+    boolean hasBegun() {
+        return hasBegun;
+    }
+
+    int firstSize() {
+        return sized(StormPlanner.size(0));
     }
 
     Shape next() {

@@ -12,17 +12,20 @@ import raft.harness.judge.FindingKind;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rules;
+import raft.harness.plan.PlanFile;
+import raft.harness.plan.Reproducer;
 import raft.harness.plan.Scenario;
 
 import java.io.IOException;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The first thing that went wrong in a run.
+ * Something that went wrong in a run; usually the first thing.
  *
  * @param words what the judges say
  * @param run the run that shows it
@@ -42,10 +45,16 @@ public record Finding(
 
     /** Returns null if the run has no violation. */
     static @Nullable Finding of(RunResult run) throws IOException {
-        Finding whole = withoutPreconditions(run);
-        if (whole == null) {
-            return null;
-        }
+        return run.outcome() == Outcome.VIOLATION
+                ? of(run, run.results().signatures().getFirst())
+                : null;
+    }
+
+    /**
+     * @param signature one of those of the run
+     */
+    static Finding of(RunResult run, FindingSignature signature) throws IOException {
+        Finding whole = withoutPreconditions(run, signature);
         // The reads that show a lost write often begin the next episode.
         List<List<PlannedFault>> last =
                 PlanParts.last(whole.episodes(), whole.kind() == FindingKind.LOST_WRITE ? 2 : 1);
@@ -71,11 +80,13 @@ public record Finding(
 
     /** Returns null if the run has no violation. */
     static @Nullable Finding withoutPreconditions(RunResult run) {
+        return run.outcome() == Outcome.VIOLATION
+                ? withoutPreconditions(run, run.results().signatures().getFirst())
+                : null;
+    }
+
+    private static Finding withoutPreconditions(RunResult run, FindingSignature signature) {
         Results results = run.results();
-        if (run.outcome() != Outcome.VIOLATION) {
-            return null;
-        }
-        FindingSignature signature = results.signatures().getFirst();
         // The end of a process and its last exception are two judgments.
         String words =
                 results.brokenRules().stream()
@@ -116,6 +127,26 @@ public record Finding(
         return saved(1).title();
     }
 
+    /** Returns false if its run has another violation, which may be its cause. */
+    public boolean isFirstOfRun() {
+        return signature.equals(run.results().signatures().getFirst());
+    }
+
+    /** Returns this finding as another run has shown it, or null. */
+    @Nullable Finding in(RunResult other) throws IOException {
+        int place = other.results().signatures().indexOf(signature);
+        boolean isShown =
+                other.outcome() == Outcome.VIOLATION
+                        && (place == 0 || (place > 0 && !isFirstOfRun()));
+        return isShown ? of(other, signature) : null;
+    }
+
+    /** Saves with the plan of its run in virtual time how often other seeds have failed. */
+    void keepCounts() throws IOException {
+        Reproducer saved = Objects.requireNonNull(PlanFile.content(run.planFile()).reproducer());
+        PlanFile.keep(saved.counted(failedCount, runCount), signature, run.planFile());
+    }
+
     boolean isSame(@Nullable Finding other) {
         return other != null && signature.equals(other.signature);
     }
@@ -140,7 +171,7 @@ public record Finding(
 
     /** Returns whether it counts without a second try at true speed. */
     boolean isCertain() throws IOException {
-        if (kind().countsAtAnySpeed() || run.topSpeed() == 1) {
+        if (kind().countsAtAnySpeed() || run.isVirtual() || run.topSpeed() == 1) {
             return true;
         }
         // An overload can end in a stall much later, but not in a stale read.

@@ -21,6 +21,7 @@ public enum Precondition {
     TRANSFER,
     POWER_LOSS,
     FAILED_SYNC,
+    HELD_THREADS,
     ONE_NODE,
     TWO_NODES;
 
@@ -57,6 +58,7 @@ public enum Precondition {
         return switch (kind.family()) {
             case CLOCK -> WRONG_CLOCK;
 
+            case PAUSE -> kind == FaultKind.PAUSE_THREADS ? HELD_THREADS : null;
             case RAFT -> TRANSFER;
             default ->
                     kind.cutsPower()

@@ -26,6 +26,9 @@ final class ProgramProfile {
 
     private static final int SMALL_GAIN = 4;
 
+    /** Whether the nodes run in virtual time, where their clocks need no other speed. */
+    final boolean isScheduled;
+
     private final Consumer<String> notices;
     private @Nullable Calibration calibration;
     private double cruising = 1;
@@ -46,7 +49,9 @@ final class ProgramProfile {
     /**
      * @param notices receives sentences for the user
      */
-    ProgramProfile(Consumer<String> notices) {
+    ProgramProfile(boolean isScheduled, Consumer<String> notices) {
+        this.isScheduled = isScheduled;
+        this.keepsTrueTime = isScheduled;
         this.notices = notices;
     }
 
@@ -156,7 +161,7 @@ final class ProgramProfile {
     }
 
     synchronized long startupMillisMax() {
-        return calibration == null
+        return calibration == null || isScheduled
                 ? Long.MAX_VALUE
                 : START_SLACK_MILLIS
                         + Math.round(3e3 * startSeconds)

@@ -6,6 +6,7 @@ import raft.harness.explain.report.FirstWords;
 import raft.harness.explain.report.RepeatCommand;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.judge.FindingKind;
+import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.SimOptions;
 import raft.harness.plan.episodes.EpisodeAgenda;
@@ -20,7 +21,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,16 +29,19 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Tries storms on real nodes until its budget ends (docs/search.md).
+ * Tries storms on real processes until its budget ends (docs/search.md).
  *
- * <p>This loop starts one cluster at a time, as many as {@link Parallelism} allows. Each cluster
- * takes its episodes from a {@link StormFeed} until it retires or fails. Its violation, if it has
- * one, goes to the {@link Triage}. When the budget ends, the clusters do their final reads.
+ * <p>This loop starts one cluster at a time, in the kind of time that the {@link TimeChoice} says.
+ * Each cluster takes its episodes from a {@link StormFeed} until it retires or fails. Its
+ * violation, if it has one, goes to the {@link Triage}. When the budget ends, the clusters do their
+ * final reads.
  */
 final class RealLoop implements SearchLoop {
 
     /** After the budget, runs get this long to come to their end. */
     static final Duration GRACE = Duration.ofSeconds(6);
+
+    private static final Duration OVERTIME = Duration.ofMinutes(10);
 
     /** The search keeps this many failed runs, and ends after as many in a row. */
     private static final int FAILURES_MAX = 3;
@@ -59,8 +62,11 @@ final class RealLoop implements SearchLoop {
     private final Triage triage;
     private final SearchStatistics statistics;
     private final List<RunPool.Job> clusters = new ArrayList<>();
+    private final List<RunPool.Job> virtualClusters = new ArrayList<>();
     private final List<RunResult> failures = new ArrayList<>();
-    private final List<Finding> returned = new ArrayList<>();
+    private final Retries retries;
+    private final TimeChoice time;
+    private final Recurrences recurrences = new Recurrences();
     private @Nullable RunResult sample;
     private Deadline budget = Deadline.after(Duration.ZERO);
     private RunPool.@Nullable Job tiny;
@@ -72,16 +78,31 @@ final class RealLoop implements SearchLoop {
             throws IOException {
         RealRunner runner =
                 new RealRunner(subject, options.root, options.context.inSearch(), listener::tell);
+        Subject scheduled = TimeChoice.scheduled(subject, options, listener);
         runner.buildImages();
         int size = options.nodes > 0 || subject.takesAnySize() ? options.nodes : FIXED_SIZE;
-        return new RealLoop(runner, size, options, folder, listener);
+        return new RealLoop(
+                runner,
+                scheduled == null
+                        ? null
+                        : new RealRunner(
+                                scheduled,
+                                options.root,
+                                options.context.inSearch(),
+                                listener::tell),
+                size,
+                options,
+                folder,
+                listener);
     }
 
     /**
+     * @param scheduled null if the nodes must run in real time
      * @param size 0 if the sizes take turns
      */
     RealLoop(
             Runner runner,
+            @Nullable RealRunner scheduled,
             int size,
             SearchOptions options,
             CampaignFolder folder,
@@ -90,13 +111,17 @@ final class RealLoop implements SearchLoop {
         this.options = options;
         this.folder = folder;
         this.listener = listener;
-        this.pool = new RunPool(runner, listener);
+        this.pool = new RunPool(runner, scheduled, listener);
         long count = options.count > 0 ? options.share(options.count) : Integer.MAX_VALUE;
         this.rota = new ClusterRota(size);
         OutlinePosition start =
                 Objects.requireNonNullElse(
                         options.isOfNight ? OutlinePosition.read(options.root) : null,
-                        new OutlinePosition(options.shard.number(), options.shard.of(), Map.of()));
+                        new OutlinePosition(
+                                options.firstSeed,
+                                options.shard.number(),
+                                options.shard.of(),
+                                Map.of()));
         this.agenda =
                 new EpisodeAgenda(
                         options.seed(0),
@@ -108,65 +133,31 @@ final class RealLoop implements SearchLoop {
                 options.jobs > 0 ? options.jobs : 2 * Runtime.getRuntime().availableProcessors();
         this.parallelism = new Parallelism(widthMax);
         this.triage = new Triage(options, pool, listener);
+        this.retries = new Retries(options, pool, statistics, listener);
+        this.time = new TimeChoice(options, pool, listener);
     }
 
     @Override
     public SavedFailure.Result retry(SavedFailure saved, Deadline share, Deadline end)
             throws IOException, InterruptedException {
-        boolean knewStaleReads = sawStaleRead();
-        SavedFailure.Result result = play(saved, share, end);
-        boolean wasHidden =
-                result.retry() == SavedFailure.Retry.UNCHECKED && sawStaleRead() && !knewStaleReads;
-        if (!wasHidden || end.hasPassed() || listener.isStopped()) {
-            return result;
-        }
-        return result.followedBy(play(saved, share, end));
-    }
-
-    private boolean sawStaleRead() {
-        return returned.stream().anyMatch(one -> one.kind() == FindingKind.STALE_READ);
-    }
-
-    private SavedFailure.Result play(SavedFailure saved, Deadline share, Deadline end)
-            throws IOException, InterruptedException {
-        RetryFeed feed = new RetryFeed(saved, options, share, sawStaleRead());
-        RunPool.Job job =
-                pool.start(feed.empty, feed, feed.conditions(), run -> retried(feed, run));
-        while (pool.isRunning(job) && !listener.isStopped() && !end.plus(GRACE).hasPassed()) {
-            if (end.hasPassed()) {
-                job.handle.finish();
-            }
-            listener.progress("trying saved failure " + saved.seed());
-            pool.poll();
-        }
-        pool.abortAll();
-        return feed.result();
-    }
-
-    private void retried(RetryFeed feed, RunResult run) throws IOException {
-        Stream.ofNullable(feed.ended(run)).forEach(returned::add);
-        if (options.plan != null) {
-            statistics.add(feed, run);
-            if (run.outcome() == Outcome.ERROR && !run.wasAborted()) {
-                failures.add(run);
-                failuresInARow++;
-            }
-        }
+        return retries.retry(saved, share, end);
     }
 
     @Override
     public SearchTotals generate(Deadline end) throws IOException, InterruptedException {
         budget = end;
-        returned.sort(Comparator.comparing(Finding::kind));
-        for (Finding one : returned) {
-            triage.saw(one, budget);
+        retries.errors().stream().limit(FAILURES_MAX).forEach(failures::add);
+        failuresInARow = statistics.hasCompleteStorm() ? 0 : failures.size();
+        for (Finding one : retries.returned()) {
+            triage.saw(one, confirmationEnd());
         }
         reportFindings();
+        chooseTime();
         while (goesOn()) {
             adjustClusters();
             listener.progress(progress());
             pool.poll();
-            triage.advanceConfirmations(budget);
+            triage.advanceConfirmations(confirmationEnd());
             reportFindings();
             clusters.removeIf(job -> !pool.isRunning(job));
             pool.keepOnly(Stream.concat(clusters().runs().stream(), triage.undecided()).toList());
@@ -187,6 +178,30 @@ final class RealLoop implements SearchLoop {
         save(result);
         statistics.coverage.reached(agenda.constellations());
         return result.totals();
+    }
+
+    private void chooseTime() throws IOException, InterruptedException {
+        if (!pool.hasVirtualTime() || options.plan != null || !goesOn()) {
+            return;
+        }
+        long sinceNanos = System.nanoTime();
+        RunResult trial = time.choose(rota.firstSize(), budget);
+        if (!options.isOfNight) {
+            budget = budget.plus(Duration.ofNanos(System.nanoTime() - sinceNanos));
+        }
+        if (trial != null) {
+            statistics.addTrial(trial);
+            Finding seen = Finding.of(trial);
+            if (seen != null) {
+                triage.saw(seen, budget);
+                reportFindings();
+            }
+        }
+    }
+
+    /** Without a budget from the user, a suspicion gets the time that it needs. */
+    private Deadline confirmationEnd() {
+        return options.budget.isZero() ? budget.plus(OVERTIME) : budget;
     }
 
     private void save(ClusterResults result) throws IOException {
@@ -220,6 +235,12 @@ final class RealLoop implements SearchLoop {
             RunFolder.pointLatest(
                     options.root.toAbsolutePath(),
                     result.runs().getFirst().folder().toAbsolutePath());
+        } else if (options.plan != null
+                && Files.exists(options.plan.resolveSibling(SavedRun.TEST))) {
+            // The runs that have passed are gone, and the user may want to replay this one again.
+            RunFolder.pointLatest(
+                    options.root.toAbsolutePath().normalize(),
+                    options.plan.toAbsolutePath().resolveSibling("").normalize());
         }
     }
 
@@ -239,7 +260,7 @@ final class RealLoop implements SearchLoop {
         return !triage.endsSearch()
                 && !listener.isStopped()
                 && !hasGivenUp()
-                && !budget.plus(GRACE).hasPassed()
+                && !(triage.isConfirming() ? confirmationEnd() : budget).plus(GRACE).hasPassed()
                 && (mayStart() || !clusters.isEmpty() || triage.isConfirming());
     }
 
@@ -253,7 +274,9 @@ final class RealLoop implements SearchLoop {
 
     private boolean mayStart() {
         int starts =
-                clusters.stream().allMatch(job -> job.equals(tiny)) ? 1 : StormFeed.STARTS_PER_LIFE;
+                pool.isVirtual() || clusters.stream().allMatch(job -> job.equals(tiny))
+                        ? 1
+                        : StormFeed.STARTS_PER_LIFE;
         return options.plan == null
                 && agenda.hasNextStorm()
                 && budget.secondsLeft() > starts * pool.startSeconds();
@@ -262,6 +285,33 @@ final class RealLoop implements SearchLoop {
     // ---- Clusters
 
     private void adjustClusters() {
+        time.look(budget);
+        if (pool.isVirtual()) {
+            adjustInVirtualTime();
+        } else {
+            virtualClusters.forEach(job -> job.handle.finish());
+            adjustInRealTime();
+        }
+    }
+
+    /** Clusters cannot disturb each other there. But the first must measure the timers for all. */
+    private void adjustInVirtualTime() {
+        boolean isMeasuring = options.demandsVirtualTime() && agenda.stormCount() == 0;
+        if (budget.hasPassed() && pool.startSeconds() > 0) {
+            clusters.forEach(job -> job.handle.finish());
+        } else if (mayStart() && clusters.size() < (isMeasuring ? 1 : options.virtualWidth())) {
+            ClusterRota.Shape small =
+                    agenda.stormCount() == 0 ? null : rota.nextTiny(statistics.seconds());
+            virtualClusters.retainAll(clusters);
+            virtualClusters.add(start(small == null ? nextShape() : small));
+        }
+    }
+
+    private ClusterRota.Shape nextShape() {
+        return pool.startSeconds() == 0 || !rota.hasBegun() ? rota.first() : rota.next();
+    }
+
+    private void adjustInRealTime() {
         List<RunHandle> active =
                 clusters.stream()
                         .filter(job -> !job.equals(tiny))
@@ -304,18 +354,28 @@ final class RealLoop implements SearchLoop {
             if (shape != null) {
                 tiny = start(shape);
             } else if (hasRoom) {
-                var _ = start(pool.startSeconds() == 0 ? rota.first() : rota.next());
+                var _ = start(nextShape());
             }
         }
     }
 
     private RunPool.Job start(ClusterRota.Shape shape) {
-        StormFeed feed = new StormFeed(shape, options, agenda, rota, triage.waived(), budget);
+        StormFeed feed =
+                new StormFeed(
+                        shape,
+                        options,
+                        agenda,
+                        rota,
+                        triage.waived(),
+                        kind -> recurrences.rulesOut(kind, shape),
+                        budget);
         RunPool.Job job =
                 pool.start(
                         feed.scenario(),
                         feed,
-                        feed.conditions(triage.endsRunsAtWrongAnswers()),
+                        feed.conditions(
+                                triage.endsRunsAtWrongAnswers(),
+                                pool.isVirtual() && recurrences.areUnavoidable()),
                         run -> ended(feed, run));
         job.mayFail = shape.isExtra();
         clusters.add(job);
@@ -351,12 +411,18 @@ final class RealLoop implements SearchLoop {
             budget = Deadline.after(Duration.ZERO);
         }
         boolean hasFailed = run.outcome() == Outcome.ERROR && !run.wasAborted();
+        if (hasFailed && time.leavesAfter(run)) {
+            return;
+        }
         if (!run.wasAborted()) {
             failuresInARow = hasFailed && feed.recoveredCount() == 0 ? failuresInARow + 1 : 0;
         }
         Finding seen = Finding.of(run);
+        if (!run.wasAborted() && !feed.shape.isExtra()) {
+            noteRecurrence(feed, run, seen == null ? null : triage.known(seen));
+        }
         if (seen != null) {
-            triage.saw(seen, budget);
+            triage.saw(seen, confirmationEnd());
         } else if (hasFailed) {
             if (failures.size() == FAILURES_MAX) {
                 failures.removeLast();
@@ -365,6 +431,18 @@ final class RealLoop implements SearchLoop {
         } else if (!feed.shape.isExtra()
                 && (sample == null || (run.isComplete() && !sample.isComplete()))) {
             sample = run;
+        }
+    }
+
+    private void noteRecurrence(StormFeed feed, RunResult run, @Nullable Finding known)
+            throws IOException {
+        recurrences.clusterEnded(known);
+        if (run.isVirtual() && recurrences.areUnavoidable()) {
+            for (FindingSignature later : run.results().signatures()) {
+                triage.saw(Finding.of(run, later), budget);
+            }
+        } else if (known != null && feed.lastEpisode != null) {
+            agenda.avoid(feed.lastEpisode);
         }
     }
 
@@ -382,7 +460,11 @@ final class RealLoop implements SearchLoop {
             Finding reported =
                     triage.report(
                             sure,
-                            pool.startsCheaply() ? Math.min(widthMax, parallelism.width() + 2) : 1,
+                            sure.run().isVirtual()
+                                    ? options.virtualWidth()
+                                    : pool.startsCheaply()
+                                            ? Math.min(widthMax, parallelism.width() + 2)
+                                            : 1,
                             !sure.isOfStart() && agenda.stormCount() > 0);
             if (reported != null) {
                 folder.findings().add(reported.saved(1), seconds);
@@ -414,7 +496,7 @@ final class RealLoop implements SearchLoop {
                                 + clusters.stream()
                                         .mapToLong(job -> job.handle.leaderChanges())
                                         .sum(),
-                        speeds.isEmpty() ? "" : ", clusters: " + speeds,
+                        speeds.isEmpty() || pool.isVirtual() ? "" : ", clusters: " + speeds,
                         triage.isConfirming() ? ", confirming" : "",
                         left);
     }

@@ -1,5 +1,6 @@
 package raft.harness.search;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 
 import org.jspecify.annotations.Nullable;
@@ -8,11 +9,15 @@ import raft.checker.Budget;
 import raft.harness.cluster.UnservedException;
 import raft.harness.explain.report.Parameters;
 import raft.harness.explain.report.Results;
+import raft.harness.explain.report.SavedRun;
 import raft.harness.plan.Asked;
 import raft.harness.plan.Load;
+import raft.harness.plan.PlanFile;
 import raft.harness.plan.Policy;
+import raft.harness.plan.Reproducer;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
+import raft.harness.run.Steering;
 import raft.harness.run.TestRun;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
@@ -27,8 +32,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Runs scenarios on real processes. Its first run is like a single test: it tests the client, and
- * fits the load to the nodes. What the runs learn is in the {@link ProgramProfile}.
+ * Runs scenarios on real processes, in real or in virtual time. Its first run is like a single
+ * test: it tests the client, and fits the load to the nodes. What the runs learn is in the {@link
+ * ProgramProfile}.
  */
 public final class RealRunner implements Runner {
     private static final Duration CHECK_TIME = Duration.ofSeconds(10);
@@ -53,7 +59,7 @@ public final class RealRunner implements Runner {
         this.root = root;
         this.context = context;
         this.notices = notices;
-        this.profile = new ProgramProfile(notices);
+        this.profile = new ProgramProfile(subject.policy().has(Policy.Trait.IS_SCHEDULED), notices);
     }
 
     @Override
@@ -70,15 +76,42 @@ public final class RealRunner implements Runner {
     public @Nullable RunResult run(
             Scenario first, EpisodeSource more, Conditions conditions, RunHandle handle)
             throws IOException, InterruptedException {
-        Calibration known = profile.calibration();
-        Policy policy = known == null ? policy() : policy().with(Policy.Trait.TESTS_CLIENT, false);
+        return run(
+                first,
+                new WarmCluster(profile, first, more, conditions, handle),
+                null,
+                conditions,
+                handle);
+    }
+
+    /** Like {@link #run}, in virtual time. The search learns nothing from such a run. */
+    @Nullable RunResult play(Playback playback, Conditions conditions, RunHandle handle)
+            throws IOException, InterruptedException {
+        Scenario first = playback.scenarios().getFirst();
+        var warm =
+                new WarmCluster(
+                        new ProgramProfile(true, _ -> {}),
+                        first,
+                        EpisodeSource.NONE,
+                        conditions,
+                        handle);
+        return run(first, warm, playback, conditions, handle);
+    }
+
+    private @Nullable RunResult run(
+            Scenario first,
+            WarmCluster warm,
+            @Nullable Playback playback,
+            Conditions conditions,
+            RunHandle handle)
+            throws IOException, InterruptedException {
+        boolean isFirst = playback == null && profile.calibration() == null;
+        boolean testsClient = isFirst || (playback != null && playback.testsClient());
+        Policy policy = testsClient ? policy() : policy().with(Policy.Trait.TESTS_CLIENT, false);
         List<String> members = Scenario.members(first.options());
         Settings settings =
                 Settings.of(
-                        asked(first, conditions, known == null),
-                        policy,
-                        members,
-                        first.options().seed());
+                        asked(first, conditions, isFirst), policy, members, first.options().seed());
         SubjectRun run =
                 new SubjectRun(
                         subject,
@@ -89,7 +122,8 @@ public final class RealRunner implements Runner {
                         context);
         List<Path> folders = new ArrayList<>();
         List<UnservedException> unserved = new ArrayList<>();
-        WarmCluster warm = new WarmCluster(profile, first, more, conditions, handle);
+        ScheduledSteering scheduled =
+                profile.isScheduled ? new ScheduledSteering(warm, first, playback) : null;
         SubjectRun.Starter starter =
                 setup -> {
                     folders.add(setup.folder());
@@ -102,18 +136,32 @@ public final class RealRunner implements Runner {
                     }
                 };
         try (warm) {
-            Results results = run.run(policy, starter, control(warm, handle));
+            Results results =
+                    run.run(
+                            policy,
+                            starter,
+                            control(
+                                    warm,
+                                    scheduled == null ? warm : scheduled,
+                                    handle,
+                                    playback == null));
             // A second try would only wait as long again.
             if (profile.startSeconds() == 0
                     && unserved.stream().anyMatch(UnservedException::isSilent)) {
                 throw new IOException(String.join("; ", results.reasons()), unserved.getFirst());
             }
             if (warm.hasBegun() || !handle.isFinishing()) {
+                if (scheduled != null) {
+                    PlanFile.keep(
+                            Reproducer.of(scheduled.played(), testsClient),
+                            Iterables.getFirst(results.signatures(), null),
+                            Path.of(results.run()).resolve(SavedRun.PLAN));
+                }
                 return new RunResult(
                         run.played(results),
                         conditions.waived(),
                         results,
-                        warm.clock.topSpeed(),
+                        scheduled == null ? warm.clock.topSpeed() : RunResult.VIRTUAL_TIME,
                         warm.trueFromFault(),
                         handle.isAborted(),
                         warm.cost());
@@ -165,11 +213,12 @@ public final class RealRunner implements Runner {
                 conditions.waived());
     }
 
-    private TestRun.Control control(WarmCluster warm, RunHandle handle) {
+    private TestRun.Control control(
+            WarmCluster warm, Steering steering, RunHandle handle, boolean tells) {
         // The lines of the first start may show a mistake in the options.
         Consumer<String> progress =
                 line -> {
-                    if (profile.startSeconds() == 0 && !handle.isFinishing()) {
+                    if (tells && profile.startSeconds() == 0 && !handle.isFinishing()) {
                         notices.accept(line);
                     }
                 };
@@ -181,6 +230,6 @@ public final class RealRunner implements Runner {
                 handle::isAborted,
                 List.of(),
                 subject.choice().nodes().newSecrets(),
-                warm);
+                steering);
     }
 }

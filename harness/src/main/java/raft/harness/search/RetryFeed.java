@@ -61,7 +61,7 @@ final class RetryFeed implements Runner.EpisodeSource {
                 plans.stream()
                         .flatMap(plan -> plan.faults().stream())
                         .anyMatch(fault -> fault.kind().family() == FaultKind.Family.DISK);
-        return new Runner.Conditions(waived, false, hasDiskFaults, endsAtWrongAnswer);
+        return new Runner.Conditions(waived, false, hasDiskFaults, endsAtWrongAnswer, true);
     }
 
     @Override
@@ -104,11 +104,8 @@ final class RetryFeed implements Runner.EpisodeSource {
     }
 
     private SavedFailure.Retry passed(RunResult run) {
-        boolean hadAllFaults =
-                run.results().faults().stream()
-                        .noneMatch(fault -> fault.injected().equals("skipped"));
-        return run.isComplete() && hadAllFaults
-                ? saved.passed(run.results().messages(), waived)
+        return run.hasTested(saved.finding())
+                ? SavedFailure.Retry.PASSED
                 : SavedFailure.Retry.UNCHECKED;
     }
 }

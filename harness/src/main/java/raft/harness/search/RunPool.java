@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -56,7 +57,17 @@ final class RunPool implements AutoCloseable {
         void ended(RunResult result) throws IOException;
     }
 
-    private final Runner runner;
+    private interface Work {
+        @Nullable RunResult run(RunHandle handle) throws IOException, InterruptedException;
+    }
+
+    private final Runner real;
+    private final @Nullable RealRunner scheduled;
+
+    /** The one of these two that runs new storms. */
+    private Runner runner;
+
+    private long seedCount;
     private final SearchListener observer;
     private final List<Job> running = new ArrayList<>();
     private final BlockingQueue<Job> ended = new LinkedBlockingQueue<>();
@@ -64,9 +75,27 @@ final class RunPool implements AutoCloseable {
     private Deadline booted = Deadline.after(Duration.ZERO);
     private CoverageTotals replayed = CoverageTotals.NONE;
 
-    RunPool(Runner runner, SearchListener observer) {
+    /**
+     * @param scheduled null if the nodes cannot run in virtual time
+     */
+    RunPool(Runner real, @Nullable RealRunner scheduled, SearchListener observer) {
         this.observer = observer;
-        this.runner = runner;
+        this.real = real;
+        this.scheduled = scheduled;
+        this.runner = real;
+    }
+
+    boolean hasVirtualTime() {
+        return scheduled != null;
+    }
+
+    /** Returns whether new storms run in virtual time. */
+    boolean isVirtual() {
+        return runner.equals(scheduled);
+    }
+
+    void setVirtual(boolean isVirtual) {
+        runner = isVirtual ? Objects.requireNonNull(scheduled) : real;
     }
 
     double startSeconds() {
@@ -95,13 +124,49 @@ final class RunPool implements AutoCloseable {
             Runner.EpisodeSource more,
             Runner.Conditions conditions,
             Receiver receiver) {
+        Runner present = runner;
+        return start(handle -> present.run(first, more, conditions, handle), receiver);
+    }
+
+    /** Starts a run in virtual time. */
+    Job play(Playback playback, Runner.Conditions conditions, Receiver receiver) {
+        return start(
+                handle -> Objects.requireNonNull(scheduled).play(playback, conditions, handle),
+                counting(receiver));
+    }
+
+    /** Returns null if the run has not come to its end in time. */
+    @Nullable RunResult playToEnd(
+            Playback playback, Runner.Conditions conditions, Deadline end, String progress)
+            throws IOException, InterruptedException {
+        Job job = play(playback, conditions, _ -> {});
+        return await(job, end, progress);
+    }
+
+    /**
+     * Waits for a run, and aborts it at the deadline. Returns null unless it has come to its end.
+     */
+    @Nullable RunResult await(Job job, Deadline end, String progress)
+            throws IOException, InterruptedException {
+        while (isRunning(job) && !end.hasPassed() && !observer.isStopped()) {
+            observer.progress(progress);
+            poll();
+        }
+        if (isRunning(job)) {
+            abortAll();
+            return null;
+        }
+        return job.result;
+    }
+
+    private Job start(Work task, Receiver receiver) {
         Job job = new Job(receiver);
         running.add(job);
         booted = Deadline.after(Duration.ofMillis((long) (1e3 * runner.bootSeconds())));
         Runnable work =
                 () -> {
                     try {
-                        job.result = runner.run(first, more, conditions, job.handle);
+                        job.result = task.run(job.handle);
                     } catch (IOException | InterruptedException | RuntimeException | Error e) {
                         job.failure = e;
                     }
@@ -111,17 +176,21 @@ final class RunPool implements AutoCloseable {
         return job;
     }
 
-    /** Starts a run that tries to show a finding again. */
+    /** Starts a run that tries to show a finding again, in the same kind of time. */
     Job replay(Scenario scenario, Finding finding, boolean atTrueSpeed, Receiver receiver) {
-        return start(
-                scenario,
-                Runner.EpisodeSource.NONE,
-                Runner.Conditions.ofReplay(finding, atTrueSpeed),
-                result -> {
-                    replayed =
-                            replayed.plus(CoverageTotals.ofAuxiliary(result.results().messages()));
-                    receiver.ended(result);
-                });
+        Runner.Conditions conditions = Runner.Conditions.ofReplay(finding, atTrueSpeed);
+        return finding.run().isVirtual()
+                ? play(Playback.of(scenario, true).withLaterSeed(++seedCount), conditions, receiver)
+                : start(
+                        handle -> real.run(scenario, Runner.EpisodeSource.NONE, conditions, handle),
+                        counting(receiver));
+    }
+
+    private Receiver counting(Receiver receiver) {
+        return result -> {
+            replayed = replayed.plus(CoverageTotals.ofAuxiliary(result.results().messages()));
+            receiver.ended(result);
+        };
     }
 
     /** Returns what the messages of all replays have shown. */
@@ -180,6 +249,6 @@ final class RunPool implements AutoCloseable {
     @Override
     public void close() {
         running.forEach(job -> job.handle.abort());
-        runner.cleanUp();
+        real.cleanUp();
     }
 }

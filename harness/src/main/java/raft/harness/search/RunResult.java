@@ -3,8 +3,10 @@ package raft.harness.search;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryReader;
 import raft.harness.explain.report.Results;
+import raft.harness.explain.report.RunDifference;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.faults.Promise;
+import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.Scenario;
 
@@ -51,6 +53,14 @@ public record RunResult(
         return Path.of(results.run());
     }
 
+    Path planFile() {
+        return folder().resolve(SavedRun.PLAN);
+    }
+
+    public boolean isVirtual() {
+        return topSpeed == VIRTUAL_TIME;
+    }
+
     List<HistoryEvent> events() throws IOException {
         Path file = folder().resolve(SavedRun.HISTORY);
         return results.operations() == 0 ? List.of() : HistoryReader.read(file).events();
@@ -81,5 +91,21 @@ public record RunResult(
                 && results.gates().stream()
                         .filter(gate -> gate.name().startsWith("final-"))
                         .allMatch(Results.GateResult::passed);
+    }
+
+    /** Returns whether it had all its faults, and would have noticed this finding. */
+    boolean hasTested(FindingSignature finding) {
+        return isComplete()
+                && results.faults().stream().noneMatch(fault -> fault.injected().equals("skipped"))
+                && finding.failedGate(results.messages(), waived) == null;
+    }
+
+    boolean isRepeatedBy(RunResult replay) throws IOException {
+        if (!results.signatures().equals(replay.results.signatures())
+                || results.operations() != replay.results.operations()) {
+            return false;
+        }
+        return results.operations() == 0
+                || RunDifference.of(new SavedRun(folder()), new SavedRun(replay.folder())) == null;
     }
 }

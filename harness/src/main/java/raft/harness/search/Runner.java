@@ -28,14 +28,18 @@ public interface Runner {
             Set<Promise> waived,
             boolean atTrueSpeed,
             boolean hasDiskFaults,
-            boolean endsAtWrongAnswer) {
+            boolean endsAtWrongAnswer,
+            boolean endsAtBrokenRule) {
         /** A stale read must not end a run before it can show a worse finding. */
         static Conditions ofReplay(Finding finding, boolean atTrueSpeed) {
             return new Conditions(
                     finding.run().waived(),
                     atTrueSpeed,
                     false,
-                    finding.kind() == FindingKind.STALE_READ);
+                    finding.kind() == FindingKind.STALE_READ
+                            || (finding.run().isVirtual()
+                                    && finding.run().waived().contains(Promise.FRESH_READS)),
+                    finding.isFirstOfRun());
         }
     }
 

@@ -29,8 +29,10 @@ import java.util.Set;
  * never a program or a name from its files.
  *
  * @param scenarios the smallest first. In real time, only their plans and their size count
+ * @param virtualPlan its plan, if the scheduler can repeat that
  */
-record SavedFailure(long seed, FindingSignature finding, List<Scenario> scenarios) {
+record SavedFailure(
+        long seed, FindingSignature finding, List<Scenario> scenarios, @Nullable Path virtualPlan) {
     private static final int COUNT_MAX = 10;
     private static final int LAST_EPISODES = 3;
 
@@ -52,15 +54,20 @@ record SavedFailure(long seed, FindingSignature finding, List<Scenario> scenario
 
     /**
      * @param other what showed instead of it, or null
+     * @param evidence sentences about its runs under the scheduler, or ""
      */
-    record Result(Retry retry, @Nullable FindingSignature other) {
+    record Result(Retry retry, @Nullable FindingSignature other, String evidence) {
         static final Result NO_TIME = new Result(Retry.NO_TIME, null);
+
+        Result(Retry retry, @Nullable FindingSignature other) {
+            this(retry, other, "");
+        }
 
         /** Returns the result of both tries. */
         Result followedBy(Result next) {
             return next.retry == Retry.NO_TIME
                     ? this
-                    : new Result(next.retry, other == null ? next.other : other);
+                    : new Result(next.retry, other == null ? next.other : other, next.evidence);
         }
     }
 
@@ -75,11 +82,9 @@ record SavedFailure(long seed, FindingSignature finding, List<Scenario> scenario
         IOException refusal =
                 new IOException(
                         file
-                                + " is not the plan of a finding in real time; play it with 'raft"
+                                + " is not the plan of a search's finding; play it with 'raft"
                                 + " test --plan'");
-        if (subject.isVirtual()
-                || PlanFile.nodeCount(file) < 1
-                || PlanFile.nodeCount(file) > Search.NODES_MAX) {
+        if (subject.isVirtual() || size(file) < 1 || size(file) > Search.NODES_MAX) {
             throw refusal;
         }
         Scenario whole = ofPlan(file, options.firstSeed, options);
@@ -94,14 +99,19 @@ record SavedFailure(long seed, FindingSignature finding, List<Scenario> scenario
                             + " has nodes or faults that this search rules out; check --nodes,"
                             + " --faults and --waive, or use 'raft test --plan'");
         }
-        return new SavedFailure(options.firstSeed, finding, List.of(whole));
+        return new SavedFailure(options.firstSeed, finding, List.of(whole), ifVirtual(file));
     }
 
     String words(Result result) {
         String other =
                 result.other == null ? "" : ". Another finding showed: " + result.other.words();
-        return "Saved failure %d (%s) %s%s"
-                .formatted(seed, finding.words(), result.retry.words, other);
+        return "Saved failure %d (%s) %s%s%s"
+                .formatted(
+                        seed,
+                        finding.words(),
+                        result.retry.words,
+                        other,
+                        result.evidence.isEmpty() ? "" : ". " + result.evidence);
     }
 
     /** Returns what a valid run of it means. */
@@ -136,7 +146,15 @@ record SavedFailure(long seed, FindingSignature finding, List<Scenario> scenario
                     if (!scenarios.isEmpty()) {
                         all.putIfAbsent(
                                 failure.seed() + failure.finding().words(),
-                                new SavedFailure(failure.seed(), failure.finding(), scenarios));
+                                new SavedFailure(
+                                        failure.seed(),
+                                        failure.finding(),
+                                        scenarios,
+                                        ifFitting(
+                                                search.plan(failure.seed()),
+                                                options,
+                                                wanted,
+                                                subject)));
                     }
                 }
             } catch (IOException | RuntimeException e) {
@@ -177,8 +195,36 @@ record SavedFailure(long seed, FindingSignature finding, List<Scenario> scenario
     }
 
     private static Scenario ofPlan(Path file, long seed, SearchOptions options) throws IOException {
-        List<String> members = options.members(PlanFile.nodeCount(file));
-        return Scenario.ofRealNodes(seed, members, PlanFile.read(file, members), Load.USUAL);
+        List<String> members = options.members(size(file));
+        FaultPlan plan = PlanFile.read(file, members);
+        Playback playback = Playback.read(file);
+        // A plan without faults is saved without the time of an election.
+        return Scenario.ofRealNodes(
+                seed,
+                members,
+                playback != null && plan.faults().isEmpty()
+                        ? playback.scenarios().getFirst().plan()
+                        : plan,
+                Load.USUAL);
+    }
+
+    private static int size(Path plan) throws IOException {
+        Playback playback = Playback.read(plan);
+        return playback == null
+                ? PlanFile.nodeCount(plan)
+                : playback.scenarios().getFirst().options().nodeCount();
+    }
+
+    private static @Nullable Path ifVirtual(Path plan) throws IOException {
+        return Files.isRegularFile(plan) && Playback.read(plan) != null ? plan : null;
+    }
+
+    private static @Nullable Path ifFitting(
+            Path plan, SearchOptions options, CampaignFolder.Parameters wanted, Subject subject)
+            throws IOException {
+        return ifVirtual(plan) != null && fits(ofPlan(plan, 0, options), options, wanted, subject)
+                ? plan
+                : null;
     }
 
     /** A file must not make the search do what it would not do by itself. */

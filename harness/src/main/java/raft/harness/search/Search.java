@@ -42,7 +42,8 @@ import java.util.TreeMap;
  * </ol>
  *
  * <p>{@link VirtualLoop} runs one seed after another in memory. {@link RealLoop} feeds warm
- * clusters. It shrinks a finding at once, because the smallest plan decides how the search goes on.
+ * clusters of real processes, in real or virtual time. It shrinks a finding at once, because the
+ * smallest plan decides how the search goes on.
  */
 public final class Search {
     static final int NODES_MAX = 9;
@@ -201,6 +202,7 @@ public final class Search {
         do {
             result = result.followedBy(loop.retry(saved, end, Deadline.after(NO_LIMIT)));
         } while (result.retry() == SavedFailure.Retry.PASSED
+                && result.evidence().isEmpty()
                 && !end.hasPassed()
                 && !listener.isStopped());
         listener.print(saved.words(result));

@@ -17,6 +17,7 @@ import raft.harness.subject.Subject;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -25,6 +26,8 @@ import java.util.function.Predicate;
  * the search.
  */
 public final class SearchOptions {
+    private static final long BYTES_PER_CLUSTER = 400 << 20;
+
     /** The folder of all runs. */
     public final Path root;
 
@@ -60,6 +63,9 @@ public final class SearchOptions {
     public @Nullable Duration shrinking;
 
     public boolean failsFast;
+
+    /** Whether nodes of {@code --run} use virtual time. */
+    public @Nullable Boolean virtualTime;
 
     /** Whether the findings of earlier searches in {@link #root} run first. */
     public boolean retries;
@@ -100,6 +106,22 @@ public final class SearchOptions {
             jobs = Runtime.getRuntime().availableProcessors();
             shrinking = Duration.ZERO;
         }
+    }
+
+    boolean demandsVirtualTime() {
+        return Objects.equals(virtualTime, true);
+    }
+
+    /**
+     * Returns how many clusters run at a time in virtual time. Each keeps one processor busy, and
+     * its messages in memory.
+     */
+    int virtualWidth() {
+        Runtime machine = Runtime.getRuntime();
+        return jobs > 0
+                ? jobs
+                : Math.clamp(
+                        machine.maxMemory() / BYTES_PER_CLUSTER, 1, machine.availableProcessors());
     }
 
     List<String> members(int size) {

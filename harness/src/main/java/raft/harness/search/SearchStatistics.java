@@ -26,6 +26,7 @@ public final class SearchStatistics {
     private long clusterCount;
     private long stormCount;
     private long episodeCount;
+    private long virtualEpisodeCount;
     private long leaderCount;
     private boolean hasCompleteStorm;
     private boolean sawLeader;
@@ -41,23 +42,34 @@ public final class SearchStatistics {
         return agenda.lacksSnapshots();
     }
 
-    void add(StormFeed feed, RunResult run) {
+    /** Takes a run without a storm. */
+    void addTrial(RunResult run) {
+        add(run, true);
+    }
+
+    private void add(RunResult run, boolean isAuxiliary) {
         Results results = run.results();
         cost = cost.plus(run.cost());
         provenFaults = provenFaults.plus(results.provenFaults());
         messages =
                 messages.plus(
-                        results.faults().isEmpty() || feed.shape.isExtra()
+                        results.faults().isEmpty() || isAuxiliary
                                 ? CoverageTotals.ofAuxiliary(results.messages())
                                 : CoverageTotals.of(results.messages()));
         // The cuts that measure the timers can already show a bug.
         coverage.goals().addAll(GoalCounts.of(results.situations()));
+    }
+
+    void add(StormFeed feed, RunResult run) {
+        Results results = run.results();
+        add(run, feed.shape.isExtra());
         if (feed.episodeCount() == 0) {
             return;
         }
         clusterCount++;
         stormCount += feed.stormCount();
         episodeCount += feed.episodeCount();
+        virtualEpisodeCount += run.isVirtual() ? feed.episodeCount() : 0;
         nodeSeconds += results.seconds();
         firstStormSeconds = Math.min(firstStormSeconds, (feed.beganNanos() - startNanos) / 1e9);
         sizes.add(run.scenario().options().nodeCount());
@@ -74,12 +86,16 @@ public final class SearchStatistics {
     }
 
     /** Counts each round of the plan that the user has named as a storm. */
-    void add(RetryFeed feed, RunResult run) {
-        stormCount += Math.max(feed.roundCount(), run.outcome() == Outcome.VIOLATION ? 1 : 0);
+    void addRounds(int roundCount, RunResult run) {
+        stormCount += Math.max(roundCount, run.outcome() == Outcome.VIOLATION ? 1 : 0);
         nodeSeconds += run.results().seconds();
         messages = messages.plus(CoverageTotals.of(run.results().messages()));
         provenFaults = provenFaults.plus(run.results().provenFaults());
-        hasCompleteStorm = feed.result().retry() == SavedFailure.Retry.PASSED;
+    }
+
+    /** Takes whether that plan has passed. */
+    void setPassed(boolean hasPassed) {
+        hasCompleteStorm = hasPassed;
     }
 
     /** Returns the true time since the search began. */
@@ -126,6 +142,7 @@ public final class SearchStatistics {
         figures.put("leaderChanges", leaderCount);
         figures.put("constellations", coverage.constellationCount());
         figures.put("clusters", clusterCount);
+        figures.put("episodesInVirtualTime", virtualEpisodeCount);
         figures.put("sizes", sizes);
         figures.put("episodes", episodeCount);
 

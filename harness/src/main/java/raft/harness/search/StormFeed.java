@@ -1,5 +1,7 @@
 package raft.harness.search;
 
+import com.google.common.collect.Sets;
+
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.CoverageGoal;
@@ -10,6 +12,7 @@ import raft.harness.plan.Load;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.ScenarioGenerator;
 import raft.harness.plan.episodes.ClusterCapabilities;
+import raft.harness.plan.episodes.Episode;
 import raft.harness.plan.episodes.EpisodeAgenda;
 import raft.harness.plan.episodes.Episodes;
 
@@ -17,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Hands storms to one cluster, and decides when the cluster retires. Most retire as soon as their
@@ -40,6 +44,10 @@ final class StormFeed implements Runner.EpisodeSource {
     private final Set<Promise> waived;
     private final Deadline budget;
     private final Set<FaultKind> faults;
+
+    /** The first cluster can lose power, but only in a simple case. */
+    private final Set<FaultKind> simpleFaults;
+
     private final boolean cutsPower;
 
     private final boolean growsOld;
@@ -51,6 +59,7 @@ final class StormFeed implements Runner.EpisodeSource {
 
     // The search reads these after the run.
     boolean hasNoFault;
+    @Nullable Episode lastEpisode;
     private long beganNanos;
     private int stormCount;
     private int episodeCount;
@@ -62,6 +71,7 @@ final class StormFeed implements Runner.EpisodeSource {
             EpisodeAgenda agenda,
             ClusterRota rota,
             Set<Promise> waived,
+            Predicate<FaultKind> isAvoided,
             Deadline budget) {
         this.shape = shape;
         this.options = options;
@@ -72,14 +82,20 @@ final class StormFeed implements Runner.EpisodeSource {
         this.budget = budget;
         this.faults = options.allowed(Episodes.faultsInRealTime());
         faults.removeIf(kind -> Promise.ruleOut(waived, kind));
+        this.simpleFaults =
+                Sets.newEnumSet(
+                        Sets.filter(faults, kind -> kind.cutsPower() && shape.number() == 0),
+                        FaultKind.class);
         // If the user has named the faults, every cluster has them.
         if (options.faults == null) {
+            faults.removeIf(isAvoided);
             faults.removeIf(kind -> kind.cutsPower() && !shape.cutsPower());
             faults.removeIf(
                     kind ->
                             kind.family() == FaultKind.Family.MEMBERSHIP
                                     && !shape.changesMembers());
         }
+        simpleFaults.addAll(faults);
         this.cutsPower = faults.stream().anyMatch(FaultKind::cutsPower);
 
         this.growsOld = shape.number() % 8 == 3;
@@ -104,8 +120,13 @@ final class StormFeed implements Runner.EpisodeSource {
         return empty;
     }
 
-    Runner.Conditions conditions(boolean endsAtWrongAnswer) {
-        return new Runner.Conditions(waived, false, cutsPower, endsAtWrongAnswer);
+    Runner.Conditions conditions(boolean endsAtWrongAnswer, boolean playsOn) {
+        return new Runner.Conditions(
+                waived,
+                false,
+                simpleFaults.stream().anyMatch(FaultKind::cutsPower),
+                endsAtWrongAnswer && !playsOn,
+                !playsOn);
     }
 
     @Override
@@ -149,11 +170,18 @@ final class StormFeed implements Runner.EpisodeSource {
     private @Nullable Scenario nextEpisode(ClusterProgress progress, ClusterCapabilities cluster) {
         EpisodeAgenda.Storm present = Objects.requireNonNull(storm);
         boolean restarts = (present.restarts() || cutsPower) && progress.affordsRestart();
-        EpisodeAgenda.Turn turn = agenda.next(present, cluster, restarts);
+        EpisodeAgenda.Turn turn =
+                shape.isExtra()
+                        ? null
+                        : agenda.nextSimple(present, progress.capabilities().within(simpleFaults));
+        if (turn == null) {
+            turn = agenda.next(present, cluster, restarts);
+        }
         if (turn == null) {
             return null;
         }
         episodeCount++;
+        lastEpisode = turn.episode();
         return episode(
                 empty,
                 turn.plan(),

@@ -109,6 +109,11 @@ final class Triage {
                         || confirmations.stream().noneMatch(one -> one.suspicion.explains(seen)));
     }
 
+    /** Returns the reported finding that is another case of this one, or null. */
+    @Nullable Finding known(Finding seen) {
+        return findings.stream().filter(seen::isSame).findFirst().orElse(null);
+    }
+
     private boolean isNews(Finding seen) {
         Promise needed = neededPromise(seen);
         return !endsSearch
@@ -171,21 +176,29 @@ final class Triage {
      */
     @Nullable Finding report(Finding sure, int width, boolean hasBegun)
             throws IOException, InterruptedException {
-        Finding best = sure;
+        Finding best =
+                sure.run().isVirtual() && options.plan == null && sure.runCount() == 0
+                        ? replayed(sure)
+                        : sure;
         long usual = options.shrinking == null ? SHRINK_SECONDS : options.shrinking.toSeconds();
+        boolean isVirtual = sure.run().isVirtual();
+        // A finding with a count was shrunk by an earlier search.
         if (usual > 0
-                && !sure.run().scenario().plan().faults().isEmpty()
+                && sure.runCount() == 0
+                && (isVirtual || !sure.run().scenario().plan().faults().isEmpty())
                 && !observer.isStopped()) {
             pool.abortAll();
             long seconds =
-                    Math.clamp(
-                            Math.round(STARTS_PER_SHRINKING * pool.startSeconds()),
-                            usual,
-                            2 * usual);
+                    isVirtual
+                            ? 2 * usual
+                            : Math.clamp(
+                                    Math.round(STARTS_PER_SHRINKING * pool.startSeconds()),
+                                    usual,
+                                    2 * usual);
             observer.tell(
                     "shrinking its plan for up to " + seconds + " s; Ctrl-C keeps the finding");
             best =
-                    new ClusterOracle(sure, pool, width, Duration.ofSeconds(seconds), observer)
+                    new ClusterOracle(best, pool, width, Duration.ofSeconds(seconds), observer)
                             .smallest();
         }
         Finding smallest = best;
@@ -193,6 +206,9 @@ final class Triage {
         if (findings.stream().anyMatch(one -> one.explains(smallest))) {
             observer.tell("its smallest plan shows an earlier finding");
             return null;
+        }
+        if (isVirtual) {
+            best.keepCounts();
         }
         findings.add(best);
         unshrunk.put(best, sure.scenario());
@@ -206,6 +222,37 @@ final class Triage {
             observer.tell("the search goes on as with --waive " + Promise.labels(waived));
         }
         return best;
+    }
+
+    /** Tests whether a run in virtual time repeats. The finding is true in either case. */
+    private Finding replayed(Finding sure) throws IOException, InterruptedException {
+        if (observer.isStopped()) {
+            return sure;
+        }
+        if (options.failsFast || !Objects.equals(options.shrinking, Duration.ZERO)) {
+            pool.abortAll();
+        }
+        Deadline end =
+                Deadline.after(
+                        Duration.ofSeconds(
+                                SHRINK_SECONDS + 2 * (long) sure.run().cost().seconds()));
+        RunResult replay =
+                pool.playToEnd(
+                        Playback.of(sure.run()),
+                        Runner.Conditions.ofReplay(sure, false),
+                        end,
+                        "replaying it");
+        if (replay == null) {
+            return sure;
+        }
+        Finding again = sure.in(replay);
+        // An aborted run has not played its last episode to the end.
+        if (again == null || !(sure.run().wasAborted() || sure.run().isRepeatedBy(replay))) {
+            observer.tell(
+                    "its replay was another run, so this finding may not repeat; see"
+                            + " docs/virtual-time.md");
+        }
+        return again == null ? sure : again;
     }
 
     /**

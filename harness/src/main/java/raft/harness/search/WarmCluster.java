@@ -87,7 +87,9 @@ final class WarmCluster implements Steering, AutoCloseable {
             accelerator.start();
         }
         Needs needs =
-                conditions.hasDiskFaults() ? new Needs(false, true, false, true) : usual.needs();
+                conditions.hasDiskFaults() || profile.isScheduled
+                        ? new Needs(false, true, false, true)
+                        : usual.needs();
         Cluster started =
                 subject.start(
                         usual.with(
@@ -99,7 +101,7 @@ final class WarmCluster implements Steering, AutoCloseable {
                 electionPart(started, clock.nanosInLast(waitedMillis * 1_000_000) / 1_000_000);
         accelerator.sawFirstWrite();
         readySeconds = age();
-        bootSeconds = readySeconds - waitedMillis / 1e3;
+        bootSeconds = readySeconds - (profile.isScheduled ? 0 : waitedMillis / 1e3);
         checkClocks(started);
         if (profile.calibration() == null) {
             limitAcceleration(started);
@@ -209,11 +211,7 @@ final class WarmCluster implements Steering, AutoCloseable {
                                                         .action()
                                                         .nodesThatLeave()
                                                         .isEmpty());
-        if (isOver()
-                || lacksNode
-                || messages.breaksRule()
-                || messages.isNearlyFull()
-                || hasWrongClock) {
+        if (isOver() || lacksNode || hasViolation() || messages.isNearlyFull() || hasWrongClock) {
             return null;
         }
         profile.setCruising(Objects.requireNonNull(controller).cruising());
@@ -277,6 +275,13 @@ final class WarmCluster implements Steering, AutoCloseable {
     public boolean isOver() {
         return handle.isFinishing()
                 || (hasWrongAnswer && conditions.endsAtWrongAnswer() && calibrator == null);
+    }
+
+    /** Returns whether it has shown something after which no episode should follow. */
+    boolean hasViolation() {
+        return (hasWrongAnswer && conditions.endsAtWrongAnswer())
+                || (conditions.endsAtBrokenRule()
+                        && Objects.requireNonNull(cluster).messages().progress().breaksRule());
     }
 
     private double patienceSeconds() {

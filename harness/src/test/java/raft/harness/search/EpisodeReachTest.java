@@ -66,7 +66,7 @@ final class EpisodeReachTest {
                 new EpisodeAgenda(
                         1,
                         LongStream.range(0, 200).iterator(),
-                        new OutlinePosition(1, 1, Map.of()),
+                        new OutlinePosition(1, 1, 1, Map.of()),
                         true);
         var rota = new ClusterRota(0);
         var goals = new GoalCounts();
@@ -78,6 +78,7 @@ final class EpisodeReachTest {
                             agenda,
                             rota,
                             Set.of(),
+                            _ -> false,
                             Deadline.after(Duration.ofHours(1)));
             var progress =
                     new ClusterProgress(

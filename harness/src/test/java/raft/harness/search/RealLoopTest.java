@@ -89,6 +89,7 @@ final class RealLoopTest {
         try (var loop =
                 new RealLoop(
                         nodes,
+                        null,
                         3,
                         options,
                         CampaignFolder.create(root, 1, Instant.EPOCH),
@@ -470,7 +471,8 @@ final class RealLoopTest {
                         failure.seed(),
                         failure.finding(),
                         SavedFailure.read(
-                                first, failure.seed(), false, new SearchOptions(first.path())));
+                                first, failure.seed(), false, new SearchOptions(first.path())),
+                        null);
         assertThat(saved.scenarios().getFirst().plan().faults()).hasSize(1);
 
         Runner harder =
@@ -484,7 +486,8 @@ final class RealLoopTest {
                             }
                         });
         Deadline far = Deadline.after(Duration.ofHours(1));
-        try (var loop = new RealLoop(harder, 3, new SearchOptions(root), first, new Listener())) {
+        try (var loop =
+                new RealLoop(harder, null, 3, new SearchOptions(root), first, new Listener())) {
             assertThat(loop.retry(saved, far, far).retry()).isEqualTo(SavedFailure.Retry.CAME_BACK);
         }
     }
@@ -505,7 +508,8 @@ final class RealLoopTest {
                 new SavedFailure(
                         lost.seed(),
                         lost.finding(),
-                        SavedFailure.read(first, lost.seed(), false, options));
+                        SavedFailure.read(first, lost.seed(), false, options),
+                        null);
         Runner fixed =
                 new FakeRunner(
                         Files.createDirectory(root.resolve("later")),
@@ -516,7 +520,7 @@ final class RealLoopTest {
                         });
         Deadline far = Deadline.after(Duration.ofHours(1));
 
-        try (var loop = new RealLoop(fixed, 3, options, first, new Listener())) {
+        try (var loop = new RealLoop(fixed, null, 3, options, first, new Listener())) {
             assertThat(saved.words(loop.retry(saved, far, far)))
                     .endsWith(
                             "(a lost or wrong write) did not come back this time. Another finding"

@@ -35,10 +35,21 @@ final class FindingView {
         PrintWriter out = command.getOut();
         out.println();
         SearchReport.say(out, "", "Finding: " + saved.title());
+        // An explanation is about the first violation of a run.
+        boolean isLater = recorded != null && !recorded.isFirstOfRun();
         Explained explained =
-                saved.hasRun() ? TestOutput.explained(saved.evidence(), command.getErr()) : null;
+                saved.hasRun() && !isLater
+                        ? TestOutput.explained(saved.evidence(), command.getErr())
+                        : null;
         if (explained == null) {
             say(out, saved.words());
+            if (recorded != null && isLater) {
+                say(
+                        out,
+                        "Its run also has "
+                                + recorded.run().results().signatures().getFirst().words()
+                                + ". That may be the cause, so fix it first.");
+            }
             if (recorded != null && recorded.isOfStart()) {
                 say(out, Inquiry.DURING_START);
             }
@@ -71,7 +82,7 @@ final class FindingView {
         Scenario scenario = finding.run().scenario();
         List<Results.FaultResult> begun = finding.faults();
         int count =
-                finding.failedCount() > 0 && !begun.isEmpty()
+                finding.failedCount() > 0 && !begun.isEmpty() && !finding.run().isVirtual()
                         ? scenario.plan().faults().size() / finding.rounds()
                         : begun.size();
         String plan =
@@ -83,7 +94,7 @@ final class FindingView {
                         ? ", played " + finding.rounds() + " times in a row,"
                         : "";
         String failures =
-                finding.failedCount() > 0
+                finding.failedCount() > 0 && !finding.run().isVirtual()
                         ? " in " + finding.failedCount() + " of " + finding.runCount() + " runs"
                         : "";
         say(
@@ -95,7 +106,12 @@ final class FindingView {
                                 rounds,
                                 failures,
                                 clocks(finding.run().topSpeed())));
-        if (finding.failedCount() == 0 && finding.runCount() > 0) {
+        if (finding.run().isVirtual() && finding.runCount() > 0) {
+            say(
+                    out,
+                    "With other seeds, it failed in %d of %s."
+                            .formatted(finding.failedCount(), counted(finding.runCount(), "run")));
+        } else if (finding.failedCount() == 0 && finding.runCount() > 0) {
             say(
                     out,
                     "It did not happen again in "

@@ -85,8 +85,7 @@ final class RepeatedRun {
         }
         RunDifference difference = RunDifference.of(original, replay);
         if (difference == null) {
-            return new Finding(
-                    "This replay has the same history and messages as the original run.", false);
+            return new Finding(Divergence.NONE, false);
         }
         boolean isOfOtherLab =
                 !original.parameters().versions().equals(replay.parameters().versions());

@@ -112,7 +112,7 @@ final class SearchReport {
         if (!verdict.caveat().isEmpty()) {
             lines.add((verdict.isInconclusive() ? "NOT ENOUGH: " : "Warning: ") + verdict.caveat());
         }
-        lines.add(summary(clusters));
+        lines.add(summary(clusters) + suspicions(clusters));
         return lines;
     }
 
@@ -221,6 +221,14 @@ final class SearchReport {
                                                 .map(Promise::label)
                                                 .toList())
                                 + ".");
+    }
+
+    private static String suspicions(ClusterResults totals) {
+        List<String> open =
+                totals.unconfirmed().stream().map(one -> one.suspicion().kind().words()).toList();
+        return open.isEmpty()
+                ? ""
+                : " Suspected, but not confirmed: " + String.join(" and ", open) + ".";
     }
 
     static void say(PrintWriter to, String indent, String text) {

@@ -66,7 +66,8 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
             paramLabel = "DURATION",
             converter = SecondsOption.class,
             defaultValue = "0",
-            description = "real time for the search (default: no limit; 2m for nodes in real time)")
+            description =
+                    "real time for the search (default: no limit; 2m for --run and containers)")
     int budget;
 
     @Option(
@@ -100,8 +101,7 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
     @Option(
             names = "--plan",
             paramLabel = "FILE",
-            description =
-                    "play only the plan of a finding, with fast clocks (default --budget: 45s)")
+            description = "play only the plan of a finding (default --budget: 45s)")
     @Nullable Path plan;
 
     @Option(
@@ -127,8 +127,7 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
             names = "--jobs",
             defaultValue = "2",
             paramLabel = "N",
-            description =
-                    "number of threads (default: 2), or the most clusters in real time at once")
+            description = "number of threads (default: 2), or the most clusters at once")
     int jobs;
 
     @Option(
@@ -145,6 +144,8 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
     OutputForm output = OutputForm.TEXT;
 
     @Mixin SubjectOptions tested = new SubjectOptions();
+
+    @Mixin TimeOptions time = new TimeOptions();
 
     @Mixin WaiveOption waive = new WaiveOption();
 
@@ -260,6 +261,7 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
         options.time = isGiven("--time-limit") ? Duration.ofSeconds(seconds) : null;
         options.faults = faults;
         options.plan = plan;
+        options.virtualTime = time.isVirtual;
         options.waived = waive.waived();
         options.firstSeed = firstSeed;
         options.count = count == null ? 0 : count;

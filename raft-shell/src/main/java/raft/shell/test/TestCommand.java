@@ -113,12 +113,7 @@ public final class TestCommand
             description = "seed for workload and faults (default: random)")
     @Nullable Seed seed;
 
-    @Option(
-            names = "--virtual-time",
-            description =
-                    "with --run: simulate time, so that the seed repeats the run"
-                            + " (docs/virtual-time.md)")
-    boolean virtualTime;
+    @Mixin TimeOptions time = new TimeOptions();
 
     @Option(
             names = "--test-count",
@@ -217,7 +212,7 @@ public final class TestCommand
             boolean simulates = file != null && choice.bug() != null && choice.leavesClusterOpen();
             Subject subject =
                     subject(simulates ? choice.withCluster(ClusterKind.SIM.toString()) : choice);
-            subject = virtualTime ? subject.inVirtualTime(this::tell) : subject;
+            subject = time.demandsVirtual() ? subject.inVirtualTime(this::tell) : subject;
             ProgramTest program =
                     subject instanceof Programs bin ? new ProgramTest(bin, programs) : null;
             List<String> members = members(subject);
@@ -360,13 +355,15 @@ public final class TestCommand
         if (budget == null) {
             return false;
         }
-        // A search of --run uses real time.
-        Subject subject = virtualTime ? subject(request.subject().choice()) : request.subject();
+        // A search may use both kinds of time.
+        Subject subject =
+                time.demandsVirtual() ? subject(request.subject().choice()) : request.subject();
 
         subject.prepare(request.members());
         SearchOptions options = SearchConsole.options(subject, root());
         options.firstSeed = firstSeed;
         options.budget = budget;
+        options.virtualTime = time.isVirtual;
         options.isOfNight = programs.isOfNight;
         options.precedeTest(subject, request.asked(), request.members().size(), keepsSize());
         SearchResult result;
@@ -471,7 +468,7 @@ public final class TestCommand
         Path root = root();
         // Only a long storm that the user has not asked for by name leaves room for more clusters.
         boolean leavesRoom =
-                !virtualTime
+                !time.demandsVirtual()
                         && test.settings.isUnaskedStorm()
                         && test.settings.time().toSeconds() >= 30;
         Results results =
@@ -576,6 +573,7 @@ public final class TestCommand
                         "--run",
                         "--workdir",
                         "--virtual-time",
+                        "--no-virtual-time",
                         "--image",
                         "--system",
                         "--against",

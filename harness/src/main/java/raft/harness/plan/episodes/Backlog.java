@@ -1,5 +1,6 @@
 package raft.harness.plan.episodes;
 
+import raft.harness.faults.ClientPattern;
 import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Target;
@@ -15,10 +16,9 @@ final class Backlog extends Episode {
     @Override
     void write(PlanBuilder plan) {
         boolean isSmall = plan.cluster.members().size() < 5;
-        double length =
-                (isSmall ? plan.between(8, 16) : plan.between(4, 10))
-                        / (plan.cluster.isPaced() ? 1 : 3);
+        double length = (isSmall ? plan.between(8, 16) : plan.between(4, 10)) / 3;
         int cut = plan.add(FaultKind.PARTITION_MINORITY, Target.LEADER, length, Trigger.TIME);
+        plan.setClients(cut, plan.cluster.isPaced() ? ClientPattern.BURST : ClientPattern.USUAL);
         int other = plan.add(FaultKind.PARTITION_ONE, Target.REJOINED_LAST, length, Trigger.TIME);
         // In a small cluster, the longest log wins the election, with entries of an earlier term.
         plan.end(isSmall ? cut : other);

@@ -1,7 +1,11 @@
 package raft.harness.plan.episodes;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.faults.ClientPattern;
 import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
@@ -18,9 +22,10 @@ import java.util.function.Predicate;
 /**
  * Decides which of all {@link Episodes} a warm cluster plays next. Thread-safe.
  *
- * <p>A storm takes a share of its episodes from the {@link SeriesRotation}, and the others from the
- * {@link StormMixer}. Drawn episodes find the bugs of young Rafts sooner, so the series get a small
- * share until the Raft has shown the features of a mature one.
+ * <p>The {@link SimpleCase}s come first. Then a storm takes a share of its episodes from the {@link
+ * SeriesRotation}, and the others from the {@link StormMixer}. Drawn episodes find the bugs of
+ * young Rafts sooner, so the series get a small share until the Raft has shown the features of a
+ * mature one.
  */
 public final class EpisodeAgenda {
     private static final double YOUNG_SHARE = 0.1;
@@ -38,8 +43,8 @@ public final class EpisodeAgenda {
     public record Turn(
             Episode episode, FaultPlan plan, int requestsPerElection, boolean isPatient) {}
 
-    /** An episode that should end with a snapshot, because a node misses so many writes. */
-    private record SnapshotTrial(SeriesRotation.Place place, int writes) {}
+    /** An episode that should end with a snapshot, after this absence. */
+    private record SnapshotTrial(SeriesRotation.Place place, Absence absence) {}
 
     /** Some turns of one cluster. Each is planned when it comes, for the cluster as it is then. */
     public static final class Storm {
@@ -64,6 +69,10 @@ public final class EpisodeAgenda {
             return number % 5 != 2 && number % 5 != 4;
         }
 
+        private boolean holdsThreads() {
+            return number % 3 == 2;
+        }
+
         /** Adds an episode with this goal in front of the drawn ones. */
         public void beginWith(CoverageGoal goal) {
             Episodes.ALL.stream()
@@ -84,7 +93,11 @@ public final class EpisodeAgenda {
     }
 
     private final PrimitiveIterator.OfLong stormSeeds;
-    private final SplittableRandom seriesSeeds;
+    private final SplittableRandom random;
+
+    /** How often each episode has ended a cluster with a finding that was known. */
+    private final Multiset<Episode> repeaters = HashMultiset.create();
+
     private final boolean specializes;
     private final StormMixer mixer;
     private final SeriesRotation rotation;
@@ -104,9 +117,10 @@ public final class EpisodeAgenda {
             OutlinePosition start,
             boolean specializes) {
         this.stormSeeds = stormSeeds;
-        this.seriesSeeds = new SplittableRandom(seed);
+        // Neighbouring seeds must share no storm.
+        this.random = new SplittableRandom(seed);
         this.specializes = specializes;
-        this.mixer = new StormMixer(seed);
+        this.mixer = new StormMixer(random.nextLong());
         this.rotation = new SeriesRotation(start);
     }
 
@@ -120,7 +134,11 @@ public final class EpisodeAgenda {
             return null;
         }
         List<Episode> drawn = mixer.draw(stormCount, Episodes.drawnOn(withFastClocks(cluster)));
-        return new Storm(stormCount++, stormSeeds.nextLong(), drawn, StormMixer.EPISODES);
+        return new Storm(
+                stormCount++,
+                stormSeeds.nextLong() ^ random.nextLong(),
+                drawn,
+                StormMixer.EPISODES);
     }
 
     /** Returns a few turns of the series. They do not count as a storm of the search. */
@@ -159,6 +177,25 @@ public final class EpisodeAgenda {
         return turn;
     }
 
+    /** Returns a simple case that no cluster has played yet, or null. */
+    public synchronized @Nullable Turn nextSimple(Storm storm, ClusterCapabilities cluster) {
+        SeriesRotation.Place place = rotation.nextSimple(cluster);
+        if (place == null) {
+            return null;
+        }
+        coverage.addPlayed(place.episode());
+        return planned(place, storm, cluster);
+    }
+
+    /** Makes an episode rarer, because it has shown a known finding again. */
+    public synchronized void avoid(Episode episode) {
+        repeaters.add(episode);
+    }
+
+    private boolean isAvoided(Episode episode) {
+        return random.nextInt(1 + 3 * repeaters.count(episode)) > 0;
+    }
+
     private double seriesShare(Storm storm, ClusterCapabilities cluster) {
         if (storm.drawn.isEmpty() || (specializes && cluster.changesMembers())) {
             return 1;
@@ -166,35 +203,57 @@ public final class EpisodeAgenda {
         return isMature || threshold.hasSeenSnapshot() ? MATURE_SHARE : YOUNG_SHARE;
     }
 
-    private static @Nullable Turn nextDrawn(Storm storm, ClusterCapabilities cluster) {
+    private @Nullable Turn nextDrawn(Storm storm, ClusterCapabilities cluster) {
         while (!storm.drawnLeft.isEmpty()) {
             Episode episode = storm.drawnLeft.remove();
-            FaultPlan plan = StormPlanner.repeating(episode, storm.seeds.nextLong(), cluster, 0);
-            if (episode.isPossibleOn(cluster) && !plan.faults().isEmpty()) {
-                return storm.turn(episode, plan);
+            if (episode.isPossibleOn(cluster)
+                    && !cluster.faults().isEmpty()
+                    && !isAvoided(episode)) {
+                FaultPlan plan = plan(episode, storm, cluster, storm.seeds.nextLong());
+                if (!plan.faults().isEmpty()) {
+                    return storm.turn(episode, plan);
+                }
             }
         }
         return null;
     }
 
     private @Nullable Turn nextOfSeries(Storm storm, ClusterCapabilities cluster) {
-        SeriesRotation.Place place = nextPlace(cluster);
+        SeriesRotation.Place place;
+        do {
+            place = nextPlace(cluster);
+        } while (place != null && isAvoided(place.episode()));
         if (place == null) {
             return null;
         }
-        Episode episode = place.episode();
-        PlanBuilder plan =
-                new PlanBuilder(
-                        seriesSeeds.nextLong(),
-                        episode.isDirected() ? cluster : withFastClocks(cluster));
-        plan.snapshotWrites =
-                cluster.hearsRaft() ? threshold.writes() : SnapshotThreshold.BLIND_GUESS;
-        episode.write(plan);
-        if (episode.goal() == CoverageGoal.SNAPSHOT && cluster.hearsRaft()) {
-            storm.trial = new SnapshotTrial(place, plan.snapshotWrites);
-        }
         storm.seriesTurnsLeft--;
-        return storm.turn(episode, plan.build());
+        return planned(
+                place, storm, place.episode().isDirected() ? cluster : withFastClocks(cluster));
+    }
+
+    private Turn planned(SeriesRotation.Place place, Storm storm, ClusterCapabilities cluster) {
+        Episode episode = place.episode();
+        if (episode.goal() == CoverageGoal.SNAPSHOT && cluster.hearsRaft()) {
+            storm.trial = new SnapshotTrial(place, threshold.absence());
+        }
+        return storm.turn(episode, plan(episode, storm, cluster, random.nextLong()));
+    }
+
+    private FaultPlan plan(Episode episode, Storm storm, ClusterCapabilities cluster, long seed) {
+        PlanBuilder plan = new PlanBuilder(seed, cluster);
+        plan.snapshotAbsence =
+                cluster.hearsRaft() ? threshold.absence() : SnapshotThreshold.BLIND_GUESS;
+        if (!(episode instanceof SimpleCase)) {
+            plan.resets = plan.onceIn(4);
+            // Late threads would spoil the timing of most outlines.
+            if (storm.holdsThreads() && (!episode.isDirected() || plan.onceIn(3))) {
+                plan.setClients(
+                        plan.holdThreads(),
+                        plan.onceIn(6) ? ClientPattern.BURST : ClientPattern.USUAL);
+            }
+        }
+        episode.write(plan);
+        return plan.build();
     }
 
     private SeriesRotation.@Nullable Place nextPlace(ClusterCapabilities cluster) {
@@ -228,7 +287,12 @@ public final class EpisodeAgenda {
         }
         SnapshotTrial trial = storm.trial;
         storm.trial = null;
-        if (trial != null && threshold.tried(trial.writes, sawSnapshot)) {
+        if (trial == null || !threshold.tried(trial.absence, sawSnapshot)) {
+            return;
+        }
+        // Many Rafts have no snapshots, so the longest absences must not come before all else.
+        if (trial.place.episode().isDirected()
+                || threshold.absence().writes() < SnapshotThreshold.MAX) {
             rotation.repeat(trial.place);
         }
     }

@@ -1,12 +1,12 @@
 package raft.harness.plan.episodes;
 
 import com.google.common.collect.Sets;
+import com.google.common.collect.Streams;
 
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
 
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -28,15 +28,7 @@ public final class Episodes {
      * @param name its key in a saved {@link OutlinePosition}
      * @param length one that takes twice as long gets half the turns
      */
-    record Series(String name, int length, List<Episode> episodes) {
-        /** Returns those that a cluster can play, the most promising first. */
-        List<Episode> on(ClusterCapabilities cluster) {
-            return episodes.stream()
-                    .filter(one -> one.isPossibleOn(cluster))
-                    .sorted(Comparator.comparingInt(one -> one.rank(cluster.members().size())))
-                    .toList();
-        }
-    }
+    record Series(String name, int length, List<Episode> episodes) {}
 
     /** It is in a series too, because a cluster that changes its members draws no episodes. */
     private static final Episode MEMBER_REMOVAL = new MemberRemoval();
@@ -67,7 +59,9 @@ public final class Episodes {
                     new Row(new SnapshotCatchUp(), 3),
                     new Row(new SlowSuccession(), 0),
                     new Row(new CopiedAnswers(), 0),
-                    new Row(MEMBER_REMOVAL, 2));
+                    new Row(MEMBER_REMOVAL, 2),
+                    new Row(new LongAbsence(), 0),
+                    new Row(new Reinstatement(), 0));
 
     private static final List<Interruption> INTERRUPTIONS =
             List.of(
@@ -77,7 +71,8 @@ public final class Episodes {
                     new MuteInterruption(),
                     new CrashInterruption(),
                     new FailedSyncInterruption(),
-                    new PauseInterruption());
+                    new PauseInterruption(),
+                    new LossInterruption());
 
     static final List<Series> SERIES =
             List.of(
@@ -99,12 +94,31 @@ public final class Episodes {
                     outlines("remove_follower", 1, new FollowerRemovalOperation()),
                     outlines("remove_two", 2, new DoubleRemovalOperation()),
                     outlines("add", 2, new AdditionOperation()),
+                    new Series(
+                            "crash_in_snapshot",
+                            1,
+                            CrashPointInterruption.in(new SnapshotOperation(), 12)),
+                    new Series(
+                            "crash_in_log",
+                            1,
+                            Stream.of(
+                                            new ElectionOperation(),
+                                            new WriteOperation(),
+                                            new RepairOperation())
+                                    .flatMap(
+                                            operation ->
+                                                    CrashPointInterruption.in(operation, 5)
+                                                            .stream())
+                                    .toList()),
                     new Series("plain_removal", 2, List.of(MEMBER_REMOVAL)));
 
     private static final List<Episode> DRAWN = ROWS.stream().map(Row::episode).toList();
 
     public static final List<Episode> ALL =
-            Stream.concat(DRAWN.stream(), SERIES.stream().flatMap(one -> one.episodes.stream()))
+            Streams.concat(
+                            DRAWN.stream(),
+                            SERIES.stream().flatMap(one -> one.episodes.stream()),
+                            SimpleCase.ALL.stream())
                     .distinct()
                     .toList();
 

@@ -50,6 +50,16 @@ abstract class Interruption {
     /** Hits the victim, lets the cluster react, and heals its own faults and the straggler. */
     abstract void interrupt(OutlineFaults faults);
 
+    /** Returns false for a phase or a victim at which it is pointless. */
+    boolean fits(Outline outline) {
+        return true;
+    }
+
+    @Override
+    public String toString() {
+        return getClass().getSimpleName();
+    }
+
     abstract int leaderRank(int size);
 
     int peerRank(RaftOperation operation) {

@@ -1,10 +1,15 @@
 package raft.harness.plan.episodes;
 
+import com.google.common.primitives.Ints;
+
 import raft.harness.faults.ClientPattern;
 import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Target;
 import raft.harness.faults.Trigger;
+
+import java.util.ArrayList;
+import java.util.List;
 
 /** The faults and sequences that several episodes share. */
 final class Moves {
@@ -170,15 +175,7 @@ final class Moves {
      */
     static void relyOn(PlanBuilder plan, int peer) {
         if (peer != 0) {
-            int followers =
-                    plan.add(
-                            FaultKind.PARTITION_BARE_MAJORITY,
-                            Target.NOT_LEADER,
-                            MOMENT,
-                            Trigger.TIME);
-            plan.unlike(followers, peer);
-            plan.setClients(followers, ClientPattern.PROBE);
-            plan.end(followers);
+            demandService(plan, peer);
         }
         int cut = plan.add(FaultKind.PARTITION_BARE_MAJORITY, Target.LEADER, 1, Trigger.TIME);
         if (cut == 0) {
@@ -203,5 +200,64 @@ final class Moves {
         if (!plan.onceIn(4)) {
             plan.rest();
         }
+    }
+
+    /**
+     * Cuts a node off until it needs a snapshot. Returns that fault.
+     *
+     * @param first what happens before the missed writes count
+     */
+    static int needSnapshot(PlanBuilder plan, Target target, Trigger... first) {
+        boolean varies = plan.cluster.isPaced();
+        // Entries that are only held back may make the snapshot needless.
+        plan.resets |= varies && !plan.onceIn(3);
+        int away = plan.begin(FaultKind.PARTITION_ONE, target);
+        plan.setClients(away, ClientPattern.BURST);
+        plan.awaitAll(first);
+        plan.snapshotAbsence.withTerms(varies ? plan.oneOf(0, 0, 0, 0, 1, 2) : 0).write(plan, away);
+        return away;
+    }
+
+    /**
+     * Demands a write and a read from the leader and a bare majority, which includes the node of a
+     * fault.
+     */
+    static void demandService(PlanBuilder plan, int peer) {
+        int followers =
+                plan.add(
+                        FaultKind.PARTITION_BARE_MAJORITY, Target.NOT_LEADER, MOMENT, Trigger.TIME);
+        plan.unlike(followers, peer);
+        plan.setClients(followers, ClientPattern.PROBE);
+        plan.end(followers);
+    }
+
+    /**
+     * Lets the node of a fault lead. A minority misses a write, and then forms a majority with that
+     * node. So no other log can win.
+     */
+    static void elect(PlanBuilder plan, int chosen) {
+        List<Integer> taken = new ArrayList<>(List.of(chosen));
+        List<Integer> behind = cutMinority(plan, Target.NOT_LEADER, taken);
+        plan.setClients(behind.getLast(), ClientPattern.PROBE);
+        plan.await(new Trigger.NewWrite());
+        List<Integer> rivals = cutMinority(plan, Target.LEADER, taken);
+        plan.setClients(rivals.getLast(), ClientPattern.PROBE);
+        behind.forEach(plan::end);
+        awaitSuccessor(plan);
+        rivals.forEach(plan::end);
+    }
+
+    /**
+     * @param taken the faults whose nodes are spared; it gets the new ones too
+     */
+    private static List<Integer> cutMinority(PlanBuilder plan, Target first, List<Integer> taken) {
+        List<Integer> cuts = new ArrayList<>();
+        while (cuts.size() < (plan.cluster.members().size() - 1) / 2) {
+            int cut = plan.begin(FaultKind.PARTITION_ONE, first);
+            plan.unlike(cut, Ints.toArray(taken));
+            taken.add(cut);
+            cuts.add(cut);
+        }
+        return cuts;
     }
 }

@@ -18,6 +18,7 @@ final class Outline extends Episode {
     static final Set<FaultKind> KINDS =
             Sets.immutableEnumSet(
                     FaultKind.PARTITION_ONE,
+                    FaultKind.PARTITION_RESET,
                     FaultKind.PARTITION_HALVES,
                     FaultKind.PARTITION_LEADER_MUTE,
                     FaultKind.PARTITION_BARE_MAJORITY,
@@ -27,6 +28,7 @@ final class Outline extends Episode {
                     FaultKind.PAUSE_ONE,
                     FaultKind.CLOCK_DRIFT,
                     FaultKind.DISK_LOST_WRITES,
+                    FaultKind.DISK_HANG,
                     FaultKind.DISK_SLOW,
                     FaultKind.DISK_SLOW_FOLLOWERS,
                     FaultKind.DISK_SYNC_FAILS_ONCE,
@@ -76,7 +78,7 @@ final class Outline extends Episode {
             for (Interruption interruption : interruptions) {
                 for (Phase phase : operation.phases) {
                     Outline outline = new Outline(operation, phase, interruption, victim);
-                    if (outline.isDistinct()) {
+                    if (outline.isDistinct() && interruption.fits(outline)) {
                         all.add(outline);
                     }
                 }
@@ -144,15 +146,23 @@ final class Outline extends Episode {
             Moves.relyOn(plan, faults.peer);
         }
         faults.changes.reversed().forEach(plan::end);
+        if (plan.cluster.isPaced() && faults.size >= 3 && plan.onceIn(4)) {
+            reinstate(faults);
+        }
+    }
+
+    /** What the victim has kept of the operation may show only when it leads. */
+    private void reinstate(OutlineFaults faults) {
+        PlanBuilder plan = faults.plan;
+        Moves.settle(plan);
+        Moves.elect(plan, faults.hit);
+        Moves.settle(plan);
+        Moves.demandService(plan, hitsLeader() ? faults.peer : faults.hit);
     }
 
     @Override
     public String toString() {
         return "%s at %s, %s of the %s"
-                .formatted(
-                        operation.getClass().getSimpleName(),
-                        phase,
-                        interruption.getClass().getSimpleName(),
-                        victim);
+                .formatted(operation.getClass().getSimpleName(), phase, interruption, victim);
     }
 }

@@ -63,10 +63,10 @@ final class OutlineFaults {
     }
 
     /** Chooses the peer, and cuts it off during a burst of writes. */
-    void keepAway(Target target, Trigger... until) {
+    void keepAway(Target target, Trigger until) {
         peer = plan.begin(FaultKind.PARTITION_ONE, target);
         plan.setClients(peer, ClientPattern.BURST);
-        plan.awaitAll(until);
+        plan.await(until);
         plan.end(peer);
     }
 
@@ -130,7 +130,12 @@ final class OutlineFaults {
 
     /** Begins the fault {@link #hit}. An operation that is still unsent begins right after it. */
     void hitVictim(FaultKind kind) {
-        hit = plan.begin(kind, role(outline.hitsLeader()));
+        aimAtVictim(plan.begin(kind, role(outline.hitsLeader())));
+    }
+
+    /** The same for a fault that has just begun. */
+    void aimAtVictim(int fault) {
+        hit = fault;
         plan.unlike(hit, straggler);
         plan.like(hit, outline.hitsLeader() ? leavingLeader : peer);
         if (outline.phase == Phase.UNSENT) {

@@ -1,5 +1,7 @@
 package raft.harness.plan.episodes;
 
+import com.google.common.collect.Maps;
+
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.support.files.FileFormat;
@@ -20,10 +22,14 @@ import java.util.TreeMap;
  * Where a search stands in the lists of a {@link SeriesRotation}. A night keeps this in the folder
  * of its runs, so that each search continues the one before it.
  *
+ * @param seed orders the lists; all shards have the same
  * @param shard counts from 1
  * @param turns by the name of the list
  */
-public record OutlinePosition(int shard, int shards, Map<String, Integer> turns) {
+public record OutlinePosition(long seed, int shard, int shards, Map<String, Integer> turns) {
+    /** Each simple case is a list of its own, whose name begins like this. */
+    static final String SIMPLE = "simple/";
+
     private static final String FILE = "outlines.json";
 
     /**
@@ -42,11 +48,24 @@ public record OutlinePosition(int shard, int shards, Map<String, Integer> turns)
                     .forEachEntry((list, count) -> turns.put(list, Math.max(0, count.asInt(0))));
             int shards = saved.path("shards").asInt(0);
             return shards > 0 && saved.path("turns").isObject()
-                    ? new OutlinePosition(saved.path("shard").asInt(1), shards, turns)
+                    ? new OutlinePosition(
+                            saved.path("seed").asLong(0),
+                            saved.path("shard").asInt(1),
+                            shards,
+                            turns)
                     : null;
         } catch (JacksonException | NewerFormatException e) {
             return null;
         }
+    }
+
+    /** Each night has the simple cases again, because the nodes may have changed. */
+    public OutlinePosition nextNight(int ownShard, int shardCount) {
+        return new OutlinePosition(
+                seed,
+                ownShard,
+                shardCount,
+                Maps.filterKeys(turns, list -> !list.startsWith(SIMPLE)));
     }
 
     public void write(Path folder) throws IOException {

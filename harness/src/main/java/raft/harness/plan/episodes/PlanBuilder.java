@@ -32,6 +32,8 @@ final class PlanBuilder {
     static final Trigger ELECTED = new Trigger.LeaderElected();
     static final Trigger WRITTEN = new Trigger.WriteAcknowledged();
 
+    private static final long HOLD_MILLIS_MAX = 60_000;
+
     final Random random;
     final ClusterCapabilities cluster;
 
@@ -44,8 +46,14 @@ final class PlanBuilder {
      */
     boolean hurries;
 
-    /** How many writes a node must miss to need a snapshot. */
-    int snapshotWrites = SnapshotThreshold.FIRST_GUESS;
+    /** What a node must miss to need a snapshot. */
+    Absence snapshotAbsence = SnapshotThreshold.FIRST_GUESS;
+
+    /** Whether a node that is cut off loses its messages, if the cluster can have that. */
+    boolean resets;
+
+    /** The fault that holds threads back, or 0. */
+    private int heldThreads;
 
     private final long electionMillis;
     private final List<PlannedFault> faults = new ArrayList<>();
@@ -69,6 +77,7 @@ final class PlanBuilder {
     }
 
     FaultPlan build() {
+        releaseThreads();
         return new FaultPlan(faults, true, cluster.electionMillis());
     }
 
@@ -95,6 +104,11 @@ final class PlanBuilder {
                         .orElseThrow());
     }
 
+    /** Adds an event to those that the next step waits for. */
+    void thenAwait(Trigger event) {
+        then = then == null ? event : new Trigger.After(event, then);
+    }
+
     Trigger lapse(double elections) {
         return new Trigger.Lapse(millis(elections));
     }
@@ -112,6 +126,7 @@ final class PlanBuilder {
 
     /** Lets the next fault wait until the cluster takes writes again. */
     void rest() {
+        releaseThreads();
         if (next instanceof Trigger.OfFault last) {
             next = new Trigger.OfFault(last.id(), Trigger.Stage.RECOVERED);
         }
@@ -171,6 +186,13 @@ final class PlanBuilder {
         if (!cluster.faults().contains(kind)) {
             return 0;
         }
+        if (kind == FaultKind.PARTITION_BARE_MAJORITY) {
+            releaseThreads();
+        }
+        boolean loses =
+                resets
+                        && kind == FaultKind.PARTITION_ONE
+                        && cluster.faults().contains(FaultKind.PARTITION_RESET);
         List<String> order = new ArrayList<>(cluster.members());
         Collections.shuffle(order, random);
         SortedMap<String, Long> parameters =
@@ -179,7 +201,7 @@ final class PlanBuilder {
         faults.add(
                 new PlannedFault(
                         nextId(),
-                        kind,
+                        loses ? FaultKind.PARTITION_RESET : kind,
                         cluster.knowsLeader() ? target : Target.ANY,
                         Trigger.after(then, next),
                         startMillis,
@@ -190,6 +212,21 @@ final class PlanBuilder {
         next = new Trigger.OfFault(faults.size(), Trigger.Stage.STARTED);
         then = null;
         return faults.size();
+    }
+
+    /** Holds threads back until the plan ends, or demands progress. Returns that fault. */
+    int holdThreads() {
+        heldThreads =
+                begin(
+                        FaultKind.PAUSE_THREADS,
+                        Target.ANY,
+                        Math.min(HOLD_MILLIS_MAX, millis(oneOf(0.1, 0.5, 2.0))));
+        return heldThreads;
+    }
+
+    private void releaseThreads() {
+        end(heldThreads);
+        heldThreads = 0;
     }
 
     /** Lets a fault pick the node of an earlier one. */

@@ -4,27 +4,41 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Works through the series of {@link Episodes}. Each has a list for each kind of cluster, and the
- * list with the fewest turns goes next. Timing is partly luck, so every third turn repeats an
- * episode from the head of its list. The counts of turns are the whole position, so a later search
- * can continue from them.
+ * Works through the {@link SimpleCase}s, and then through the series of {@link Episodes}. Each
+ * series has a list for each kind of cluster, and the list with the fewest turns goes next. The
+ * seed orders the lists, but promising episodes tend to come early. Timing is partly luck, so every
+ * third turn repeats an episode from the head of its list. The seed and the counts of turns are the
+ * whole position, so a later search can continue from them.
  */
 final class SeriesRotation {
+    /** The seed moves an episode back by up to so many ranks. */
+    private static final double RANK_SPREAD = 2.5;
+
     /** An episode, and the name of its list. */
     record Place(Episode episode, String list) {}
 
-    private final int shard;
-    private final int shardCount;
+    private final OutlinePosition start;
     private final Map<String, Integer> turns;
 
     SeriesRotation(OutlinePosition start) {
-        this.shard = start.shard();
-        this.shardCount = start.shards();
+        this.start = start;
         this.turns = new TreeMap<>(start.turns());
+    }
+
+    /** Returns null if all that this cluster can play have had their turn. */
+    @Nullable Place nextSimple(ClusterCapabilities cluster) {
+        List<Place> left =
+                ordered(SimpleCase.ALL, OutlinePosition.SIMPLE, cluster).stream()
+                        .map(one -> new Place(one, OutlinePosition.SIMPLE + one))
+                        .filter(place -> turns.getOrDefault(place.list, 0) == 0)
+                        .toList();
+        return left.isEmpty() ? null : taken(left.getFirst());
     }
 
     /**
@@ -34,27 +48,50 @@ final class SeriesRotation {
      */
     @Nullable Place next(ClusterCapabilities cluster, String kind, Predicate<Episode> isWanted) {
         Place next = null;
-        long leastCost = Long.MAX_VALUE;
+        double leastCost = Double.MAX_VALUE;
         for (Episodes.Series series : Episodes.SERIES) {
             String name = series.name() + "/" + kind;
-            List<Episode> list = series.on(cluster).stream().filter(isWanted).toList();
             long turn = turns.getOrDefault(name, 0);
-            long cost = (turn + 1) * series.length();
-            if (!list.isEmpty() && cost < leastCost) {
+            double cost = (turn + randomFor(name).nextDouble()) * series.length();
+            List<Episode> list =
+                    cost >= leastCost
+                            ? List.of()
+                            : ordered(series.episodes(), name, cluster).stream()
+                                    .filter(isWanted)
+                                    .toList();
+            if (!list.isEmpty()) {
                 leastCost = cost;
                 next = new Place(episodeAt(turn, list), name);
             }
         }
-        if (next != null) {
-            turns.merge(next.list, 1, Integer::sum);
-        }
-        return next;
+        return next == null ? null : taken(next);
+    }
+
+    private Place taken(Place place) {
+        turns.merge(place.list, 1, Integer::sum);
+        return place;
+    }
+
+    private SplittableRandom randomFor(String list) {
+        return new SplittableRandom(
+                new SplittableRandom(start.seed()).nextLong() + list.hashCode());
+    }
+
+    private List<Episode> ordered(List<Episode> all, String list, ClusterCapabilities cluster) {
+        SplittableRandom random = randomFor(list).split();
+        SortedMap<Double, Episode> byPlace = new TreeMap<>();
+        all.forEach(
+                one ->
+                        byPlace.put(
+                                one.rank(cluster.members().size()) + random.nextDouble(RANK_SPREAD),
+                                one));
+        return byPlace.values().stream().filter(one -> one.isPossibleOn(cluster)).toList();
     }
 
     private Episode episodeAt(long turn, List<Episode> list) {
         // The repetitions go 0, 1, 0, 2, 0, 1, 0, 3.
         long place = turn % 3 == 2 ? Long.numberOfTrailingZeros(turn / 3 + 1) : turn - turn / 3;
-        return list.get(Math.floorMod(place * shardCount + shard - 1, list.size()));
+        return list.get(Math.floorMod(place * start.shards() + start.shard() - 1, list.size()));
     }
 
     /** Gives a list its last turn back. */
@@ -63,6 +100,7 @@ final class SeriesRotation {
     }
 
     OutlinePosition position() {
-        return new OutlinePosition(shard, shardCount, new TreeMap<>(turns));
+        return new OutlinePosition(
+                start.seed(), start.shard(), start.shards(), new TreeMap<>(turns));
     }
 }

@@ -20,7 +20,7 @@ final class SnapshotOperation extends RaftOperation {
     @Override
     void begin(OutlineFaults faults) {
         PlanBuilder plan = faults.plan;
-        faults.keepAway(Target.NOT_LEADER, plan.lapse(2), new Trigger.Writes(plan.snapshotWrites));
+        faults.peer = Moves.needSnapshot(plan, Target.NOT_LEADER, plan.lapse(2));
     }
 
     @Override

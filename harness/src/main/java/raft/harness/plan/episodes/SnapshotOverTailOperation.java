@@ -3,7 +3,6 @@ package raft.harness.plan.episodes;
 import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Target;
-import raft.harness.faults.Trigger;
 
 /** An old leader with a stale tail gets a snapshot. */
 final class SnapshotOverTailOperation extends RaftOperation {
@@ -18,11 +17,7 @@ final class SnapshotOverTailOperation extends RaftOperation {
     @Override
     void begin(OutlineFaults faults) {
         PlanBuilder plan = faults.plan;
-        faults.keepAway(
-                Target.LEADER,
-                PlanBuilder.ELECTED,
-                plan.lapse(1),
-                new Trigger.Writes(plan.snapshotWrites));
+        faults.peer = Moves.needSnapshot(plan, Target.LEADER, PlanBuilder.ELECTED, plan.lapse(1));
     }
 
     @Override

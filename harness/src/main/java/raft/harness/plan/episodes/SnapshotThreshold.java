@@ -1,31 +1,54 @@
 package raft.harness.plan.episodes;
 
-/** Learns how many writes a node must miss until it needs a snapshot. */
-public final class SnapshotThreshold {
-    static final int FIRST_GUESS = 40;
+import java.util.List;
 
-    /** If a node has missed this many without getting a snapshot, the search gives up on them. */
+/** Learns which absence makes a node need a snapshot. */
+public final class SnapshotThreshold {
+    /**
+     * If a node has missed this many writes without getting a snapshot, the search gives up on
+     * them.
+     */
     public static final int MAX = 640;
 
-    /** Without readable messages, nothing corrects the guess. */
-    static final int BLIND_GUESS = 160;
+    static final Absence FIRST_GUESS = Absence.ofWrites(40);
 
-    private int writes = FIRST_GUESS;
+    /** Without readable messages, nothing corrects the guess. */
+    static final Absence BLIND_GUESS = Absence.ofWrites(160);
+
+    /** The cheapest comes first. The last is also for stores that compact their logs on a timer. */
+    private static final List<Absence> WAYS =
+            List.of(
+                    FIRST_GUESS,
+                    BLIND_GUESS,
+                    new Absence(BLIND_GUESS.writes(), 0, 0, true),
+                    Absence.ofWrites(MAX),
+                    new Absence(MAX, 0, 15, true));
+
+    /** An interruption may prevent a snapshot, so a way that has worked gets this many tries. */
+    private static final int MISSES_MAX = 3;
+
+    private int way;
+    private int missCount;
     private boolean hasSeenSnapshot;
     private boolean hasMissedLongest;
 
-    int writes() {
-        return writes;
+    Absence absence() {
+        return WAYS.get(way);
     }
 
-    /** Takes the result of an absence. Returns whether it should be repeated with more writes. */
-    boolean tried(int missedWrites, boolean sawSnapshot) {
+    /** Takes the result of an absence. Returns whether it should be repeated in another way. */
+    boolean tried(Absence absence, boolean sawSnapshot) {
         hasSeenSnapshot |= sawSnapshot;
-        if (sawSnapshot || missedWrites < writes) {
+        if (!absence.equals(absence())) {
             return false;
         }
-        hasMissedLongest |= writes == MAX;
-        writes = Math.min(MAX, hasSeenSnapshot ? writes * 3 / 2 : writes * 4);
+        missCount = sawSnapshot ? 0 : missCount + 1;
+        if (missCount < (hasSeenSnapshot ? MISSES_MAX : 1)) {
+            return false;
+        }
+        missCount = 0;
+        hasMissedLongest |= way == WAYS.size() - 1;
+        way = Math.min(way + 1, WAYS.size() - 1);
         return !hasMissedLongest;
     }
 

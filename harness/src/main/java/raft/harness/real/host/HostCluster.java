@@ -323,6 +323,9 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
         if (clients.handlesTimeouts()) {
             flags.add(ClusterTraits.Flag.HANDLES_TIMEOUTS);
         }
+        if (!timeline.equals(Timeline.real())) {
+            flags.add(ClusterTraits.Flag.IS_SCHEDULED);
+        }
         long restartMillis = settings.equipment.shutdownMillis() + settings.startupTimeoutMillis;
         return new ClusterTraits(
                 kind(),

@@ -224,16 +224,15 @@ public final class NightFolder {
 
     /** Lets this night's searches begin where the last night of the same nodes stopped. */
     void continueOutlines(Path root, NightOptions options) throws IOException {
-        Map<String, Integer> turns =
+        OutlinePosition last =
                 nights(root).reversed().stream()
                         .map(NightFolder::at)
                         .filter(night -> night.hasSubject(options.subject()))
                         .map(night -> OutlinePosition.read(night.runs()))
                         .filter(Objects::nonNull)
-                        .map(OutlinePosition::turns)
                         .findFirst()
-                        .orElse(Map.of());
-        new OutlinePosition(options.shard().number(), options.shard().of(), turns).write(runs());
+                        .orElse(new OutlinePosition(options.seed(), 1, 1, Map.of()));
+        last.nextNight(options.shard().number(), options.shard().of()).write(runs());
     }
 
     /** Returns the file that receives the standard error of a test. */

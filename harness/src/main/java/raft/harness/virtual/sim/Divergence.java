@@ -7,6 +7,9 @@ import java.util.Locale;
 
 /** The reasons why a replay has other events than its original, each with its remedy. */
 public final class Divergence {
+    public static final String NONE =
+            "This replay has the same history and messages as the original run.";
+
     private static final String START = "This replay is not the original run: ";
 
     private Divergence() {}

@@ -38,7 +38,7 @@ final class OutlinesTest {
     private static final ClusterCapabilities FOUR = cluster(4, Outline.KINDS);
 
     private static SeriesRotation rotation(int shard, int shards) {
-        return new SeriesRotation(new OutlinePosition(shard, shards, Map.of()));
+        return new SeriesRotation(new OutlinePosition(1, shard, shards, Map.of()));
     }
 
     private static List<Episode> play(SeriesRotation rotation, int count) {
@@ -102,7 +102,7 @@ final class OutlinesTest {
                 new EpisodeAgenda(
                         1,
                         LongStream.empty().iterator(),
-                        new OutlinePosition(1, 1, Map.of()),
+                        new OutlinePosition(1, 1, 1, Map.of()),
                         false);
         List<Long> absences = new ArrayList<>();
         for (int i = 0; i < 100; i++) {

@@ -256,7 +256,7 @@ final class ProbeTest {
 
     private Launcher.Seen seen() throws IOException {
         Launcher.Seen seen = new Launcher(Launcher.at(folder), Needs.ALL).seen();
-        return seen == null ? new Launcher.Seen(0, 0, 0, 0, 0, 0, 0) : seen;
+        return seen == null ? new Launcher.Seen(0, 0, 0, 0, 0, 0, 0, 0) : seen;
     }
 
     private static boolean isRoot() throws IOException {

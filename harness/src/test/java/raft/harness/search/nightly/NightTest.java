@@ -526,7 +526,7 @@ final class NightTest {
                         Path runs = Path.of(arguments.get(arguments.indexOf("--store") + 1));
                         firstTurns.add(
                                 OutlinePosition.read(runs).turns().getOrDefault("read/3", 0));
-                        new OutlinePosition(1, 1, Map.of("read/3", 7)).write(runs);
+                        new OutlinePosition(1, 1, 1, Map.of("read/3", 7)).write(runs);
                         return launch(arguments);
                     });
         }

@@ -29,7 +29,10 @@ final class TransitTest {
 
     private void send(int number, Link link, boolean isTcp, long nanos) {
         Transit.Flow flow = isTcp ? new Transit.Flow(link, 1, 2) : null;
-        transit.send(new Transit.Parcel(link, flow, "", 100, () -> arrived.add(number)), nanos);
+        transit.send(
+                new Transit.Parcel(
+                        link, flow, "", 100, isLost -> arrived.add(isLost ? -number : number)),
+                nanos);
     }
 
     private void heal(ActiveFault fault) {

@@ -1,0 +1,76 @@
+package raft.harness.plan.episodes;
+
+import raft.core.Effect;
+import raft.harness.faults.ClientPattern;
+import raft.harness.faults.FaultKind;
+import raft.harness.faults.Target;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/**
+ * The peer crashes while it saves what a message has brought, just before a certain step of its
+ * disk.
+ */
+final class CrashPointInterruption extends Interruption {
+    private static final Set<Phase> BEFORE_SAVING =
+            Set.of(Phase.CANDIDACY, Phase.ENTRIES_SENT, Phase.REJECTED, Phase.SNAPSHOT_SENT);
+
+    private final int step;
+
+    private CrashPointInterruption(int step) {
+        super(2, FaultKind.DISK_HANG, Effect.RESTARTS, Effect.LOSES_MEMORY, Effect.DISTURBS_PEER);
+        this.step = step;
+    }
+
+    /** Returns an outline for each of the first steps of an operation. */
+    static List<Episode> in(RaftOperation operation, int stepCount) {
+        return Outline.allOf(
+                operation,
+                IntStream.rangeClosed(1, stepCount)
+                        .<Interruption>mapToObj(CrashPointInterruption::new)
+                        .toList());
+    }
+
+    @Override
+    FaultKind kind(ClusterCapabilities cluster) {
+        return cluster.faults().contains(FaultKind.DISK_HANG)
+                ? Moves.worstCrash(cluster)
+                : FaultKind.DISK_HANG;
+    }
+
+    @Override
+    boolean fits(Outline outline) {
+        return !outline.hitsLeader() && BEFORE_SAVING.contains(outline.phase);
+    }
+
+    @Override
+    int leaderRank(int size) {
+        return LAST_RANK;
+    }
+
+    @Override
+    List<Phase> byPromise(List<Phase> phases) {
+        return phases;
+    }
+
+    @Override
+    void interrupt(OutlineFaults faults) {
+        PlanBuilder plan = faults.plan;
+        faults.aimAtVictim(plan.begin(FaultKind.DISK_HANG, faults.role(false), step));
+        int crash = plan.begin(Moves.worstCrash(plan.cluster), Target.ANY);
+        plan.like(crash, faults.hit);
+        plan.setClients(crash, ClientPattern.PROBE);
+        faults.speedUp();
+        plan.end(faults.hit);
+        plan.end(crash);
+        Moves.settle(plan);
+        plan.end(faults.straggler);
+    }
+
+    @Override
+    public String toString() {
+        return "a crash at step " + step;
+    }
+}

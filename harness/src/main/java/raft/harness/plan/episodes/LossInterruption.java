@@ -1,0 +1,47 @@
+package raft.harness.plan.episodes;
+
+import raft.core.Effect;
+import raft.harness.faults.FaultKind;
+
+import java.util.List;
+
+/**
+ * The message of the phase is lost with its connection. The leader stays, so it must send that
+ * again.
+ */
+final class LossInterruption extends Interruption {
+    LossInterruption() {
+        super(2, FaultKind.PARTITION_RESET, Effect.DISTURBS_PEER);
+    }
+
+    @Override
+    boolean fits(Outline outline) {
+        return !outline.hitsLeader() && outline.phase.cue != null;
+    }
+
+    @Override
+    int leaderRank(int size) {
+        return LAST_RANK;
+    }
+
+    @Override
+    int peerRank(RaftOperation operation) {
+        return 0;
+    }
+
+    @Override
+    List<Phase> byPromise(List<Phase> phases) {
+        return phases;
+    }
+
+    @Override
+    void interrupt(OutlineFaults faults) {
+        PlanBuilder plan = faults.plan;
+        faults.hitVictim(kind(plan.cluster));
+        faults.peer = faults.hit;
+        plan.end(faults.hit);
+        faults.speedUp();
+        Moves.settle(plan);
+        plan.end(faults.straggler);
+    }
+}

@@ -1,0 +1,29 @@
+package raft.harness.plan.episodes;
+
+import raft.harness.faults.ClientPattern;
+import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.FaultKind;
+import raft.harness.faults.Target;
+
+/** Like {@link Comeback}, but the old leader has many open writes, and is sure to lead again. */
+final class Reinstatement extends Episode {
+    Reinstatement() {
+        super(
+                CoverageGoal.LEADS_AGAIN,
+                Requirements.LEADER.with(FaultKind.PARTITION_ONE, FaultKind.PARTITION_MINORITY));
+    }
+
+    @Override
+    public boolean isPossibleOn(ClusterCapabilities cluster) {
+        return cluster.isPaced() && super.isPossibleOn(cluster);
+    }
+
+    @Override
+    void write(PlanBuilder plan) {
+        int cut = plan.begin(FaultKind.PARTITION_MINORITY, Target.LEADER);
+        plan.setClients(cut, ClientPattern.BURST);
+        plan.await(PlanBuilder.ELECTED);
+        plan.end(cut);
+        Moves.elect(plan, cut);
+    }
+}

@@ -1,0 +1,115 @@
+package raft.harness.plan.episodes;
+
+import raft.harness.faults.ClientPattern;
+import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.FaultKind;
+import raft.harness.faults.Target;
+import raft.harness.faults.Trigger;
+
+import java.util.List;
+import java.util.function.ToIntFunction;
+
+/**
+ * One operation without an interruption, or one fault alone. Then a bare majority must serve. A
+ * search begins with these.
+ */
+final class SimpleCase extends Episode {
+    static final List<Episode> ALL =
+            List.of(
+                    new SimpleCase(
+                            "repair",
+                            CoverageGoal.OVERWRITTEN,
+                            Requirements.LEADER.with(FaultKind.PARTITION_ONE),
+                            SimpleCase::repair),
+                    new SimpleCase(
+                            "snapshot",
+                            CoverageGoal.SNAPSHOT,
+                            Requirements.LEADER.with(FaultKind.PARTITION_ONE),
+                            plan -> Moves.needSnapshot(plan, Target.NOT_LEADER, plan.lapse(1))),
+                    of(FaultKind.RAFT_ASK_TRANSFER, Target.NOT_LEADER, 1, CoverageGoal.NEW_LEADER),
+                    of(FaultKind.MEMBERSHIP_SHRINK, Target.LEADER, 3, CoverageGoal.MEMBER_REMOVED),
+                    of(
+                            FaultKind.MEMBERSHIP_SHRINK,
+                            Target.NOT_LEADER,
+                            2,
+                            CoverageGoal.MEMBER_REMOVED),
+                    of(FaultKind.KILL_ONE, Target.NOT_LEADER, Moves.MOMENT, CoverageGoal.RESTART),
+                    of(FaultKind.KILL_ALL, Target.ANY, 0, CoverageGoal.MAJORITY_RESTART),
+                    of(FaultKind.DISK_LOST_WRITES_ALL, Target.ANY, 0, CoverageGoal.POWER_LOSS),
+                    of(FaultKind.PAUSE_ONE, Target.LEADER, 2, CoverageGoal.NEW_LEADER),
+                    of(FaultKind.PAUSE_THREADS, Target.ANY, 2, CoverageGoal.BARE_MAJORITY),
+                    of(FaultKind.PACKETS_RESET, Target.ANY, 1, CoverageGoal.BARE_MAJORITY),
+                    new SimpleCase(
+                            "slow clock",
+                            CoverageGoal.BARE_MAJORITY,
+                            Requirements.LEADER.with(FaultKind.CLOCK_DRIFT),
+                            SimpleCase::slowClock));
+
+    private static final long HALF_SPEED_PERCENT = 50;
+
+    private final String name;
+    private final ToIntFunction<PlanBuilder> faults;
+
+    /**
+     * @param faults returns the one whose node the majority must include
+     */
+    private SimpleCase(
+            String name, CoverageGoal goal, Requirements needs, ToIntFunction<PlanBuilder> faults) {
+        super(goal, needs);
+        this.name = name;
+        this.faults = faults;
+    }
+
+    private static SimpleCase of(
+            FaultKind kind, Target target, double elections, CoverageGoal goal) {
+        boolean needsLeader = kind.needsSeveralNodes() && target.needsLeader();
+        return new SimpleCase(
+                kind.label() + " of " + target.label(),
+                goal,
+                (needsLeader ? Requirements.LEADER : Requirements.NONE).with(kind),
+                plan -> {
+                    int fault = plan.add(kind, target, elections, Trigger.TIME);
+                    plan.join(fault);
+                    return fault;
+                });
+    }
+
+    private static int repair(PlanBuilder plan) {
+        int cut = plan.begin(FaultKind.PARTITION_ONE, Target.LEADER);
+        plan.setClients(cut, ClientPattern.PROBE);
+        Moves.awaitSuccessor(plan);
+        plan.end(cut);
+        return cut;
+    }
+
+    private static int slowClock(PlanBuilder plan) {
+        int drift = plan.begin(FaultKind.CLOCK_DRIFT, Target.LEADER, HALF_SPEED_PERCENT);
+        plan.idle(1);
+        plan.end(drift);
+        return drift;
+    }
+
+    @Override
+    public boolean isPossibleOn(ClusterCapabilities cluster) {
+        return cluster.isPaced() && super.isPossibleOn(cluster);
+    }
+
+    @Override
+    void write(PlanBuilder plan) {
+        int fault = faults.applyAsInt(plan);
+        if (needs().changesMembers()) {
+            // A cut would depose a removed leader that has not stepped down.
+            plan.rest();
+        } else {
+            plan.await(new Trigger.NewWrite());
+        }
+        if (Requirements.LEADER.areMetBy(plan.cluster)) {
+            Moves.demandService(plan, fault);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}

@@ -1,0 +1,89 @@
+package raft.harness.search;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.faults.FaultPlan;
+import raft.harness.faults.PlannedFault;
+import raft.harness.plan.PlanFile;
+import raft.harness.plan.Reproducer;
+import raft.harness.plan.Scenario;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Episodes that a cluster in virtual time plays as they are.
+ *
+ * @param scenarios the first one stands for the start, and has no faults
+ * @param endsEarly whether no episode follows a violation
+ */
+record Playback(List<Scenario> scenarios, boolean testsClient, boolean endsEarly) {
+    /**
+     * Returns the exact repetition of a saved plan, or null if that was played in real time.
+     *
+     * @throws IOException with one sentence for the user
+     */
+    static @Nullable Playback read(Path file) throws IOException {
+        PlanFile.Content saved = PlanFile.content(file);
+        Reproducer reproducer = saved.reproducer();
+        if (reproducer == null) {
+            return null;
+        }
+        int size = PlanFile.nodeCount(file);
+        String problem = "it does not fit the faults";
+        try {
+            if (reproducer.fits(saved.plan())
+                    && reproducer.nodes() <= Search.NODES_MAX
+                    && (size == 0 || size == reproducer.nodes())) {
+                return new Playback(
+                        reproducer.scenarios(saved.plan()), reproducer.selfTest(), false);
+            }
+        } catch (IllegalArgumentException unknownWorkload) {
+            problem = "its workload is unknown";
+        }
+        throw new IOException(
+                "%s: \"virtualTime\" is wrong, because %s; undo your edit, or remove that field"
+                        .formatted(file, problem));
+    }
+
+    /** Returns the exact repetition of a run in virtual time. */
+    static Playback of(RunResult run) throws IOException {
+        return Objects.requireNonNull(read(run.planFile()));
+    }
+
+    /** Plays the episodes of a scenario one by one. */
+    static Playback of(Scenario whole, boolean endsEarly) {
+        FaultPlan plan = whole.plan();
+        Scenario calm =
+                whole.with(
+                        new FaultPlan(
+                                List.of(),
+                                false,
+                                plan.isPaced()
+                                        ? plan.electionMillis()
+                                        : FaultPlan.USUAL_ELECTION_MILLIS));
+        List<Scenario> all = new ArrayList<>(List.of(calm));
+        for (List<PlannedFault> faults : PlanParts.episodes(plan)) {
+            all.add(StormFeed.episode(whole, PlanParts.only(plan, faults), whole.load()));
+        }
+        return new Playback(plan.faults().isEmpty() ? List.of(calm, calm) : all, false, endsEarly);
+    }
+
+    /** Returns the same episodes under another schedule of threads and messages. */
+    Playback withLaterSeed(long difference) {
+        return new Playback(
+                scenarios.stream()
+                        .map(
+                                one ->
+                                        one.with(
+                                                one.options()
+                                                        .withSeed(
+                                                                one.options().seed() + difference)))
+                        .toList(),
+                testsClient,
+                endsEarly);
+    }
+}

@@ -1,0 +1,178 @@
+package raft.harness.search;
+
+import com.google.common.collect.Iterables;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.faults.FaultKind;
+import raft.harness.faults.FaultPlan;
+import raft.harness.faults.PlannedFault;
+import raft.harness.judge.Outcome;
+import raft.harness.plan.Scenario;
+import raft.harness.plan.episodes.StormPlanner;
+import raft.harness.real.docker.engine.FaultTools;
+import raft.harness.subject.Subject;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/** Decides whether the new storms of a search run in virtual time, and tells the user why. */
+final class TimeChoice {
+    /**
+     * A start, a few elections and a restart may take this long. Real time needs a few seconds for
+     * them.
+     */
+    private static final Duration TRIAL_TIME = Duration.ofSeconds(15);
+
+    /** Only real time has parallel threads, so it gets the last part of a night's search. */
+    private static final double REAL_SHARE_OF_NIGHT = 0.25;
+
+    private static final String PROGRESS = "trying virtual time";
+
+    private final SearchOptions options;
+    private final RunPool pool;
+    private final SearchListener listener;
+
+    TimeChoice(SearchOptions options, RunPool pool, SearchListener listener) {
+        this.options = options;
+        this.pool = pool;
+        this.listener = listener;
+    }
+
+    /**
+     * Returns the nodes under the scheduler, or null if they must run in real time.
+     *
+     * @throws IOException if the user has demanded what is impossible
+     */
+    static @Nullable Subject scheduled(
+            Subject subject, SearchOptions options, SearchListener listener) throws IOException {
+        if (subject.choice().run() == null && !options.demandsVirtualTime()) {
+            return null;
+        }
+        String obstacle = "";
+        if (Objects.equals(options.virtualTime, false)) {
+            obstacle = "of --no-virtual-time";
+        } else if (subject.choice().image() != null && !options.demandsVirtualTime()) {
+            obstacle = "the nodes run in containers";
+        } else if (!FaultTools.hasScheduler()) {
+            obstacle = "virtual time needs Linux on x86-64";
+        }
+        if (obstacle.isEmpty()) {
+            return subject.inVirtualTime(listener::tell);
+        }
+        tellReal(obstacle, listener);
+        return null;
+    }
+
+    /**
+     * Plays a short run twice, and chooses.
+     *
+     * @return that run, if the search goes on in virtual time; otherwise null
+     */
+    @Nullable RunResult choose(int size, Deadline budget) throws IOException, InterruptedException {
+        pool.setVirtual(true);
+        if (options.demandsVirtualTime()) {
+            listener.tell("the search uses virtual time, because of --virtual-time");
+            return null;
+        }
+        // A night cannot make up for lost time.
+        long millis =
+                options.isOfNight
+                        ? Math.min(TRIAL_TIME.toMillis(), (long) (1e3 * budget.secondsLeft() / 4))
+                        : TRIAL_TIME.toMillis();
+        var conditions = new Runner.Conditions(options.waived, false, false, true, true);
+        Scenario empty = StormFeed.emptyCluster(options.seed(0), size, options);
+        RunPool.Job job = pool.start(empty, oneRestart(empty), conditions, _ -> {});
+        job.mayFail = true;
+        Deadline end = Deadline.after(Duration.ofMillis(millis));
+        RunResult first = pool.await(job, end, PROGRESS);
+        String obstacle;
+        if (first == null) {
+            obstacle =
+                    end.hasPassed()
+                            ? "a short run took more than %d s in virtual time"
+                                    .formatted(millis / 1_000)
+                            : "the nodes did not start in virtual time";
+        } else if (first.outcome() == Outcome.ERROR) {
+            obstacle = failure(first);
+        } else {
+            obstacle =
+                    difference(
+                            first,
+                            pool.playToEnd(
+                                    Playback.of(first),
+                                    conditions,
+                                    end.plus(Duration.ofMillis(2 * millis)),
+                                    PROGRESS));
+        }
+        if (!obstacle.isEmpty()) {
+            leave(obstacle);
+            return null;
+        }
+        listener.tell(
+                "the search uses virtual time, because a run repeats there, and is fast enough");
+        return first;
+    }
+
+    private Runner.EpisodeSource oneRestart(Scenario empty) {
+        Iterator<FaultKind> kinds = options.allowed(Set.of(FaultKind.KILL_ONE)).iterator();
+        return progress -> {
+            if (!kinds.hasNext()) {
+                return null;
+            }
+            var kill = new PlannedFault(1, kinds.next(), 1, 2, progress.capabilities().members());
+            Calibration measured = progress.calibration();
+            return StormFeed.episode(
+                    empty,
+                    new FaultPlan(List.of(kill), true, measured.electionMillis()),
+                    measured.load(StormPlanner.requestsPerElection(0), false));
+        };
+    }
+
+    private static String difference(RunResult first, @Nullable RunResult second)
+            throws IOException {
+        if (second == null) {
+            return "a replay took too long in virtual time";
+        }
+        return first.isRepeatedBy(second) ? "" : "two runs with one seed differed in virtual time";
+    }
+
+    private static String failure(RunResult run) {
+        return "virtual time has failed: " + Iterables.getFirst(run.results().reasons(), "");
+    }
+
+    /**
+     * Takes a run that has ended with an error. Returns whether real time takes over, where a
+     * thread may spin or use any call.
+     */
+    boolean leavesAfter(RunResult failed) {
+        boolean leaves = failed.isVirtual() && !options.demandsVirtualTime();
+        if (leaves && pool.isVirtual()) {
+            leave(failure(failed));
+        }
+        return leaves;
+    }
+
+    void look(Deadline budget) {
+        if (options.isOfNight
+                && pool.isVirtual()
+                && budget.secondsLeft() < REAL_SHARE_OF_NIGHT * options.budget.toSeconds()) {
+            leave("a night also tests parallel threads");
+        }
+    }
+
+    private void leave(String reason) {
+        pool.setVirtual(false);
+        if (!listener.isStopped()) {
+            tellReal(reason, listener);
+        }
+    }
+
+    private static void tellReal(String reason, SearchListener listener) {
+        listener.tell("the search uses real time, because " + reason);
+    }
+}
