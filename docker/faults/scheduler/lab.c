@@ -16,7 +16,7 @@
  *   POWER     host
  *
  *   event
- *   IDLE
+ *   IDLE      processor
  *   PACKET                               a frame from one node to another
  *   OUTPUT    program                    of its standard output
  *   LOGGED    program  size of its log
@@ -29,6 +29,7 @@
 
 #include <arpa/inet.h>
 #include <inttypes.h>
+#include <sched.h>
 
 enum request {
   REQUEST_RUN,
@@ -72,7 +73,7 @@ void lab_tell(enum event event, int subject, int64_t number, const void *bytes, 
 
 static void run(int64_t until) {
   rounds_run(until);
-  lab_tell(EVENT_IDLE, 0, 0, NULL, 0);
+  lab_tell(EVENT_IDLE, sched_getcpu(), 0, NULL, 0);
   fflush(stdout);
   lab_awaited_since = NEVER;
 }

@@ -3,6 +3,7 @@ package raft.harness.search;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Cluster;
+import raft.harness.cluster.ClusterTraits;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
@@ -92,8 +93,7 @@ final class Calibrator {
                         && !cluster.messages().progress().breaksRule();
         boolean wasSlow =
                 !record.faults().isEmpty()
-                        && (elections.isEmpty()
-                                || elections.getFirst() / cluster.speed() > QUICK_CUT_MILLIS);
+                        && (elections.isEmpty() || takesLong(elections.getFirst()));
         boolean agree = elections.size() >= 2 && elections.getLast() <= 2 * elections.getFirst();
         return canElect
                         && !wasSlow
@@ -112,6 +112,11 @@ final class Calibrator {
         return firstElectionMillis >= SLOW_ELECTION_MILLIS
                 && cluster.messages().hearsRaft()
                 && heartbeatMillis >= firstElectionMillis / HEARTBEATS_PER_ELECTION_MAX;
+    }
+
+    private boolean takesLong(long millis) {
+        return millis / cluster.speed() > QUICK_CUT_MILLIS
+                && !cluster.traits().has(ClusterTraits.Flag.IS_SCHEDULED);
     }
 
     /** Fast clocks must not multiply the true load. */

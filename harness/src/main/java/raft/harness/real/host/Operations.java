@@ -179,7 +179,7 @@ final class Operations {
                     }
                 };
         return CompletableFuture.runAsync(
-                work, Thread.ofPlatform().daemon().name("admin-request")::start);
+                work, task -> timeline.startThread("admin-request", task));
     }
 
     private @Nullable Absence absenceOf(String node) {
@@ -314,7 +314,7 @@ final class Operations {
             return lateReturns.getOrDefault(
                     fault, Findings.of(Status.SKIPPED, "this fault removed no member"));
         }
-        openChanges.forEach(CompletableFuture::join);
+        openChanges.forEach(timeline::join);
         openChanges.clear();
         FaultOutcome outcome = bringBack(away);
         away.isOverdue = outcome.status() != Status.INSTALLED;

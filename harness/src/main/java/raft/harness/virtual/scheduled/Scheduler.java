@@ -122,6 +122,7 @@ final class Scheduler implements AutoCloseable {
             Event event = pipes.read();
             switch (event.kind()) {
                 case IDLE -> {
+                    Affinity.bind(event.subject());
                     return event.nanos();
                 }
                 case PACKET -> {
@@ -148,5 +149,6 @@ final class Scheduler implements AutoCloseable {
     public void close() {
         timeline.end(new VirtualTimeException("the run has ended", null));
         pipes.close();
+        Affinity.release();
     }
 }
