@@ -1,72 +1,24 @@
 package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 import raft.harness.explain.report.SavedRun;
-import raft.harness.real.docker.engine.FaultTools;
-import raft.harness.real.netns.Namespaces;
 import raft.testing.NeedsPrograms;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Tests {@code --virtual-time} on the Raft with threads and TCP. */
 @Tag("containers") // Like containers, namespaces need the built lab.
 @NeedsPrograms({"python3", "gcc"})
-final class VirtualTimeTest {
+final class VirtualTimeTest extends ThreadsProject {
     private static final String TEST = "test --virtual-time --seed 1 ";
-    private static final String SAME = "This replay has the same history and messages";
-    private static final String MAIN = "def main() -> None:\n";
-
-    @TempDir private Path project;
-    private List<String> variables = List.of();
-
-    @BeforeEach
-    void copyExample() throws IOException {
-        assumeTrue(FaultTools.hasScheduler(), "virtual time needs Linux on x86-64");
-        String problem = Namespaces.problem();
-        assumeTrue(problem.isEmpty(), problem);
-        Path bench = CommandRun.HOME.resolve("raft-shell/bench");
-        Files.copy(bench.resolve("threads/node.py"), project.resolve("node.py"));
-        Files.copy(bench.resolve("sockets/client.py"), project.resolve("client.py"));
-        Files.writeString(
-                project.resolve("raft.options"),
-                """
-                --run 'python3 node.py {index} {count}' --port '{8000+index}'
-                --client 'python3 client.py' --nodes 3 --rate 30 --concurrency 6
-                """);
-    }
-
-    private void edit(String old, String fresh) throws IOException {
-        Path node = project.resolve("node.py");
-        assertThat(node).content().containsOnlyOnce(old);
-        Files.writeString(node, Files.readString(node).replace(old, fresh));
-    }
-
-    private CommandRun start(String line, String... more) throws IOException {
-        return CommandRun.start(
-                project.resolve("said"),
-                project,
-                variables,
-                Stream.concat(Stream.of(line.split(" ")), Stream.of(more)).toList());
-    }
-
-    private String run(int status, String line, String... more) throws Exception {
-        CommandRun command = start(line, more);
-        assertThat(command.awaitEnd()).as(command.said()).isEqualTo(status);
-        return command.said().replaceAll("\\s+", " ");
-    }
 
     @Test
     void aStormRepeatsAlsoWithAnAddedPrint() throws Exception {

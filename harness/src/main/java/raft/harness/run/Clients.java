@@ -80,7 +80,7 @@ final class Clients {
      * @param node the node to ask, or null for the one that the process is bound to
      */
     void invoke(long process, Operation operation, @Nullable String node) {
-        invoke(process, operation, node, run.options.operationTimeoutNanos());
+        invoke(process, operation, node, directed.usualTimeoutNanos());
     }
 
     /** Starts the directed requests that are due. Returns when to call again. */

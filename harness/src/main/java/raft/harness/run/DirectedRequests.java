@@ -107,9 +107,7 @@ final class DirectedRequests {
 
     /** Nodes that compute in no time would take thousands of writes in each election. */
     private long burstGapNanos() {
-        return run.traits.has(ClusterTraits.Flag.IS_SCHEDULED)
-                ? electionNanos() / BURST_PER_ELECTION
-                : 0;
+        return isScheduled() ? electionNanos() / BURST_PER_ELECTION : 0;
     }
 
     private long pauseNanos() {
@@ -169,13 +167,33 @@ final class DirectedRequests {
                                     burstLatencyNanos / BURST_CLIENTS,
                                     burstGapNanos(),
                                     2 * pauseNanos());
-            // A leader that is cut off cannot answer. Hasty clients give it a long stale tail.
             return write(
                     Purpose.BURST,
                     node,
-                    run.state.away().contains(node) ? 2 * pauseNanos() : timeoutNanos);
+                    run.state.away().contains(node) ? hastyNanos() : timeoutNanos);
         }
         return null;
+    }
+
+    /** A leader that is cut off cannot answer. Hasty clients give it a long stale tail. */
+    private long hastyNanos() {
+        return isScheduled() ? 2 * burstGapNanos() : 2 * pauseNanos();
+    }
+
+    /**
+     * Returns the timeout for the workload's own requests, which would block the few client
+     * programs of such a leader.
+     */
+    long usualTimeoutNanos() {
+        boolean fillsTail =
+                isScheduled()
+                        && patterns.containsValue(ClientPattern.BURST)
+                        && run.state.away().contains(run.state.leader());
+        return fillsTail ? hastyNanos() : run.options.operationTimeoutNanos();
+    }
+
+    private boolean isScheduled() {
+        return run.traits.has(ClusterTraits.Flag.IS_SCHEDULED);
     }
 
     private @Nullable Request write(Purpose purpose, String node, long timeoutNanos) {

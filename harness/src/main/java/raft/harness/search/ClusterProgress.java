@@ -22,4 +22,5 @@ public record ClusterProgress(
         double nodeSeconds,
         double startSeconds,
         boolean affordsRestart,
-        boolean isWorn) {}
+        boolean isWorn,
+        boolean isVirtual) {}

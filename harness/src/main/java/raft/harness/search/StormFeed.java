@@ -209,10 +209,17 @@ final class StormFeed implements Runner.EpisodeSource {
         stormCount++;
 
         Duration time = options.time;
-        stormEnd = time == null ? Deadline.after(STORM_TIME_MAX) : budget;
+        stormEnd = time == null ? Deadline.after(stormTime(progress)) : budget;
         stormEndNodeSeconds =
                 time == null ? Double.MAX_VALUE : progress.nodeSeconds() + time.toSeconds();
         return true;
+    }
+
+    /** In virtual time, a replay takes as long as its cluster has lived. */
+    private Duration stormTime(ClusterProgress progress) {
+        return progress.isVirtual()
+                ? Duration.ofMillis((long) (1e3 * STARTS_PER_LIFE * progress.startSeconds()))
+                : STORM_TIME_MAX;
     }
 
     private boolean retires(ClusterProgress progress) {

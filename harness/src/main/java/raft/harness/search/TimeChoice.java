@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 
@@ -30,6 +31,8 @@ final class TimeChoice {
 
     /** Only real time has parallel threads, so it gets the last part of a night's search. */
     private static final double REAL_SHARE_OF_NIGHT = 0.25;
+
+    private static final double SLOWDOWN_MAX = 2;
 
     private static final String PROGRESS = "trying virtual time";
 
@@ -79,6 +82,8 @@ final class TimeChoice {
             listener.tell("the search uses virtual time, because of --virtual-time");
             return null;
         }
+        // The first search on a machine builds the scheduler, which says nothing about the nodes.
+        var _ = FaultTools.find(listener::tell);
         // A night cannot make up for lost time.
         long millis =
                 options.isOfNight
@@ -99,6 +104,13 @@ final class TimeChoice {
                             : "the nodes did not start in virtual time";
         } else if (first.outcome() == Outcome.ERROR) {
             obstacle = failure(first);
+        } else if (isSlow(first)) {
+            obstacle =
+                    String.format(
+                            Locale.ROOT,
+                            "a run of %.0f s took %.0f s in virtual time",
+                            first.results().seconds(),
+                            first.cost().seconds());
         } else {
             obstacle =
                     difference(
@@ -116,6 +128,12 @@ final class TimeChoice {
         listener.tell(
                 "the search uses virtual time, because a run repeats there, and is fast enough");
         return first;
+    }
+
+    /** A quick trial is mostly the lab's own start, so it shows nothing. */
+    private static boolean isSlow(RunResult trial) {
+        return trial.cost().seconds()
+                > Math.max(TRIAL_TIME.toSeconds() / 2.0, SLOWDOWN_MAX * trial.results().seconds());
     }
 
     private Runner.EpisodeSource oneRestart(Scenario empty) {

@@ -226,7 +226,8 @@ final class WarmCluster implements Steering, AutoCloseable {
                                 nodes.nowNanos() / 1e9,
                                 profile.costOfStart(costs.startSeconds()),
                                 costs.affordsRestart(),
-                                costs.isWorn()));
+                                costs.isWorn(),
+                                profile.isScheduled));
         if (next != null) {
             wasMeasuring = false;
             needsExactTiming = directsClients(next);

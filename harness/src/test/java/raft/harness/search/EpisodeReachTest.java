@@ -89,7 +89,8 @@ final class EpisodeReachTest {
                             0,
                             0,
                             true,
-                            true);
+                            true,
+                            false);
             while (feed.next(progress) != null) {
                 goals.add(CoverageGoal.SNAPSHOT, 1);
             }

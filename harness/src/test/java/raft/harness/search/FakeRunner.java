@@ -97,7 +97,8 @@ final class FakeRunner implements Runner {
                                     0,
                                     startCost,
                                     affordsRestart,
-                                    true));
+                                    true,
+                                    false));
             if (next == null) {
                 break;
             }

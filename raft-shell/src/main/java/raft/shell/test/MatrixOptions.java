@@ -95,6 +95,9 @@ final class MatrixOptions {
             description = "number of clients (default: as in 'test')")
     private @Nullable String concurrency;
 
+    @Option(names = "--no-virtual-time", description = "with --run: search only in real time")
+    private boolean staysInRealTime;
+
     @Mixin private WaiveOption waive = new WaiveOption();
 
     @Mixin private SubjectOptions tested = new SubjectOptions();
@@ -132,6 +135,9 @@ final class MatrixOptions {
         List<String> arguments = new ArrayList<>(subject.arguments());
         ShellWords.add(arguments, "--timeout", timeout == null ? null : timeout.toMillis() + "ms");
         ShellWords.add(arguments, "--concurrency", concurrency);
+        if (staysInRealTime) {
+            arguments.add("--no-virtual-time");
+        }
         ShellWords.add(
                 arguments,
                 "--waive",

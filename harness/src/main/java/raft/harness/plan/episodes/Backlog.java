@@ -1,6 +1,5 @@
 package raft.harness.plan.episodes;
 
-import raft.harness.faults.ClientPattern;
 import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Target;
@@ -18,11 +17,15 @@ final class Backlog extends Episode {
         boolean isSmall = plan.cluster.members().size() < 5;
         double length = (isSmall ? plan.between(8, 16) : plan.between(4, 10)) / 3;
         int cut = plan.add(FaultKind.PARTITION_MINORITY, Target.LEADER, length, Trigger.TIME);
-        plan.setClients(cut, plan.cluster.isPaced() ? ClientPattern.BURST : ClientPattern.USUAL);
+        Moves.fillTail(plan, cut);
         int other = plan.add(FaultKind.PARTITION_ONE, Target.REJOINED_LAST, length, Trigger.TIME);
         // In a small cluster, the longest log wins the election, with entries of an earlier term.
         plan.end(isSmall ? cut : other);
         plan.await(PlanBuilder.ELECTED);
+        if (isSmall && plan.cluster.isPaced()) {
+            // Entries that all nodes have are safe, whatever their term is.
+            plan.thenAwait(PlanBuilder.WRITTEN);
+        }
         plan.end(isSmall ? other : cut);
         if (!isSmall) {
             // The entries are overwritten, and their leader may lead again with a shorter log.

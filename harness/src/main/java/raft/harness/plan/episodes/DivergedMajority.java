@@ -16,6 +16,7 @@ final class DivergedMajority extends Episode {
     @Override
     void write(PlanBuilder plan) {
         int cut = plan.begin(FaultKind.PARTITION_ONE, Target.LEADER);
+        Moves.fillTail(plan, cut);
         Moves.hurry(plan);
         plan.await(new Trigger.After(new Trigger.Heard(Cue.ACKNOWLEDGEMENT), PlanBuilder.ELECTED));
         plan.end(cut);

@@ -123,6 +123,14 @@ final class Moves {
         }
     }
 
+    /**
+     * Gives a leader that is cut off many open writes. Without pace, the run has a high rate
+     * instead.
+     */
+    static void fillTail(PlanBuilder plan, int cut) {
+        plan.setClients(cut, plan.cluster.isPaced() ? ClientPattern.BURST : ClientPattern.USUAL);
+    }
+
     static void expireTimer(PlanBuilder plan, Target node) {
         plan.begin(FaultKind.CLOCK_JUMP_LEADER, node, plan.millis(JUMP_ELECTIONS));
     }

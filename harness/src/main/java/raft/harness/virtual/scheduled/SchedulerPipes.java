@@ -104,7 +104,7 @@ final class SchedulerPipes implements AutoCloseable {
             throw new VirtualTimeException(
                     "virtual time does not work here, because "
                             + lastWords()
-                            + "; leave --virtual-time out",
+                            + "; use --no-virtual-time",
                     e);
         }
     }

@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Test;
 
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultAction;
+import raft.harness.faults.FaultKind;
 import raft.harness.faults.Link;
 
 import java.util.ArrayList;
@@ -88,5 +89,18 @@ final class TransitTest {
         heal(late);
 
         assertThat(arrived).containsExactly(2, 1);
+    }
+
+    @Test
+    void aResettingPartitionLosesOnlyWhatItHasHeld() {
+        var cut =
+                new ActiveFault(
+                        1, FaultKind.PARTITION_RESET.label(), new FaultAction.Cut(List.of(OUT)));
+        transit.inject(cut, 0);
+        send(1, OUT, true, 0);
+        send(2, BACK, true, 0);
+        heal(cut);
+        send(3, OUT, true, 200 * SECOND);
+        assertThat(arrived).containsExactly(2, -1, 3);
     }
 }

@@ -1,0 +1,27 @@
+package raft.harness.search;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class SeedTrialsTest {
+    @Test
+    void aFrequentFailureThatIsGoneNeedsNoCaveat() {
+        assertThat(SeedTrials.comparison(31, 50, 0, 50))
+                .endsWith("failed in 31 of 50 runs before, and in 0 of 50 now.");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1,20,20,raise --budget",
+        "5,10,2,raise --budget",
+        "0,20,500,search again",
+        "0,0,50,search again"
+    })
+    void passesThatChanceExplainsShowNoFix(int failed, int before, int now, String remedy) {
+        assertThat(SeedTrials.comparison(failed, before, 0, now))
+                .contains("does not show a fix", remedy);
+    }
+}

@@ -1,0 +1,161 @@
+package raft.shell;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import raft.testing.NeedsPrograms;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+/** Tests the search in virtual time, and the faults that it brings. */
+@Tag("containers") // Like containers, namespaces need the built lab.
+@NeedsPrograms({"python3", "gcc"})
+final class VirtualSearchTest extends ThreadsProject {
+    private static final String SYNC = "            os.fsync(self.file.fileno())";
+    private static final String NO_SYNC = "            pass  # No sync.";
+
+    private String play(int status, String time, String faults) throws Exception {
+        Files.writeString(
+                project.resolve("plan.json"),
+                "{\"schema\": 9, \"storm\": true, \"electionMillis\": 500, \"faults\": [%s]}"
+                        .formatted(faults));
+        return run(status, "test --seed 1 --plan plan.json " + time);
+    }
+
+    @Test
+    void aSimpleCaseIsFoundRepeatedAndFixed() throws Exception {
+        edit(SYNC, NO_SYNC);
+        assertThat(
+                        run(
+                                1,
+                                "search --virtual-time --fail-fast --no-shrink --faults"
+                                        + " disk-lost-writes-all"))
+                .contains("[power loss]", "failed, in virtual time")
+                .doesNotContain("another run");
+        Path kept =
+                Files.copy(
+                        project.resolve("histories/latest/plan.json"),
+                        project.resolve("kept.json"));
+        assertThat(run(1, "replay")).contains("came back", SAME);
+
+        edit(NO_SYNC, SYNC);
+        assertThat(run(0, "replay kept.json --budget 8s"))
+                .containsPattern("it failed in 0 of \\d+ runs now");
+
+        Files.writeString(kept, Files.readString(kept).replace("\"faults\" : 0", "\"faults\" : 7"));
+        assertThat(run(254, "replay kept.json")).contains("does not fit the faults");
+    }
+
+    @Test
+    @Tag("nightly")
+    void aShrunkPlanIsComparedWithTheRunsBeforeTheFix() throws Exception {
+        edit(SYNC, NO_SYNC);
+        assertThat(run(1, "search --virtual-time --fail-fast"))
+                .contains("With other seeds, it failed in");
+        run(1, "replay");
+        edit(NO_SYNC, SYNC);
+        assertThat(run(0, "replay"))
+                .containsPattern("failed in [1-9]\\d* of \\d+ runs before, and in 0 of \\d+ now");
+    }
+
+    @Test
+    void aProgramThatTheSchedulerRefusesIsSearchedInRealTime() throws Exception {
+        edit(MAIN, MAIN + "    import ctypes; ctypes.CDLL(None).signalfd(-1, bytes(128), 0)\n");
+        assertThat(run(0, "search --count 1 --time-limit 1s"))
+                .contains("the search uses real time", "No violation")
+                .doesNotContain("--virtual-time");
+    }
+
+    @Test
+    @Tag("nightly")
+    void aProgramThatDoesNotRepeatIsSearchedInRealTime() throws Exception {
+        edit(
+                MAIN,
+                MAIN
+                        + "    open('now', 'w').close(); random.seed(os.stat('now').st_mtime_ns +"
+                        + " int(sys.argv[1]))\n");
+        assertThat(run(0, "search --count 1 --time-limit 1s"))
+                .contains("the search uses real time");
+    }
+
+    /** Only a crash between these two syncs leaves the folder behind. */
+    @ParameterizedTest
+    @CsvSource({"--virtual-time, 3", "--no-virtual-time, 2"})
+    void aCrashPointLiesBetweenTwoSyncs(String time, int step) throws Exception {
+        String method = "def save_state(self, term: int, voted_for: int | None) -> None:\n";
+        edit(
+                method,
+                method
+                        + "        os.fsync(self.file); os.mkdir('a'); os.fsync(self.file);"
+                        + " os.rmdir('a')\n");
+        edit(MAIN, MAIN + "    assert not os.path.exists('a'), 'half saved'\n");
+        String faults =
+"""
+{"id": 1, "kind": "partition-leader-alone", "startMillis": 1000, "endMillis": 1001, "until": "fault 3 started"},
+{"id": 2, "kind": "partition-one", "unlike": [1], "startMillis": 1000, "endMillis": 1001, "trigger": "fault 1 started", "until": "fault 4 started"},
+{"id": 3, "kind": "disk-hang", "like": [2], "startMillis": 1000, "endMillis": 1001, "trigger": "vote-request after 100 ms after fault 2 started", "until": "fault 4 started", "parameters": {"step": %d}},
+{"id": 4, "kind": "kill-one", "like": [2], "startMillis": 1000, "endMillis": 1001, "trigger": "fault 3 started", "until": "fault 3 ended"}
+""";
+        assertThat(play(1, time, faults.formatted(step))).contains("half saved");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--virtual-time", "--no-virtual-time"})
+    void aResetLosesTheMessageThatHasTriggeredIt(String time) throws Exception {
+        String call = "        reply = peer.rpc.call(request)\n";
+        edit(
+                call,
+                "        began = time.monotonic()\n"
+                        + call
+                        + "        if reply is None and request['entries'] and time.monotonic() <"
+                        + " began + RPC_TIMEOUT: print('lost entries', flush=True)\n");
+        play(
+                0,
+                time,
+"""
+{"id": 1, "kind": "partition-reset", "target": "receiver", "startMillis": 2000, "endMillis": 2001, "trigger": "entries"}
+""");
+        try (Stream<Path> nodes = Files.list(project.resolve("histories/latest/nodes"))) {
+            assertThat(nodes)
+                    .anySatisfy(
+                            node ->
+                                    assertThat(node.resolve("node.log"))
+                                            .content()
+                                            .contains("lost entries"));
+        }
+    }
+
+    /** The lock is free for a moment, and no call lies in between. */
+    @Test
+    void heldThreadsGetBetweenTwoLocks() throws Exception {
+        String append = "            self.append(command)\n";
+        edit(
+                append,
+                "        with self.lock:\n"
+                        + "            assert index == self.last_index() + 1, 'overtaken'\n"
+                        + append);
+        String test = "test --virtual-time --seed 1 --time-limit 20s --fault-length 4s --faults ";
+        run(0, test + "none");
+        assertThat(run(1, test + "pause-threads --test-count 5")).contains("overtaken");
+    }
+
+    @Test
+    void aBareMajorityMustServeReads() throws Exception {
+        edit("confirmed >= self.majority", "confirmed > len(self.peers)");
+        assertThat(
+                        play(
+                                1,
+                                "--virtual-time",
+"""
+{"id": 1, "kind": "partition-bare-majority", "target": "not-leader", "startMillis": 1000, "endMillis": 1001, "clients": "probe"}
+"""))
+                .contains("accepted a write, but served no read");
+    }
+}
