@@ -70,6 +70,15 @@ static long wake_some(struct thread *waker, uint32_t bits, int most) {
   return MIN(count, most);
 }
 
+static long wake_and_hold(struct thread *waker, uint32_t bits, int most) {
+  struct wait *wait = &waker->wait;
+  if (wait->is_repeat) {
+    return wait->progress;
+  }
+  wait->progress = wake_some(waker, bits, most);
+  return wait->progress > 0 && holds_catch_waker(waker) ? BLOCKED : wait->progress;
+}
+
 static long requeue(struct thread *waker) {
   long woken = wake_some(waker, FUTEX_BITSET_MATCH_ANY, argument(waker, 2));
   int most = argument(waker, 4) == argument(waker, 0) ? 0 : argument(waker, 3);
@@ -88,9 +97,9 @@ long futexes_call(struct thread *thread) {
   case FUTEX_WAIT_BITSET:
     return await(thread, argument(thread, 5), true);
   case FUTEX_WAKE:
-    return wake_some(thread, FUTEX_BITSET_MATCH_ANY, wanted);
+    return wake_and_hold(thread, FUTEX_BITSET_MATCH_ANY, wanted);
   case FUTEX_WAKE_BITSET:
-    return wake_some(thread, argument(thread, 5), wanted);
+    return wake_and_hold(thread, argument(thread, 5), wanted);
   case FUTEX_REQUEUE:
     return requeue(thread);
   case FUTEX_CMP_REQUEUE:

@@ -4,10 +4,11 @@
  */
 #include "scheduler.h"
 
-#include <linux/futex.h>
-
 /* Each of these many powers of two is equally likely, for the length of a hold and for the calls between two holds. */
 #define SCALE_COUNT 6
+#define WAKES_PER_HOLD 4
+/* Python and Go take the processor from a thread only after 5 or 10 ms. */
+#define WAKER_TIME_MAX (20 * MILLISECOND)
 
 static int64_t up_to_any_scale(int64_t most) {
   int64_t limit = most >> random_between(0, SCALE_COUNT - 1);
@@ -19,8 +20,6 @@ static bool is_at_point(struct thread *thread) {
     return true;
   }
   switch (machine_call(thread)) {
-  case SYS_futex:
-    return (argument(thread, 1) & FUTEX_CMD_MASK) == FUTEX_WAKE;
   case SYS_write:
   case SYS_writev:
     /* A line of output must not change the run. */
@@ -46,6 +45,16 @@ bool holds_catch(struct thread *thread) {
   /* Some holds overlap, and most of the time there is none. */
   holds->next = now + random_between(0, 4 * length);
   holds->spared_count = up_to_any_scale(1 << (SCALE_COUNT - 1));
+  return true;
+}
+
+/* A thread that wakes another one has often just released a lock, and the other may now overtake it. Returns whether it must wait. */
+bool holds_catch_waker(struct thread *thread) {
+  int64_t longest = host_of(thread)->holds.longest;
+  if (!longest || random_between(1, WAKES_PER_HOLD) > 1) {
+    return false;
+  }
+  thread->held_until = clocks_round(now + random_between(0, MIN(longest, WAKER_TIME_MAX)));
   return true;
 }
 

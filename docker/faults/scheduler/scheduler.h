@@ -306,6 +306,7 @@ void futexes_see_end(const struct process *process);
 
 /* holds.c */
 bool holds_catch(struct thread *thread);
+bool holds_catch_waker(struct thread *thread);
 void holds_set(struct host *host, int64_t longest);
 
 /* injection.c */

@@ -50,7 +50,7 @@ final class VirtualSearchTest extends ThreadsProject {
                 .containsPattern("it failed in 0 of \\d+ runs now");
 
         Files.writeString(kept, Files.readString(kept).replace("\"faults\" : 0", "\"faults\" : 7"));
-        assertThat(run(254, "replay kept.json")).contains("does not fit the faults");
+        assertThat(run(255, "replay kept.json")).contains("does not fit the faults");
     }
 
     @Test

@@ -54,7 +54,7 @@ final class ClusterOracle implements Shrinker.Oracle {
         this.listener = listener;
         this.smallest = finding.scenario().plan();
         this.end = Deadline.after(time);
-        this.countingTime = time.dividedBy(5);
+        this.countingTime = time.dividedBy(4);
         this.reducingEnd = Deadline.after(time.multipliedBy(2).dividedBy(3));
     }
 

@@ -315,7 +315,7 @@ final class RealLoopTest {
         runner.affordsRestart = false;
         SearchStatistics sums = search(runner, 6, Duration.ofHours(1)).statistics();
         assertThat(List.of(sums.clusterCount(), sums.stormCount())).containsExactly(1L, 6L);
-        // The restarts of outlines are not rationed.
+        // The restarts of simple cases and outlines are not rationed.
         assertThat(runner.runs.getFirst().scenario().plan().faults())
                 .noneMatch(
                         fault -> fault.kind().restarts() && fault.clients() == ClientPattern.USUAL);

@@ -1,5 +1,6 @@
 package raft.harness.plan.episodes;
 
+import raft.harness.faults.ClientPattern;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Target;
 import raft.harness.faults.Trigger;
@@ -44,6 +45,7 @@ record Absence(int writes, int terms, int elections, boolean restartsOthers) {
                             0,
                             Trigger.TIME);
             plan.unlike(restart, away);
+            plan.setClients(restart, ClientPattern.PROBE);
             plan.join(restart);
             plan.thenAwait(new Trigger.NewWrite());
         }

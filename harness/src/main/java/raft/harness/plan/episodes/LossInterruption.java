@@ -1,6 +1,7 @@
 package raft.harness.plan.episodes;
 
 import raft.core.Effect;
+import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 
 import java.util.List;
@@ -26,7 +27,8 @@ final class LossInterruption extends Interruption {
 
     @Override
     int peerRank(RaftOperation operation) {
-        return 0;
+        // Each heartbeat makes up for most other messages.
+        return operation.goal == CoverageGoal.SNAPSHOT ? 0 : 2;
     }
 
     @Override

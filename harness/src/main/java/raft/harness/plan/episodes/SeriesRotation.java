@@ -61,7 +61,7 @@ final class SeriesRotation {
                                     .toList();
             if (!list.isEmpty()) {
                 leastCost = cost;
-                next = new Place(episodeAt(turn, list), name);
+                next = new Place(episodeAt(turn, list, cluster.members().size()), name);
             }
         }
         return next == null ? null : taken(next);
@@ -88,10 +88,14 @@ final class SeriesRotation {
         return byPlace.values().stream().filter(one -> one.isPossibleOn(cluster)).toList();
     }
 
-    private Episode episodeAt(long turn, List<Episode> list) {
+    private Episode episodeAt(long turn, List<Episode> list, int size) {
         // The repetitions go 0, 1, 0, 2, 0, 1, 0, 3.
         long place = turn % 3 == 2 ? Long.numberOfTrailingZeros(turn / 3 + 1) : turn - turn / 3;
-        return list.get(Math.floorMod(place * start.shards() + start.shard() - 1, list.size()));
+        boolean hasBetterHead = list.getFirst().rank(size) < list.getLast().rank(size);
+        return list.get(
+                Math.floorMod(
+                        (hasBetterHead ? place : turn) * start.shards() + start.shard() - 1,
+                        list.size()));
     }
 
     /** Gives a list its last turn back. */

@@ -69,6 +69,8 @@ final class SimpleCase extends Episode {
                 (needsLeader ? Requirements.LEADER : Requirements.NONE).with(kind),
                 plan -> {
                     int fault = plan.add(kind, target, elections, Trigger.TIME);
+                    plan.setClients(
+                            fault, kind.restarts() ? ClientPattern.PROBE : ClientPattern.USUAL);
                     plan.join(fault);
                     return fault;
                 });

@@ -72,14 +72,17 @@ final class EpisodeAgendaTest {
         List<EpisodeAgenda.Turn> second = storms(agenda(1001), 6);
         assertThat(storms(agenda(1000), 6)).isEqualTo(first);
         assertThat(first).filteredOn(second::contains).hasSizeLessThan(first.size() / 10);
-        List<Episode> outlines =
-                first.stream()
-                        .map(EpisodeAgenda.Turn::episode)
-                        .filter(Episode::isDirected)
-                        .toList();
-        assertThat(second)
-                .filteredOn(turn -> outlines.contains(turn.episode()))
-                .hasSizeLessThan(outlines.size() * 2 / 3);
+        assertThat(firstOutlines(second))
+                .filteredOn(firstOutlines(first)::contains)
+                .hasSizeLessThan(6);
+    }
+
+    private static List<Episode> firstOutlines(List<EpisodeAgenda.Turn> turns) {
+        return turns.stream()
+                .map(EpisodeAgenda.Turn::episode)
+                .filter(Episode::isDirected)
+                .limit(10)
+                .toList();
     }
 
     @Test

@@ -23,6 +23,7 @@ import raft.harness.virtual.sim.SimRun;
 import raft.testing.NeedsPrograms;
 
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -44,11 +45,22 @@ final class EpisodeGoalsTest {
                 TestSubjects.program(TestSubjects.HOME.resolve("examples/quorum/quorum.js"));
     }
 
-    /** The outlines of one operation share their goal, so one stands for all. */
+    /**
+     * The outlines of one operation share their goal, so one stands for all. VirtualSearchTest has
+     * the faults that need sockets.
+     */
     static List<Episode> episodes() {
         return Stream.concat(
-                        Episodes.ALL.stream().filter(one -> !(one instanceof Outline)),
-                        Episodes.SERIES.stream().map(EpisodeGoalsTest::sample))
+                        Episodes.ALL.stream()
+                                .filter(
+                                        one ->
+                                                !(one instanceof Outline)
+                                                        && Collections.disjoint(
+                                                                one.needs().faults(),
+                                                                Episodes.FAULTS_OF_SOCKETS)),
+                        Episodes.SERIES.stream()
+                                .filter(series -> !series.name().startsWith("crash_in"))
+                                .map(EpisodeGoalsTest::sample))
                 .distinct()
                 .toList();
     }

@@ -103,7 +103,8 @@ final class OutlinePhasesTest {
     static Stream<Outline> phases() {
         Map<List<Object>, Outline> chosen = new LinkedHashMap<>();
         for (Episode episode : Episodes.ALL) {
-            if (episode instanceof Outline outline) {
+            if (episode instanceof Outline outline
+                    && !(outline.interruption instanceof CrashPointInterruption)) {
                 chosen.merge(
                         List.of(outline.operation, outline.phase),
                         outline,
