@@ -182,10 +182,9 @@ final class StormFeed implements Runner.EpisodeSource {
         }
         episodeCount++;
         lastEpisode = turn.episode();
-        return episode(
-                empty,
-                turn.plan(),
-                progress.calibration().load(turn.requestsPerElection(), turn.isPatient()));
+        // Only work costs time in virtual time, so half the requests give a quarter more episodes.
+        int requests = turn.requestsPerElection() / (progress.isVirtual() ? 2 : 1);
+        return episode(empty, turn.plan(), progress.calibration().load(requests, turn.isPatient()));
     }
 
     /** Returns a cluster's next scenario, with enough time for its faults. */

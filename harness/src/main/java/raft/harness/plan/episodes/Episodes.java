@@ -61,7 +61,8 @@ public final class Episodes {
                     new Row(new CopiedAnswers(), 0),
                     new Row(MEMBER_REMOVAL, 2),
                     new Row(new LongAbsence(), 0),
-                    new Row(new Reinstatement(), 0));
+                    new Row(new Reinstatement(), 0),
+                    new Row(new LoneRestart(), 0));
 
     private static final List<Interruption> INTERRUPTIONS =
             List.of(

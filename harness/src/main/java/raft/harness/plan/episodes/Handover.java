@@ -1,9 +1,11 @@
 package raft.harness.plan.episodes;
 
+import raft.harness.faults.ClientPattern;
 import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Target;
+import raft.harness.faults.Trigger;
 
 /** A leader is cut off right after a commit, and its successor's first messages are late. */
 final class Handover extends Episode {
@@ -19,7 +21,11 @@ final class Handover extends Episode {
             Moves.depose(plan, FaultKind.PARTITION_LEADER_MUTE);
             FaultKind late =
                     plan.onceIn(3) ? FaultKind.PACKETS_LATE_IN : FaultKind.PACKETS_LATE_OUT;
-            plan.fault(late, Target.LEADER, plan.between(0.5, 1.2));
+            int fault = plan.add(late, Target.LEADER, plan.between(0.5, 1.2), Trigger.TIME);
+            if (plan.cluster.isPaced()) {
+                plan.setClients(fault, ClientPattern.PROBE);
+            }
+            plan.join(fault);
         }
     }
 }

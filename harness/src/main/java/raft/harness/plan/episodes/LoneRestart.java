@@ -1,0 +1,37 @@
+package raft.harness.plan.episodes;
+
+import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.Cue;
+import raft.harness.faults.FaultKind;
+import raft.harness.faults.Target;
+
+/**
+ * A node catches up, and restarts where nobody can remind it of anything. Its requests for votes
+ * then show what it has saved.
+ */
+final class LoneRestart extends Episode {
+    LoneRestart() {
+        super(
+                CoverageGoal.RESTART,
+                Requirements.MESSAGES.with(FaultKind.PARTITION_ONE, FaultKind.KILL_ONE));
+    }
+
+    @Override
+    public boolean isPossibleOn(ClusterCapabilities cluster) {
+        return cluster.isPaced() && super.isPossibleOn(cluster);
+    }
+
+    @Override
+    void write(PlanBuilder plan) {
+        int away = plan.begin(FaultKind.PARTITION_ONE, Target.LEADER);
+        Absence.ofWrites(1).withTerms(plan.oneOf(0, 1)).write(plan, away);
+        plan.idle(plan.between(0.2, 0.8));
+        int cut = plan.begin(FaultKind.PARTITION_ONE, Target.ANY);
+        plan.like(cut, away);
+        int crash = plan.begin(Moves.worstCrash(plan.cluster), Target.ANY);
+        plan.like(crash, away);
+        plan.end(crash);
+        plan.hear(Cue.VOTE_REQUEST);
+        plan.end(cut);
+    }
+}
