@@ -121,7 +121,11 @@ long disks_change_file(struct thread *thread) {
 }
 
 long disks_change_name(struct thread *thread) {
-  return is_stopped(thread) ? BLOCKED : PASS;
+  if (is_stopped(thread)) {
+    return BLOCKED;
+  }
+  renames_before_change(thread);
+  return PASS;
 }
 
 long disks_map(struct thread *thread) {

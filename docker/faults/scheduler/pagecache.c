@@ -1,6 +1,6 @@
 /*
  * What a node would lose with its power. Before a write, the scheduler saves the bytes that it replaces. A sync drops them, and a power
- * loss puts them back. All else counts as synced at once: names, truncations, and files that are mapped for writing. Linux may do that too,
+ * loss puts them back. All else counts as synced at once: most names (renames.c), truncations, and files that are mapped for writing. Linux may do that too,
  * so a correct program never loses more here than it could there.
  */
 #include "scheduler.h"
@@ -66,11 +66,15 @@ static struct dirty_file *find(const struct thread *thread) {
   return NULL;
 }
 
+bool pagecache_is_in_layer(int descriptor) {
+  struct statfs system;
+  return fstatfs(descriptor, &system) == 0 && (system.f_type == TMPFS_MAGIC || system.f_type == OVERLAYFS_SUPER_MAGIC);
+}
+
 /* Returns null for a file that is not in one of the node's layers. */
 static struct dirty_file *find_or_add(const struct thread *thread) {
   struct dirty_file *file = find(thread);
-  struct statfs system;
-  if (file || fstatfs(thread->wait.descriptor, &system) || (system.f_type != TMPFS_MAGIC && system.f_type != OVERLAYFS_SUPER_MAGIC)) {
+  if (file || !pagecache_is_in_layer(thread->wait.descriptor)) {
     return file;
   }
   file = allocate(sizeof *file);
@@ -115,6 +119,7 @@ void pagecache_see_mapping(struct thread *thread) {
 }
 
 void pagecache_flush_file(struct thread *thread) {
+  renames_flush(host_of(thread));
   struct dirty_file *file = find(thread);
   if (file) {
     flush(file, file->expected_size);
@@ -122,6 +127,7 @@ void pagecache_flush_file(struct thread *thread) {
 }
 
 void pagecache_flush(struct host *host) {
+  renames_flush(host);
   FOREACH (dirty_file, file, &host->disk.dirty_files) {
     flush(file, file->expected_size);
   }
@@ -170,5 +176,5 @@ int pagecache_lose(struct host *host) {
     }
     forget(host, file);
   }
-  return count;
+  return count + renames_lose(host);
 }

@@ -71,6 +71,7 @@ struct disk {
   int64_t first_hanging;
   int64_t change_count;
   int64_t hung_count;
+  struct rename *last_rename;
   TAILQ_HEAD(dirty_file_list, dirty_file) dirty_files;
 };
 
@@ -350,6 +351,7 @@ void namespaces_create(void);
 bool namespaces_enter(const struct host *host);
 
 /* pagecache.c */
+bool pagecache_is_in_layer(int descriptor);
 void pagecache_before_write(struct thread *thread, off_t offset, size_t size);
 void pagecache_see_mapping(struct thread *thread);
 void pagecache_flush_file(struct thread *thread);
@@ -389,6 +391,11 @@ int64_t random_between(int64_t least, int64_t most);
 void random_begin(void);
 long random_fill(struct thread *thread, uint64_t address, size_t size);
 handler random_call;
+
+/* renames.c */
+void renames_before_change(struct thread *thread);
+void renames_flush(struct host *host);
+bool renames_lose(struct host *host);
 
 /* rounds.c */
 void rounds_run(int64_t until);

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import raft.harness.explain.report.SavedRun;
 import raft.testing.NeedsPrograms;
@@ -129,5 +131,25 @@ final class VirtualTimeTest extends ThreadsProject {
             assertThat(Instant.now()).isBefore(deadline);
             Thread.sleep(50);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, pass", "0, 'os.fsync(os.open(\".\", os.O_RDONLY))'"})
+    void aPowerLossUndoesARenameUnlessASyncFollows(int status, String sync) throws Exception {
+        String last = "            os.fsync(self.file.fileno())\n";
+        edit(
+                last,
+"""
+with open('new', 'w+b') as new, open(self.file.name, 'rb') as old:
+    new.write(old.read() + self.frame(json.dumps(record).encode()))
+    new.flush()
+    os.fsync(new)
+os.rename('new', self.file.name)
+%s
+"""
+                        .formatted(sync)
+                        .indent(12));
+        edit("self.file.write(self.frame(json.dumps(record).encode()))", "pass");
+        run(status, TEST + "--time-limit 8s --fault-length 1s --faults disk-lost-writes-all");
     }
 }
