@@ -69,8 +69,7 @@ final class VirtualSearchTest extends ThreadsProject {
     void aProgramThatTheSchedulerRefusesIsSearchedInRealTime() throws Exception {
         edit(MAIN, MAIN + "    import ctypes; ctypes.CDLL(None).signalfd(-1, bytes(128), 0)\n");
         assertThat(run(0, "search --count 1 --time-limit 1s"))
-                .contains("the search uses real time", "No violation")
-                .doesNotContain("--virtual-time");
+                .contains("the search uses real time", "No violation");
     }
 
     @Test

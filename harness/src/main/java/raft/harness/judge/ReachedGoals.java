@@ -27,12 +27,28 @@ public final class ReachedGoals {
         if (!cluster.impossible().containsKey(FaultKind.MEMBERSHIP_SHRINK)) {
             counts.watch(CoverageGoal.Need.MEMBERS);
         }
+        if (!cluster.impossible().containsKey(FaultKind.DISK_HANG)) {
+            counts.add(CoverageGoal.KILLED_WHILE_SAVING, 0);
+        }
+        RunRecord.FaultRecord previous = null;
         for (RunRecord.FaultRecord fault : record.faults()) {
             if (fault.wasInstalled()) {
                 count(fault, cluster.nodes(), counts);
+                if (previous != null && isAtCrashPoint(fault, previous, cluster.nodes())) {
+                    counts.add(CoverageGoal.KILLED_WHILE_SAVING, 1);
+                }
+                previous = fault;
             }
         }
         return counts;
+    }
+
+    private static boolean isAtCrashPoint(
+            RunRecord.FaultRecord fault, RunRecord.FaultRecord previous, List<String> nodes) {
+        return previous.resolved.action() instanceof FaultAction.HangingDisk hang
+                && fault.planned.kind().restarts()
+                && fault.resolved.action().keepsAway(nodes).containsAll(hang.nodes())
+                && (previous.healAskedNanos < 0 || previous.healAskedNanos >= fault.askedNanos);
     }
 
     private static void count(RunRecord.FaultRecord fault, List<String> nodes, GoalCounts counts) {

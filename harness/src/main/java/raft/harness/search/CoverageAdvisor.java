@@ -28,6 +28,11 @@ public record CoverageAdvisor(
 
     /** Returns what the goal needs, or "" if more runs may reach it. */
     public String needs(CoverageGoal goal) {
+        if (goal == CoverageGoal.KILLED_WHILE_SAVING
+                && !(subject instanceof Programs)
+                && counts.isWatched(goal)) {
+            return toRestart().isEmpty() ? lack(CoverageGoal.Need.MESSAGES) : toRestart();
+        }
         List<String> lacks =
                 goal.needs().stream().map(this::lack).filter(words -> !words.isEmpty()).toList();
         if (lacks.contains(Coverage.OTHER_NODES)) {
@@ -96,7 +101,9 @@ public record CoverageAdvisor(
     }
 
     private String toCutPower() {
-        return User.ofProcess().isRoot() || subject.kind().equals("docker") ? "" : "root (sudo)";
+        return User.ofProcess().isRoot() || subject.kind().equals("docker")
+                ? ""
+                : "root (sudo) or virtual time";
     }
 
     private String toChangeMembers() {

@@ -41,6 +41,7 @@ final class RealLoop implements SearchLoop {
     /** After the budget, runs get this long to come to their end. */
     static final Duration GRACE = Duration.ofSeconds(6);
 
+    private static final Duration STALL_GRACE = Duration.ofSeconds(45);
     private static final Duration OVERTIME = Duration.ofMinutes(10);
 
     /** The search keeps this many failed runs, and ends after as many in a row. */
@@ -199,6 +200,12 @@ final class RealLoop implements SearchLoop {
         }
     }
 
+    /** Without a budget from the user, a cluster that seems stuck may show whether it is. */
+    private Deadline lastEnd() {
+        return (triage.isConfirming() ? confirmationEnd() : budget)
+                .plus(options.budget.isZero() ? STALL_GRACE : GRACE);
+    }
+
     /** Without a budget from the user, a suspicion gets the time that it needs. */
     private Deadline confirmationEnd() {
         return options.budget.isZero() ? budget.plus(OVERTIME) : budget;
@@ -260,7 +267,7 @@ final class RealLoop implements SearchLoop {
         return !triage.endsSearch()
                 && !listener.isStopped()
                 && !hasGivenUp()
-                && !(triage.isConfirming() ? confirmationEnd() : budget).plus(GRACE).hasPassed()
+                && !lastEnd().hasPassed()
                 && (mayStart() || !clusters.isEmpty() || triage.isConfirming());
     }
 
@@ -482,7 +489,9 @@ final class RealLoop implements SearchLoop {
                         ? ""
                         : ", " + Math.max(0, Math.round(budget.secondsLeft())) + " s left";
         if (agenda.stormCount() == 0 && !triage.isConfirming()) {
-            return (pool.startSeconds() == 0 ? "starting the nodes" : "measuring the nodes' timers")
+            return (pool.startSeconds() == 0 || pool.isVirtual()
+                            ? "starting the nodes"
+                            : "measuring the nodes' timers")
                     + left;
         }
         String speeds =

@@ -160,7 +160,8 @@ final class TimeChoice {
     }
 
     private static String failure(RunResult run) {
-        return "virtual time has failed: " + Iterables.getFirst(run.results().reasons(), "");
+        return "a run in virtual time had an error: "
+                + Iterables.getFirst(run.results().reasons(), "");
     }
 
     /**

@@ -34,6 +34,11 @@ final class Triage {
 
     private static final long SHRINK_SECONDS = 30;
 
+    /**
+     * A search without a limit ends after so many findings. In real time, one deep finding ends it.
+     */
+    private static final int ENOUGH_IN_VIRTUAL_TIME = 3;
+
     private final SearchOptions options;
     private final RunPool pool;
     private final SearchListener observer;
@@ -215,7 +220,8 @@ final class Triage {
         observer.found(best.saved(1), best);
         Promise excuse = excuse(best);
         boolean isDeep = excuse == null && best.kind() != FindingKind.WRONG_DELIVERY;
-        endsSearch = options.failsFast || (!options.hasLimit() && isDeep && hasBegun);
+        boolean hasEnough = isVirtual ? findings.size() >= ENOUGH_IN_VIRTUAL_TIME : isDeep;
+        endsSearch = options.failsFast || (!options.hasLimit() && hasEnough && hasBegun);
         Promise waiver = excuse == null ? null : waiver(best, excuse);
         if (waiver != null && !endsSearch && !observer.isStopped() && waived.add(waiver)) {
             pool.abortAll();
