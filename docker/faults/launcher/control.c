@@ -77,8 +77,8 @@ void control_answer(void) {
 static struct request read_request(void) {
   char line[LINE_SIZE];
   struct request request = {.rate_percent = 100};
-  sscanf(read_line("wanted", line), "%ld %ld %d %ld %d %ld %ld", &request.number, &request.jump_ms, &request.rate_percent, &request.delay_ms,
-         &request.all_fail, &request.failure, &request.first_hanging);
+  sscanf(read_line("wanted", line), "%ld %ld %d %ld %d %ld %ld", &request.number, &request.jump_ms, &request.rate_percent,
+         &request.delay_ms, &request.all_fail, &request.failure, &request.first_hanging);
   return request;
 }
 

@@ -83,8 +83,8 @@ void frames_carry(const char *bytes, size_t size) {
   struct side to = {&hosts[frame->own.to_host], {frame->own.to_address, ntohs(frame->udp.dest)}, frame->own.to_socket};
   if (frame->own.type == DATA && frame->tcp.rst) {
     if (ntohl(frame->receiver) == to.host->address) {
-    links_carry(links_new_packet(RST, from, to, 0));
-    links_carry(links_new_packet(RST, to, from, 0));
+      links_carry(links_new_packet(RST, from, to, 0));
+      links_carry(links_new_packet(RST, to, from, 0));
     }
     return;
   }

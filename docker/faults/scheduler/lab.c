@@ -107,8 +107,9 @@ static void start(const struct header *request, char *bytes) {
 
 void lab_tell_counts(const struct host *host) {
   char seen[256];
-  int size = snprintf(seen, sizeof seen, "%ld 1 1 %" PRId64 " %" PRId64 " %" PRId64 " %" PRId64 " %" PRId64, host->adjustment, host->clock.wall_reads,
-                      host->clock.monotonic_reads, host->disk.slowed_count, host->disk.failed_count, host->disk.hung_count);
+  int size = snprintf(seen, sizeof seen, "%ld 1 1 %" PRId64 " %" PRId64 " %" PRId64 " %" PRId64 " %" PRId64, host->adjustment,
+                      host->clock.wall_reads, host->clock.monotonic_reads, host->disk.slowed_count, host->disk.failed_count,
+                      host->disk.hung_count);
   lab_tell(EVENT_COUNTS, host - hosts, 0, seen, size);
 }
 
@@ -121,7 +122,8 @@ static void adjust(struct host *host, const char *text) {
   long failure = 0;
   long first_hanging = 0;
   long hold_ms = 0;
-  sscanf(text, "%ld %ld %d %ld %d %ld %ld %ld", &host->adjustment, &jump_ms, &rate_percent, &delay_ms, &all_fail, &failure, &first_hanging, &hold_ms);
+  sscanf(text, "%ld %ld %d %ld %d %ld %ld %ld", &host->adjustment, &jump_ms, &rate_percent, &delay_ms, &all_fail, &failure, &first_hanging,
+         &hold_ms);
   holds_set(host, hold_ms * MILLISECOND);
   clocks_set(host, jump_ms * MILLISECOND, rate_percent);
   FOREACH (program, program, &all_programs) {

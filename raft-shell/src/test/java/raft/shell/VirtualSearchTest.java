@@ -101,8 +101,9 @@ final class VirtualSearchTest extends ThreadsProject {
 {"id": 2, "kind": "partition-one", "unlike": [1], "startMillis": 1000, "endMillis": 1001, "trigger": "fault 1 started", "until": "fault 4 started"},
 {"id": 3, "kind": "disk-hang", "like": [2], "startMillis": 1000, "endMillis": 1001, "trigger": "vote-request after 100 ms after fault 2 started", "until": "fault 4 started", "parameters": {"step": %d}},
 {"id": 4, "kind": "kill-one", "like": [2], "startMillis": 1000, "endMillis": 1001, "trigger": "fault 3 started", "until": "fault 3 ended"}
-""";
-        assertThat(play(1, time, faults.formatted(step))).contains("half saved");
+"""
+                        .formatted(step);
+        assertThat(play(1, time, faults)).contains("half saved");
     }
 
     @ParameterizedTest

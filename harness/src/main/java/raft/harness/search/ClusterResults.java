@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What the clusters of a search in real time have shown. The folders of all runs in it are kept.
+ * What the clusters of a {@link RealLoop} have shown. The folders of all runs in it are kept.
  *
  * @param findings the most serious first
  * @param unconfirmed what happened with fast clocks, and not at true speed; one of each kind

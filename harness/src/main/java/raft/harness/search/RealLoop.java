@@ -3,22 +3,14 @@ package raft.harness.search;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.explain.report.FirstWords;
-import raft.harness.explain.report.RepeatCommand;
-import raft.harness.explain.report.SavedRun;
-import raft.harness.judge.FindingKind;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
-import raft.harness.plan.SimOptions;
 import raft.harness.plan.episodes.EpisodeAgenda;
 import raft.harness.plan.episodes.EpisodeCoverage;
 import raft.harness.plan.episodes.OutlinePosition;
-import raft.harness.run.RunFolder;
 import raft.harness.subject.Subject;
-import raft.harness.virtual.sim.ScenarioFile;
-import raft.harness.virtual.sim.Showed;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -176,7 +168,10 @@ final class RealLoop implements SearchLoop {
             throw new IOException(String.join("; ", reasons));
         }
         pool.keepOnly(result.runs());
-        save(result);
+        if (options.isOfNight) {
+            agenda.position().write(options.root);
+        }
+        new FailureSaver(options, folder, triage).save(result);
         statistics.coverage.reached(agenda.constellations());
         return result.totals();
     }
@@ -209,53 +204,6 @@ final class RealLoop implements SearchLoop {
     /** Without a budget from the user, a suspicion gets the time that it needs. */
     private Deadline confirmationEnd() {
         return options.budget.isZero() ? budget.plus(OVERTIME) : budget;
-    }
-
-    private void save(ClusterResults result) throws IOException {
-        if (options.isOfNight) {
-            agenda.position().write(options.root);
-        }
-        for (Finding finding : result.findings()) {
-            SimOptions cluster = finding.run().scenario().options();
-            // A saved failure that came back may have the seed of a new one.
-            long seed = cluster.seed();
-            while (Files.exists(folder.plan(seed))) {
-                seed += options.shard.of();
-            }
-            Files.copy(finding.run().folder().resolve(SavedRun.PLAN), folder.plan(seed));
-            saveWhole(finding, seed);
-            folder.failed(
-                    new CampaignFolder.Failure(
-                            seed,
-                            finding.kind().words() + " on " + cluster.nodeCount() + " nodes",
-                            finding.rule(),
-                            finding.words(),
-                            "",
-                            RepeatCommand.of(finding.run().folder()),
-                            RepeatCommand.explaining(finding.run().folder()),
-                            Showed.REAL_TIME,
-                            true,
-                            finding.kind() == FindingKind.STALE_READ,
-                            finding.signature()));
-        }
-        if (!result.runs().isEmpty()) {
-            RunFolder.pointLatest(
-                    options.root.toAbsolutePath(),
-                    result.runs().getFirst().folder().toAbsolutePath());
-        } else if (options.plan != null
-                && Files.exists(options.plan.resolveSibling(SavedRun.TEST))) {
-            // The runs that have passed are gone, and the user may want to replay this one again.
-            RunFolder.pointLatest(
-                    options.root.toAbsolutePath().normalize(),
-                    options.plan.toAbsolutePath().resolveSibling("").normalize());
-        }
-    }
-
-    private void saveWhole(Finding finding, long seed) throws IOException {
-        ScenarioFile.write(
-                folder.wholeScenario(seed),
-                triage.unshrunk(finding),
-                Showed.violation(Showed.REAL_TIME, finding.signature()));
     }
 
     @Override

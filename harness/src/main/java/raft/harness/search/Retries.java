@@ -1,7 +1,5 @@
 package raft.harness.search;
 
-import com.google.common.collect.Iterables;
-
 import raft.harness.explain.report.RunDifference;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.judge.FindingKind;
@@ -173,8 +171,10 @@ final class Retries {
     private static Finding shown(SavedFailure saved, RunResult run) throws IOException {
         return Finding.of(
                 run,
-                Iterables.find(
-                        run.results().signatures(), one -> saved.finding().isAmong(List.of(one))));
+                run.results().signatures().stream()
+                        .filter(one -> saved.finding().isAmong(List.of(one)))
+                        .findFirst()
+                        .orElseThrow());
     }
 
     /**

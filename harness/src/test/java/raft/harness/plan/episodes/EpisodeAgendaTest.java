@@ -112,9 +112,10 @@ final class EpisodeAgendaTest {
         EpisodeAgenda agenda = agenda(1);
         Episode known = Episodes.ALL.getFirst();
         IntStream.range(0, 10).forEach(_ -> agenda.avoid(known));
-        long usual = storms(agenda(1), 40).stream().filter(turn -> turn.episode() == known).count();
+        long usual =
+                storms(agenda(1), 40).stream().filter(turn -> turn.episode().equals(known)).count();
         assertThat(storms(agenda, 40))
-                .filteredOn(turn -> turn.episode() == known)
+                .filteredOn(turn -> turn.episode().equals(known))
                 .hasSizeLessThan((int) usual / 4);
     }
 
