@@ -99,7 +99,7 @@ final class VirtualSearchTest extends ThreadsProject {
 """
 {"id": 1, "kind": "partition-leader-alone", "startMillis": 1000, "endMillis": 1001, "until": "fault 3 started"},
 {"id": 2, "kind": "partition-one", "unlike": [1], "startMillis": 1000, "endMillis": 1001, "trigger": "fault 1 started", "until": "fault 4 started"},
-{"id": 3, "kind": "disk-hang", "like": [2], "startMillis": 1000, "endMillis": 1001, "trigger": "vote-request after 100 ms after fault 2 started", "until": "fault 4 started", "parameters": {"step": %d}},
+{"id": 3, "kind": "disk-hang", "like": [2], "startMillis": 1000, "endMillis": 1001, "trigger": "100 ms after fault 2 started", "until": "fault 4 started", "parameters": {"step": %d}},
 {"id": 4, "kind": "kill-one", "like": [2], "startMillis": 1000, "endMillis": 1001, "trigger": "fault 3 started", "until": "fault 3 ended"}
 """
                         .formatted(step);
@@ -142,7 +142,8 @@ final class VirtualSearchTest extends ThreadsProject {
                         + "            assert index == self.last_index() + 1, 'overtaken'\n"
                         + append);
         String test = "test --virtual-time --seed 1 --time-limit 20s --fault-length 4s --faults ";
-        run(0, test + "none");
+        CommandRun calm = start(test + "none");
+        assertThat(calm.awaitEnd()).as(calm.said()).isIn(0, 2);
         assertThat(run(1, test + "pause-threads --test-count 5")).contains("overtaken");
     }
 

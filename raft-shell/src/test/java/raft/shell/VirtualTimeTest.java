@@ -150,6 +150,10 @@ os.rename('new', self.file.name)
                         .formatted(sync)
                         .indent(12));
         edit("self.file.write(self.frame(json.dumps(record).encode()))", "pass");
-        run(status, TEST + "--time-limit 8s --fault-length 1s --faults disk-lost-writes-all");
+        run(
+                status,
+                TEST
+                        + "--time-limit 8s --rate 200 --fault-length 1s --faults"
+                        + " disk-lost-writes-all");
     }
 }

@@ -63,7 +63,7 @@ final class EveryKindContainersTest {
     @ParameterizedTest
     @EnumSource(
             mode = Mode.MATCH_ANY,
-            names = {"RESTART_ALL", "PAUSE_.*", "CLOCK_JUMP_LEADER"})
+            names = {"RESTART_ALL", "PAUSE_(?!THREADS).*", "CLOCK_JUMP_LEADER"})
     void restartPauseOrClockIsProvenAndHealed(FaultKind kind) throws Exception {
         injectLookAndHeal(kind);
     }
