@@ -7,6 +7,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import raft.harness.faults.FaultPlan;
 import raft.harness.plan.PlanFile;
@@ -98,10 +100,11 @@ ThreadingHTTPServer(("127.0.0.1", 8000 + me), Handler).serve_forever()
                 "python3 " + SOCKETS.resolve("client.py"));
     }
 
-    @Test
-    void aShortSearchReadsTheMessagesOfAWarmClusterAndLeavesAPlan() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"", " --no-virtual-time"})
+    void aShortSearchReadsTheMessagesOfAWarmClusterAndLeavesAPlan(String time) throws IOException {
         Commands.Ended search =
-                searchExample("", "", "--count 2 --nodes 3 --time-limit 5s --jobs 1");
+                searchExample("", "", "--count 2 --nodes 3 --time-limit 5s --jobs 1" + time);
         assertThat(search.status()).as("%s", search).isZero();
         assertThat(search.out())
                 .containsIgnoringWhitespaces(
@@ -132,7 +135,7 @@ ThreadingHTTPServer(("127.0.0.1", 8000 + me), Handler).serve_forever()
                 searchExample(
                         "raft.tick()",
                         "raft.tick(), sum(range(600_000))",
-                        "--count 2 --nodes 5 --jobs 1");
+                        "--count 2 --nodes 5 --jobs 1 --no-virtual-time");
 
         assertThat(search.status()).as("%s", search).isZero();
     }
@@ -192,6 +195,6 @@ ThreadingHTTPServer(("127.0.0.1", 8000 + me), Handler).serve_forever()
 
         assertThat(search.out())
                 .as("%s", search)
-                .contains("Finding 1: a lost or wrong write", "Finding 2: a stale read");
+                .contains("Finding 1: a lost or wrong write", "Finding: a stale read");
     }
 }

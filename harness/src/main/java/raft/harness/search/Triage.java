@@ -34,9 +34,7 @@ final class Triage {
 
     private static final long SHRINK_SECONDS = 30;
 
-    /**
-     * A search without a limit ends after so many findings. In real time, one deep finding ends it.
-     */
+    /** A search without a limit ends after so many deep findings; in real time, after one. */
     private static final int ENOUGH_IN_VIRTUAL_TIME = 3;
 
     private final SearchOptions options;
@@ -56,6 +54,7 @@ final class Triage {
     private final IdentityHashMap<Finding, Scenario> unshrunk = new IdentityHashMap<>();
     private final Set<FindingKind> triedKinds = EnumSet.noneOf(FindingKind.class);
     private boolean endsSearch;
+    private int deepCount;
 
     Triage(SearchOptions options, RunPool pool, SearchListener observer) {
         this.options = options;
@@ -220,7 +219,8 @@ final class Triage {
         observer.found(best.saved(1), best);
         Promise excuse = excuse(best);
         boolean isDeep = excuse == null && best.kind() != FindingKind.WRONG_DELIVERY;
-        boolean hasEnough = isVirtual ? findings.size() >= ENOUGH_IN_VIRTUAL_TIME : isDeep;
+        deepCount += isDeep ? 1 : 0;
+        boolean hasEnough = isDeep && (!isVirtual || deepCount >= ENOUGH_IN_VIRTUAL_TIME);
         endsSearch = options.failsFast || (!options.hasLimit() && hasEnough && hasBegun);
         Promise waiver = excuse == null ? null : waiver(best, excuse);
         if (waiver != null && !endsSearch && !observer.isStopped() && waived.add(waiver)) {

@@ -49,6 +49,12 @@ public record FaultSpan(
     /** A node may still act for this long after a fault was asked to end it. */
     private static final long LAG_NANOS = 100_000_000;
 
+    /**
+     * A message may seem this much later than it was. In virtual time, a whole crash fits into
+     * that.
+     */
+    private static final long ROUNDING_NANOS = 1_000_000;
+
     public FaultSpan {
         evidence = List.copyOf(evidence);
         healEvidence = List.copyOf(healEvidence);
@@ -65,7 +71,7 @@ public record FaultSpan(
         }
         return switch (effect.sort()) {
             case KILL, STOP, POWER_LOSS ->
-                    activeUntil(toNanos) > fromNanos
+                    activeUntil(toNanos) > fromNanos - ROUNDING_NANOS
                             && !isHealedAt(fromNanos)
                             && askedNanos > fromNanos - LAG_NANOS;
             case RESTART -> askedNanos > fromNanos;
