@@ -46,16 +46,6 @@ final class CrashPointInterruption extends Interruption {
     }
 
     @Override
-    int leaderRank(int size) {
-        return LAST_RANK;
-    }
-
-    @Override
-    List<Phase> byPromise(List<Phase> phases) {
-        return phases;
-    }
-
-    @Override
     void interrupt(OutlineFaults faults) {
         PlanBuilder plan = faults.plan;
         faults.aimAtVictim(plan.begin(FaultKind.DISK_HANG, faults.role(false), step));

@@ -19,11 +19,6 @@ final class FailedSyncInterruption extends Interruption {
     }
 
     @Override
-    int leaderRank(int size) {
-        return LAST_RANK;
-    }
-
-    @Override
     int peerRank(RaftOperation operation) {
         return operation.ownsNextSync() ? 0 : LAST_RANK;
     }

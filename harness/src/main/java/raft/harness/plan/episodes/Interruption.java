@@ -60,12 +60,19 @@ abstract class Interruption {
         return getClass().getSimpleName();
     }
 
-    abstract int leaderRank(int size);
+    int leaderRank(int size) {
+        return LAST_RANK;
+    }
 
     int peerRank(RaftOperation operation) {
         return LAST_RANK;
     }
 
-    /** Sorts the phases of an operation, the most promising first. */
-    abstract List<Phase> byPromise(List<Phase> phases);
+    /**
+     * Sorts the phases of an operation, the most promising first. A node that is hit early keeps
+     * most to itself.
+     */
+    List<Phase> byPromise(List<Phase> phases) {
+        return phases;
+    }
 }

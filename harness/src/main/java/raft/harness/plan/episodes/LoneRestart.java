@@ -13,12 +13,7 @@ final class LoneRestart extends Episode {
     LoneRestart() {
         super(
                 CoverageGoal.RESTART,
-                Requirements.MESSAGES.with(FaultKind.PARTITION_ONE, FaultKind.KILL_ONE));
-    }
-
-    @Override
-    public boolean isPossibleOn(ClusterCapabilities cluster) {
-        return cluster.isPaced() && super.isPossibleOn(cluster);
+                Requirements.MESSAGES.with(FaultKind.PARTITION_ONE, FaultKind.KILL_ONE).paced());
     }
 
     @Override

@@ -8,12 +8,7 @@ import raft.harness.faults.Target;
 /** A node misses some terms, entries or time. Then the others depend on it, or it leads. */
 final class LongAbsence extends Episode {
     LongAbsence() {
-        super(CoverageGoal.NEW_LEADER, Requirements.LEADER.with(FaultKind.PARTITION_ONE));
-    }
-
-    @Override
-    public boolean isPossibleOn(ClusterCapabilities cluster) {
-        return cluster.isPaced() && super.isPossibleOn(cluster);
+        super(CoverageGoal.NEW_LEADER, Requirements.LEADER.with(FaultKind.PARTITION_ONE).paced());
     }
 
     @Override

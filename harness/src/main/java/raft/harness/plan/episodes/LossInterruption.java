@@ -4,8 +4,6 @@ import raft.core.Effect;
 import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 
-import java.util.List;
-
 /**
  * The message of the phase is lost with its connection. The leader stays, so it must send that
  * again.
@@ -21,19 +19,9 @@ final class LossInterruption extends Interruption {
     }
 
     @Override
-    int leaderRank(int size) {
-        return LAST_RANK;
-    }
-
-    @Override
     int peerRank(RaftOperation operation) {
         // Each heartbeat makes up for most other messages.
         return operation.goal == CoverageGoal.SNAPSHOT ? 0 : 2;
-    }
-
-    @Override
-    List<Phase> byPromise(List<Phase> phases) {
-        return phases;
     }
 
     @Override

@@ -68,7 +68,8 @@ final class Outline extends Episode {
                 operation.needs.leader(),
                 phase.cue != null,
                 operation.needs.faults(),
-                "");
+                "",
+                false);
     }
 
     /** Returns each distinct way to interrupt an operation. */

@@ -8,9 +8,4 @@ final class PauseInterruption extends SeparatingInterruption {
     PauseInterruption() {
         super(2, FaultKind.PAUSE_ONE, Effect.HIDES_SUCCESSOR);
     }
-
-    @Override
-    int leaderRank(int size) {
-        return LAST_RANK;
-    }
 }

@@ -5,8 +5,6 @@ import raft.harness.faults.ClientPattern;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Target;
 
-import java.util.List;
-
 /**
  * The leader is cut off until it has a successor. It then gets the nodes that the successor has not
  * reached yet, so that it can lead again.
@@ -19,12 +17,6 @@ final class RegroupInterruption extends Interruption {
     @Override
     int leaderRank(int size) {
         return size >= 4 ? 0 : 2;
-    }
-
-    /** A leader alone keeps most to itself if it is hit early. */
-    @Override
-    List<Phase> byPromise(List<Phase> phases) {
-        return phases;
     }
 
     @Override

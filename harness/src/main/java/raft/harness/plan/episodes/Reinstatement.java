@@ -10,12 +10,9 @@ final class Reinstatement extends Episode {
     Reinstatement() {
         super(
                 CoverageGoal.LEADS_AGAIN,
-                Requirements.LEADER.with(FaultKind.PARTITION_ONE, FaultKind.PARTITION_MINORITY));
-    }
-
-    @Override
-    public boolean isPossibleOn(ClusterCapabilities cluster) {
-        return cluster.isPaced() && super.isPossibleOn(cluster);
+                Requirements.LEADER
+                        .with(FaultKind.PARTITION_ONE, FaultKind.PARTITION_MINORITY)
+                        .paced());
     }
 
     @Override

@@ -9,16 +9,18 @@ import java.util.Set;
  *
  * @param faults the kinds without which it is pointless. Other impossible kinds are left out
  * @param busyWorkload the registers for an episode that needs many writes; otherwise ""
+ * @param pace whether it needs a paced plan, which the simulation does not have
  */
 public record Requirements(
         int nodesMin,
         boolean leader,
         boolean messages,
         Set<FaultKind> faults,
-        String busyWorkload) {
-    static final Requirements NONE = new Requirements(1, false, false, Set.of(), "");
-    static final Requirements LEADER = new Requirements(3, true, false, Set.of(), "");
-    static final Requirements MESSAGES = new Requirements(3, true, true, Set.of(), "");
+        String busyWorkload,
+        boolean pace) {
+    static final Requirements NONE = new Requirements(1, false, false, Set.of(), "", false);
+    static final Requirements LEADER = new Requirements(3, true, false, Set.of(), "", false);
+    static final Requirements MESSAGES = new Requirements(3, true, true, Set.of(), "", false);
 
     /**
      * Each key gets a few writes and a final read, so no later write hides one that took effect
@@ -27,15 +29,19 @@ public record Requirements(
     static final String FEW_WRITES_PER_KEY = "register:keys=8,writes=4,reads=0";
 
     Requirements nodes(int least) {
-        return new Requirements(least, leader, messages, faults, busyWorkload);
+        return new Requirements(least, leader, messages, faults, busyWorkload, pace);
     }
 
     Requirements with(FaultKind... kinds) {
-        return new Requirements(nodesMin, leader, messages, Set.of(kinds), busyWorkload);
+        return new Requirements(nodesMin, leader, messages, Set.of(kinds), busyWorkload, pace);
+    }
+
+    Requirements paced() {
+        return new Requirements(nodesMin, leader, messages, faults, busyWorkload, true);
     }
 
     Requirements busy(String workload) {
-        return new Requirements(nodesMin, leader, messages, faults, workload);
+        return new Requirements(nodesMin, leader, messages, faults, workload, pace);
     }
 
     public boolean isBusy() {
@@ -49,6 +55,7 @@ public record Requirements(
     boolean areMetBy(ClusterCapabilities cluster) {
         return cluster.members().size() >= nodesMin
                 && (cluster.knowsLeader() || !leader)
+                && (cluster.isPaced() || !pace)
                 && (cluster.hearsRaft() || !messages)
                 && cluster.faults().containsAll(faults);
     }

@@ -55,7 +55,7 @@ final class SimpleCase extends Episode {
      */
     private SimpleCase(
             String name, CoverageGoal goal, Requirements needs, ToIntFunction<PlanBuilder> faults) {
-        super(goal, needs);
+        super(goal, needs.paced());
         this.name = name;
         this.faults = faults;
     }
@@ -89,11 +89,6 @@ final class SimpleCase extends Episode {
         plan.idle(1);
         plan.end(drift);
         return drift;
-    }
-
-    @Override
-    public boolean isPossibleOn(ClusterCapabilities cluster) {
-        return cluster.isPaced() && super.isPossibleOn(cluster);
     }
 
     @Override
