@@ -204,6 +204,10 @@ final class StormFeed implements Runner.EpisodeSource {
             next.beginWith(CoverageGoal.MAJORITY_RESTART);
         }
 
+        // Virtual time has turns enough for both kinds of episode.
+        if (progress.isVirtual()) {
+            next.shareEvenly();
+        }
         storm = next;
         stormCount++;
 

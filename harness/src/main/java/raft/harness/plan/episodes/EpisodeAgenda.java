@@ -30,6 +30,7 @@ import java.util.function.Predicate;
 public final class EpisodeAgenda {
     private static final double YOUNG_SHARE = 0.1;
     private static final double MATURE_SHARE = 0.8;
+    private static final double EVEN_SHARE = 0.5;
     private static final int TURNS_OF_BRIEF_STORM = 5;
 
     /** The requests of a directed episode must find free clients. */
@@ -54,6 +55,7 @@ public final class EpisodeAgenda {
         private final SplittableRandom seeds;
         private int seriesTurnsLeft;
         private double seriesCredit = 0.5;
+        private double matureShare = MATURE_SHARE;
         private @Nullable SnapshotTrial trial;
 
         private Storm(int number, long seed, List<Episode> drawn, int seriesTurns) {
@@ -71,6 +73,11 @@ public final class EpisodeAgenda {
 
         private boolean holdsThreads() {
             return number % 3 == 2;
+        }
+
+        /** Leaves half of the turns to drawn episodes, also for a mature Raft. */
+        public void shareEvenly() {
+            matureShare = EVEN_SHARE;
         }
 
         /** Adds an episode with this goal in front of the drawn ones. */
@@ -200,7 +207,7 @@ public final class EpisodeAgenda {
         if (storm.drawn.isEmpty() || (specializes && cluster.changesMembers())) {
             return 1;
         }
-        return isMature || threshold.hasSeenSnapshot() ? MATURE_SHARE : YOUNG_SHARE;
+        return isMature || threshold.hasSeenSnapshot() ? storm.matureShare : YOUNG_SHARE;
     }
 
     private @Nullable Turn nextDrawn(Storm storm, ClusterCapabilities cluster) {

@@ -80,12 +80,13 @@ final class SeriesRotation {
     private List<Episode> ordered(List<Episode> all, String list, ClusterCapabilities cluster) {
         SplittableRandom random = randomFor(list).split();
         SortedMap<Double, Episode> byPlace = new TreeMap<>();
-        all.forEach(
-                one ->
-                        byPlace.put(
-                                one.rank(cluster.members().size()) + random.nextDouble(RANK_SPREAD),
-                                one));
+        all.forEach(one -> byPlace.put(place(one.rank(cluster.members().size()), random), one));
         return byPlace.values().stream().filter(one -> one.isPossibleOn(cluster)).toList();
+    }
+
+    /** A slow store gets only one or two turns of a list, so the best rank stays in front. */
+    private static double place(int rank, SplittableRandom random) {
+        return rank + random.nextDouble(rank == 0 ? 1 : RANK_SPREAD);
     }
 
     private Episode episodeAt(long turn, List<Episode> list, int size) {

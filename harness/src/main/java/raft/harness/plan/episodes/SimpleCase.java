@@ -103,6 +103,23 @@ final class SimpleCase extends Episode {
         if (Requirements.LEADER.areMetBy(plan.cluster)) {
             Moves.demandService(plan, fault);
         }
+        int crash = rewritesLog() ? plan.begin(Moves.worstCrash(plan.cluster), Target.ANY) : 0;
+        if (crash != 0) {
+            plan.like(crash, fault);
+            plan.end(crash);
+            Moves.demandService(plan, fault);
+        }
+    }
+
+    /** The node must then also start from its new files. */
+    private boolean rewritesLog() {
+        return goal() == CoverageGoal.OVERWRITTEN || goal() == CoverageGoal.SNAPSHOT;
+    }
+
+    /** The first cluster can lose power, and may have time for only a few cases. */
+    @Override
+    int rank(int size) {
+        return rewritesLog() ? 0 : 1;
     }
 
     @Override

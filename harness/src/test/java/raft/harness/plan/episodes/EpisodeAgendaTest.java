@@ -67,6 +67,22 @@ final class EpisodeAgendaTest {
     }
 
     @Test
+    void aNodeLosesPowerAfterARepairAndAfterASnapshot() {
+        assertThat(simple(agenda(1)).subList(0, 2))
+                .allSatisfy(
+                        turn ->
+                                assertThat(turn.plan().faults())
+                                        .anyMatch(
+                                                one ->
+                                                        one.kind().cutsPower()
+                                                                && one.references()
+                                                                        .like()
+                                                                        .equals(List.of(1L))))
+                .map(turn -> turn.episode().toString())
+                .containsExactlyInAnyOrder("repair", "snapshot");
+    }
+
+    @Test
     void neighbouringSeedsShareHardlyAnyPlan() {
         List<EpisodeAgenda.Turn> first = storms(agenda(1000), 6);
         List<EpisodeAgenda.Turn> second = storms(agenda(1001), 6);
