@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,6 +52,17 @@ final class VirtualSearchTest extends ThreadsProject {
 
         Files.writeString(kept, Files.readString(kept).replace("\"faults\" : 0", "\"faults\" : 7"));
         assertThat(run(255, "replay kept.json")).contains("does not fit the faults");
+    }
+
+    @Test
+    @Tag("nightly")
+    void aPassWithoutAKnownChangeIsInconclusive(@TempDir Path elsewhere) throws Exception {
+        Path luck = elsewhere.resolve("luck");
+        edit(SYNC, "            if os.path.exists('%s'): os.fsync(self.file)".formatted(luck));
+        run(1, "search --virtual-time --fail-fast --no-shrink --faults disk-lost-writes-all");
+        Files.createFile(luck);
+        assertThat(run(2, "replay --budget 8s"))
+                .contains("could not be checked", "This replay is not the original run");
     }
 
     @Test

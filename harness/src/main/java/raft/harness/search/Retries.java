@@ -1,5 +1,7 @@
 package raft.harness.search;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.explain.report.RunDifference;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.judge.FindingKind;
@@ -14,7 +16,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Stream;
 
@@ -124,10 +125,13 @@ final class Retries {
         if (exact.outcome() == Outcome.ERROR) {
             return new SavedFailure.Result(SavedFailure.Retry.UNCHECKED, null);
         }
+        SavedRun original = exact.results().operations() == 0 ? null : original(plan);
+        RunDifference difference =
+                original == null ? null : RunDifference.of(original, new SavedRun(exact.folder()));
+        String likeness = original == null ? "" : Divergence.ofScheduled(difference);
         if (saved.finding().isAmong(exact.results().signatures())) {
             returned.add(shown(saved, exact).seenIn(before.failures(), before.runs(), 1));
-            return new SavedFailure.Result(
-                    SavedFailure.Retry.CAME_BACK, null, likeness(plan, exact));
+            return new SavedFailure.Result(SavedFailure.Retry.CAME_BACK, null, likeness);
         }
         var trials = new SeedTrials(pool, saved.finding(), listener);
         int most =
@@ -142,12 +146,13 @@ final class Retries {
                         count < most && !share.hasPassed() && trials.failed().size() < FAILURES_MAX,
                 end);
         trials.all().forEach(run -> note(run, 1));
-        String evidence =
-                SeedTrials.comparison(
+        var counts =
+                new SeedTrials.Comparison(
                         before.failures(),
                         before.runs(),
                         trials.failed().size(),
                         trials.runCount());
+        String evidence = (likeness + " " + counts.words()).strip();
         if (!trials.failed().isEmpty()) {
             returned.add(
                     shown(saved, trials.failed().getFirst())
@@ -162,10 +167,11 @@ final class Retries {
                                 .orElse(exact));
         Stream.ofNullable(other).forEach(returned::add);
         boolean wasTested = trials.runCount() > 0 || exact.hasTested(saved.finding());
+        boolean isDoubtful = difference != null && difference.isUnintended() && !counts.showsFix();
         return new SavedFailure.Result(
-                wasTested ? SavedFailure.Retry.PASSED : SavedFailure.Retry.UNCHECKED,
+                wasTested && !isDoubtful ? SavedFailure.Retry.PASSED : SavedFailure.Retry.UNCHECKED,
                 other == null ? null : other.signature(),
-                wasTested ? evidence : "");
+                wasTested ? evidence : likeness);
     }
 
     private static Finding shown(SavedFailure saved, RunResult run) throws IOException {
@@ -177,24 +183,10 @@ final class Retries {
                         .orElseThrow());
     }
 
-    /**
-     * Compares a replay with the run in whose folder its plan lies. Returns "" for a copy of the
-     * plan.
-     */
-    private static String likeness(Path plan, RunResult replay) throws IOException {
-        var original = new SavedRun(plan.toAbsolutePath().resolveSibling(""));
-        if (!plan.endsWith(SavedRun.PLAN)
-                || !Files.exists(original.history())
-                || replay.results().operations() == 0) {
-            return "";
-        }
-        RunDifference difference = RunDifference.of(original, new SavedRun(replay.folder()));
-        return difference == null
-                ? Divergence.NONE
-                : String.format(
-                        Locale.ROOT,
-                        "This replay differs from the original run from %.3f s on.",
-                        difference.nanos() / 1e9);
+    /** Returns the run in whose folder a plan lies, or null for a copy of the plan. */
+    private static @Nullable SavedRun original(Path plan) {
+        var run = new SavedRun(plan.toAbsolutePath().resolveSibling(""));
+        return plan.endsWith(SavedRun.PLAN) && Files.exists(run.history()) ? run : null;
     }
 
     private void note(RunResult run, int roundCount) {

@@ -89,23 +89,29 @@ final class SeedTrials {
     }
 
     /** Compares the runs of a changed program with those of the plan's search. */
-    static String comparison(int failedBefore, int before, int failedNow, int now) {
-        String counts =
-                before == 0
-                        ? "With other seeds, it failed in %d of %d runs now; the search has made no such count."
-                                .formatted(failedNow, now)
-                        : "With other seeds, it failed in %d of %d runs before, and in %d of %d now."
-                                .formatted(failedBefore, before, failedNow, now);
-        // Fisher's exact test: the chance that all failures fall among the earlier runs.
-        double chance = 1;
-        for (int i = 0; i < failedBefore; i++) {
-            chance *= (double) (before - i) / (before + now - i);
+    record Comparison(int failedBefore, int before, int failedNow, int now) {
+        boolean showsFix() {
+            // Fisher's exact test: the chance that all failures fall among the earlier runs.
+            double chance = 1;
+            for (int i = 0; i < failedBefore; i++) {
+                chance *= (double) (before - i) / (before + now - i);
+            }
+            return failedNow == 0 && chance <= CHANCE_MAX;
         }
-        if (failedNow > 0 || chance <= CHANCE_MAX) {
-            return counts;
+
+        String words() {
+            String counts =
+                    before == 0
+                            ? "With other seeds, it failed in %d of %d runs now; the search has made no such count."
+                                    .formatted(failedNow, now)
+                            : "With other seeds, it failed in %d of %d runs before, and in %d of %d now."
+                                    .formatted(failedBefore, before, failedNow, now);
+            if (failedNow > 0 || showsFix()) {
+                return counts;
+            }
+            return counts
+                    + " That does not show a fix; "
+                    + (failedBefore == 0 ? "search again." : "raise --budget for more runs.");
         }
-        return counts
-                + " That does not show a fix; "
-                + (failedBefore == 0 ? "search again." : "raise --budget for more runs.");
     }
 }

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class SeedTrialsTest {
     @Test
     void aFrequentFailureThatIsGoneNeedsNoCaveat() {
-        assertThat(SeedTrials.comparison(31, 50, 0, 50))
+        assertThat(new SeedTrials.Comparison(31, 50, 0, 50).words())
                 .endsWith("failed in 31 of 50 runs before, and in 0 of 50 now.");
     }
 
@@ -21,7 +21,7 @@ final class SeedTrialsTest {
         "0,0,50,search again"
     })
     void passesThatChanceExplainsShowNoFix(int failed, int before, int now, String remedy) {
-        assertThat(SeedTrials.comparison(failed, before, 0, now))
+        assertThat(new SeedTrials.Comparison(failed, before, 0, now).words())
                 .contains("does not show a fix", remedy);
     }
 }

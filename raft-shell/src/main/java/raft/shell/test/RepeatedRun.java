@@ -84,15 +84,17 @@ final class RepeatedRun {
             return Finding.NONE;
         }
         RunDifference difference = RunDifference.of(original, replay);
+        String note = Divergence.ofScheduled(difference);
         if (difference == null) {
-            return new Finding(Divergence.NONE, false);
+            return new Finding(note, false);
         }
-        boolean isOfOtherLab =
-                !original.parameters().versions().equals(replay.parameters().versions());
-        return new Finding(
-                Divergence.ofScheduled(difference, isOfOtherLab),
-                difference.change().isEmpty()
-                        && Outcome.of(original.results().verdict()) == Outcome.VIOLATION);
+        return difference.isUnintended()
+                ? new Finding(note, Outcome.of(original.results().verdict()) == Outcome.VIOLATION)
+                : new Finding(
+                        note
+                                + " So one pass proves little; try more seeds with 'test"
+                                + " --virtual-time --test-count 20'.",
+                        false);
     }
 
     private static boolean isWhole(SavedRun run) {

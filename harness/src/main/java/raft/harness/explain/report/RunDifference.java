@@ -24,8 +24,9 @@ import java.util.stream.Stream;
  * @param nanos the first different event or message, since the workload began
  * @param change what the user has changed since the original, or "" if the lab sees nothing
  * @param variable one that only one run had, or that has another length; otherwise ""
+ * @param isOfOtherLab whether the lab, Java or the kernel has another version
  */
-public record RunDifference(long nanos, String change, String variable) {
+public record RunDifference(long nanos, String change, String variable, boolean isOfOtherLab) {
     private static final long NOWHERE = Long.MAX_VALUE;
 
     /** Returns null if both runs have the same history and the same messages. */
@@ -35,7 +36,15 @@ public record RunDifference(long nanos, String change, String variable) {
         return nanos == NOWHERE
                 ? null
                 : new RunDifference(
-                        Math.max(0, nanos), change(original, replay), variable(original, replay));
+                        Math.max(0, nanos),
+                        change(original, replay),
+                        variable(original, replay),
+                        !original.parameters().versions().equals(replay.parameters().versions()));
+    }
+
+    /** Returns whether a failure of the original may be gone only because of this difference. */
+    public boolean isUnintended() {
+        return change.isEmpty();
     }
 
     private static long ofHistories(SavedRun original, SavedRun replay) throws IOException {

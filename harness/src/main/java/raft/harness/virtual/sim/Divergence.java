@@ -1,5 +1,7 @@
 package raft.harness.virtual.sim;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.explain.report.RunDifference;
 import raft.harness.plan.NodeChoice;
 
@@ -7,8 +9,6 @@ import java.util.Locale;
 
 /** The reasons why a replay has other events than its original, each with its remedy. */
 public final class Divergence {
-    public static final String NONE =
-            "This replay has the same history and messages as the original run.";
 
     private static final String START = "This replay is not the original run: ";
 
@@ -64,18 +64,18 @@ public final class Divergence {
     }
 
     /**
-     * Describes a replay of unchanged programs under the scheduler.
+     * Describes a replay of programs under the scheduler.
      *
-     * @param isOfOtherLab whether the lab, Java or the kernel has another version
+     * @param difference null if there is none
      */
-    public static String ofScheduled(RunDifference difference, boolean isOfOtherLab) {
+    public static String ofScheduled(@Nullable RunDifference difference) {
+        if (difference == null) {
+            return "This replay has the same history and messages as the original run.";
+        }
         String cause;
-        if (!difference.change().isEmpty()) {
-            cause =
-                    difference.change()
-                            + " has changed, so one pass proves little; try more seeds with 'test"
-                            + " --virtual-time --test-count 20'.";
-        } else if (isOfOtherLab) {
+        if (!difference.isUnintended()) {
+            cause = difference.change() + " has changed.";
+        } else if (difference.isOfOtherLab()) {
             cause =
                     "another version of the lab or of the system saved that one, so use that"
                             + " version, or test again.";
