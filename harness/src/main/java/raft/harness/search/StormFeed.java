@@ -204,9 +204,8 @@ final class StormFeed implements Runner.EpisodeSource {
             next.beginWith(CoverageGoal.MAJORITY_RESTART);
         }
 
-        // Virtual time has turns enough for both kinds of episode.
         if (progress.isVirtual()) {
-            next.shareEvenly();
+            next.playInVirtualTime();
         }
         storm = next;
         stormCount++;

@@ -55,7 +55,8 @@ public final class EpisodeAgenda {
         private final SplittableRandom seeds;
         private int seriesTurnsLeft;
         private double seriesCredit = 0.5;
-        private double matureShare = MATURE_SHARE;
+        private boolean isVirtual;
+
         private @Nullable SnapshotTrial trial;
 
         private Storm(int number, long seed, List<Episode> drawn, int seriesTurns) {
@@ -75,9 +76,9 @@ public final class EpisodeAgenda {
             return number % 3 == 2;
         }
 
-        /** Leaves half of the turns to drawn episodes, also for a mature Raft. */
-        public void shareEvenly() {
-            matureShare = EVEN_SHARE;
+        /** Virtual time has turns to spare, for drawn episodes and for the long series. */
+        public void playInVirtualTime() {
+            isVirtual = true;
         }
 
         /** Adds an episode with this goal in front of the drawn ones. */
@@ -207,7 +208,10 @@ public final class EpisodeAgenda {
         if (storm.drawn.isEmpty() || (specializes && cluster.changesMembers())) {
             return 1;
         }
-        return isMature || threshold.hasSeenSnapshot() ? storm.matureShare : YOUNG_SHARE;
+        if (!isMature && !threshold.hasSeenSnapshot()) {
+            return YOUNG_SHARE;
+        }
+        return storm.isVirtual ? EVEN_SHARE : MATURE_SHARE;
     }
 
     private @Nullable Turn nextDrawn(Storm storm, ClusterCapabilities cluster) {
@@ -228,7 +232,7 @@ public final class EpisodeAgenda {
     private @Nullable Turn nextOfSeries(Storm storm, ClusterCapabilities cluster) {
         SeriesRotation.Place place;
         do {
-            place = nextPlace(cluster);
+            place = nextPlace(storm, cluster);
         } while (place != null && isAvoided(place.episode()));
         if (place == null) {
             return null;
@@ -263,7 +267,7 @@ public final class EpisodeAgenda {
         return plan.build();
     }
 
-    private SeriesRotation.@Nullable Place nextPlace(ClusterCapabilities cluster) {
+    private SeriesRotation.@Nullable Place nextPlace(Storm storm, ClusterCapabilities cluster) {
         int size = cluster.members().size();
         String kind = Integer.toString(size);
         Predicate<Episode> isWanted =
@@ -275,7 +279,7 @@ public final class EpisodeAgenda {
             // What a node has saved does not depend on the size.
             kind = "power";
         }
-        return rotation.next(cluster, kind, isWanted);
+        return rotation.next(cluster, kind, isWanted, storm.isVirtual);
     }
 
     private static ClusterCapabilities withFastClocks(ClusterCapabilities cluster) {

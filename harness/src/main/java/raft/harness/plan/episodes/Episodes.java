@@ -27,8 +27,17 @@ public final class Episodes {
      *
      * @param name its key in a saved {@link OutlinePosition}
      * @param length one that takes twice as long gets half the turns
+     * @param realLength the same in real time, where waits and restarts cost more
      */
-    record Series(String name, int length, List<Episode> episodes) {}
+    record Series(String name, int length, int realLength, List<Episode> episodes) {
+        Series(String name, int length, List<Episode> episodes) {
+            this(name, length, length, episodes);
+        }
+
+        Series inRealTime(int longer) {
+            return new Series(name, length, longer, episodes);
+        }
+    }
 
     /** It is in a series too, because a cluster that changes its members draws no episodes. */
     private static final Episode MEMBER_REMOVAL = new MemberRemoval();
@@ -81,8 +90,9 @@ public final class Episodes {
                     outlines("repair", 1, new RepairOperation()),
                     outlines("election", 1, new ElectionOperation()),
                     outlines("write", 1, new WriteOperation()),
-                    outlines("snapshot", 1, new SnapshotOperation()),
-                    outlines("snapshot_over_tail", 2, new SnapshotOverTailOperation()),
+                    outlines("snapshot", 1, new SnapshotOperation()).inRealTime(2),
+                    outlines("snapshot_over_tail", 2, new SnapshotOverTailOperation())
+                            .inRealTime(4),
                     new Series(
                             "catch_up",
                             1,
@@ -96,21 +106,23 @@ public final class Episodes {
                     outlines("remove_two", 2, new DoubleRemovalOperation()),
                     outlines("add", 2, new AdditionOperation()),
                     new Series(
-                            "crash_in_snapshot",
-                            1,
-                            CrashPointInterruption.in(new SnapshotOperation(), 12)),
+                                    "crash_in_snapshot",
+                                    1,
+                                    CrashPointInterruption.in(new SnapshotOperation(), 12))
+                            .inRealTime(4),
                     new Series(
-                            "crash_in_log",
-                            1,
-                            Stream.of(
-                                            new ElectionOperation(),
-                                            new WriteOperation(),
-                                            new RepairOperation())
-                                    .flatMap(
-                                            operation ->
-                                                    CrashPointInterruption.in(operation, 5)
-                                                            .stream())
-                                    .toList()),
+                                    "crash_in_log",
+                                    1,
+                                    Stream.of(
+                                                    new ElectionOperation(),
+                                                    new WriteOperation(),
+                                                    new RepairOperation())
+                                            .flatMap(
+                                                    operation ->
+                                                            CrashPointInterruption.in(operation, 5)
+                                                                    .stream())
+                                            .toList())
+                            .inRealTime(3),
                     new Series("plain_removal", 2, List.of(MEMBER_REMOVAL)));
 
     private static final List<Episode> DRAWN = ROWS.stream().map(Row::episode).toList();

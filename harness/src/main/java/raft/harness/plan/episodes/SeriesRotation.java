@@ -46,13 +46,18 @@ final class SeriesRotation {
      *
      * @param kind clusters of one kind share their lists
      */
-    @Nullable Place next(ClusterCapabilities cluster, String kind, Predicate<Episode> isWanted) {
+    @Nullable Place next(
+            ClusterCapabilities cluster,
+            String kind,
+            Predicate<Episode> isWanted,
+            boolean isVirtual) {
         Place next = null;
         double leastCost = Double.MAX_VALUE;
         for (Episodes.Series series : Episodes.SERIES) {
             String name = series.name() + "/" + kind;
             long turn = turns.getOrDefault(name, 0);
-            double cost = (turn + randomFor(name).nextDouble()) * series.length();
+            int length = isVirtual ? series.length() : series.realLength();
+            double cost = (turn + randomFor(name).nextDouble()) * length;
             List<Episode> list =
                     cost >= leastCost
                             ? List.of()

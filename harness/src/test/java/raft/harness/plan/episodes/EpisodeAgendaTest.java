@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 import raft.harness.faults.ClientPattern;
+import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
@@ -80,6 +81,19 @@ final class EpisodeAgendaTest {
                                                                         .equals(List.of(1L))))
                 .map(turn -> turn.episode().toString())
                 .containsExactlyInAnyOrder("repair", "snapshot");
+    }
+
+    @Test
+    void realTimeGivesTheLongSeriesFewerTurns() {
+        assertThat(snapshotTurns(false)).isPositive().isLessThan(snapshotTurns(true));
+    }
+
+    private static long snapshotTurns(boolean isVirtual) {
+        var rotation = new SeriesRotation(new OutlinePosition(1, 1, 1, Map.of()));
+        return Stream.generate(() -> rotation.next(THREE, "3", _ -> true, isVirtual))
+                .limit(100)
+                .filter(place -> place.episode().goal() == CoverageGoal.SNAPSHOT)
+                .count();
     }
 
     @Test

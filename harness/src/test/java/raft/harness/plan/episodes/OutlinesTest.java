@@ -42,7 +42,7 @@ final class OutlinesTest {
     }
 
     private static List<Episode> play(SeriesRotation rotation, int count) {
-        return Stream.generate(() -> rotation.next(FOUR, "4", Episode::isDirected).episode())
+        return Stream.generate(() -> rotation.next(FOUR, "4", Episode::isDirected, true).episode())
                 .limit(count)
                 .toList();
     }
