@@ -1,5 +1,7 @@
 package raft.harness.judge;
 
+import com.google.common.base.Splitter;
+
 import raft.harness.cluster.Exit;
 import raft.harness.judge.Traces.Reach;
 import raft.harness.judge.Traces.Trace;
@@ -26,6 +28,7 @@ import java.util.stream.Stream;
  */
 public final class NodeLogs {
     private static final int LINES_MAX = 20;
+    private static final int LAST_REPORTS = 8;
     private static final int TRACE_BYTES_MAX = 1 << 14;
 
     private final List<Pattern> failures;
@@ -98,14 +101,21 @@ public final class NodeLogs {
         }
     }
 
+    /**
+     * Returns the last few lines with their indented frames. The process has survived earlier
+     * exceptions.
+     */
+    private static String lastReports(String output) {
+        List<String> reports = Splitter.onPattern("\\n(?=\\S)").splitToList(output);
+        return String.join(
+                "\n", reports.subList(Math.max(0, reports.size() - LAST_REPORTS), reports.size()));
+    }
+
     private void scan(String node, Path log, List<Exit> exits) throws IOException {
         for (Exit exit : exits) {
             if (!exit.provoked()) {
-                lastOutput =
-                        text(
-                                log,
-                                Math.max(exit.logFrom(), exit.logTo() - TRACE_BYTES_MAX),
-                                exit.logTo());
+                long from = Math.max(exit.logFrom(), exit.logTo() - TRACE_BYTES_MAX);
+                lastOutput = lastReports(text(log, from, exit.logTo()));
             }
         }
         var uncaught = new Uncaught(node, log, exits);

@@ -42,6 +42,17 @@ final class NodeLogsTest {
         assertThat(read(log, ENDED).findings()).hasSize(1);
     }
 
+    @Test
+    void anExceptionLongBeforeTheEndDoesNotNameTheCrash() throws IOException {
+        String cause =
+                "java.io.IOException: bad range\n" + "\tat a.Log.cut(Log.java:4)\n".repeat(20);
+        String log =
+                "java.io.EOFException\n\tat a.Net.read(Net.java:9)\n"
+                        + "working\n".repeat(10)
+                        + cause;
+        assertThat(read(log, ENDED).lastOutput()).endsWith(cause).doesNotContain("EOFException");
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
