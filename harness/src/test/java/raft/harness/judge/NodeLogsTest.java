@@ -50,7 +50,9 @@ final class NodeLogsTest {
                 "java.io.EOFException\n\tat a.Net.read(Net.java:9)\n"
                         + "working\n".repeat(10)
                         + cause;
-        assertThat(read(log, List.of(new Exit("db1", 0, log.length()))).lastOutput()).endsWith(cause).doesNotContain("EOFException");
+        assertThat(read(log, List.of(new Exit("db1", 0, log.length()))).lastOutput())
+                .endsWith(cause)
+                .doesNotContain("EOFException");
     }
 
     @ParameterizedTest
