@@ -106,6 +106,7 @@ final class SimpleCase extends Episode {
         int crash = rewritesLog() ? plan.begin(Moves.worstCrash(plan.cluster), Target.ANY) : 0;
         if (crash != 0) {
             plan.like(crash, fault);
+            plan.setClients(crash, ClientPattern.PROBE);
             plan.end(crash);
             Moves.demandService(plan, fault);
         }
