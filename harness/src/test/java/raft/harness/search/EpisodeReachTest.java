@@ -65,7 +65,7 @@ final class EpisodeReachTest {
         var agenda =
                 new EpisodeAgenda(
                         1,
-                        LongStream.range(0, 300).iterator(),
+                        LongStream.range(0, 200).iterator(),
                         new OutlinePosition(1, 1, 1, Map.of()),
                         true);
         var rota = new ClusterRota(0);

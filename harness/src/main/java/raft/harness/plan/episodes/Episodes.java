@@ -92,7 +92,7 @@ public final class Episodes {
                     outlines("write", 1, new WriteOperation()),
                     outlines("snapshot", 1, new SnapshotOperation()).inRealTime(2),
                     outlines("snapshot_over_tail", 2, new SnapshotOverTailOperation())
-                            .inRealTime(4),
+                            .inRealTime(3),
                     new Series(
                             "catch_up",
                             1,
