@@ -172,7 +172,7 @@ public final class RunRecord {
     /** The minority that was cut off while the cluster was stuck; empty if there was no fault. */
     public List<String> stuckWithout = List.of();
 
-    /** Whether that majority took a write. */
+    /** Whether the stuck cluster took the write that it owed, and then owed a read. */
     public boolean lacksOnlyReads;
 
     private final Map<String, EnumMap<Type, Long>> counts = new TreeMap<>();
@@ -214,6 +214,7 @@ public final class RunRecord {
     private long firstOkNanos = -1;
     private long firstWriteNanos = Long.MAX_VALUE;
     private long lastWriteNanos = -1;
+    private long lastReadNanos = -1;
 
     public void invoked(Invocation asked) {
         String f = asked.f();
@@ -262,6 +263,8 @@ public final class RunRecord {
         if (!isRead) {
             firstWriteNanos = Math.min(firstWriteNanos, nanos);
             lastWriteNanos = nanos;
+        } else {
+            lastReadNanos = nanos;
         }
         outages.succeeded(isRead, invokedNanos, nanos);
         for (FaultRecord fault : unrecovered) {
@@ -618,7 +621,13 @@ public final class RunRecord {
     /** Says how far a stuck cluster came. */
     private String progress() {
         if (!finalReads.hasBegun()) {
-            return lacksOnlyReads ? "accepted a write, but served no read" : "accepted no write";
+            if (!lacksOnlyReads) {
+                return "accepted no write";
+            }
+            return "accepted a write, but "
+                    + (lastReadNanos > totalNanos - stuckNanos
+                            ? "no read showed it"
+                            : "served no read");
         }
         if (!finalReads.isComplete()) {
             return "served " + finalReads.done + " of " + finalReads.wanted + " final reads";

@@ -12,16 +12,21 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Tracks which nodes have stopped answering clients. A refusal counts as an answer. A request that
- * the lab did not send, or whose client program ended, says nothing about the node.
+ * Tracks which nodes have stopped answering clients. A refusal counts as an answer. An unknown
+ * outcome does not, because it may be the timeout of the client program. A request that the lab did
+ * not send, or whose client program ended, says nothing about the node.
  */
 public final class Silences {
     /** A few requests may time out on any node. */
     private static final int REQUESTS_MIN = 3;
 
+    /** A node that serves only reads also has short runs of timeouts. */
+    private static final long NANOS_MIN = 10_000_000_000L;
+
     private static final class Node {
         private long answeredNanos = -1;
         private long unansweredCount;
+        private long unansweredNanos;
     }
 
     private final SortedMap<String, Node> nodes = new TreeMap<>();
@@ -34,7 +39,8 @@ public final class Silences {
         Node node = nodes.computeIfAbsent(name, _ -> new Node());
         if (Outcomes.isSilence(event.error())) {
             node.unansweredCount++;
-        } else if (event.node() != null) {
+            node.unansweredNanos = event.timeNanos();
+        } else if (event.node() != null && !Outcomes.Ending.UNKNOWN.isIn(event.error())) {
             node.answeredNanos = event.timeNanos();
             node.unansweredCount = 0;
         }
@@ -51,25 +57,28 @@ public final class Silences {
         names.addAll(lastExceptions.keySet());
         for (String name : names) {
             Node node = nodes.get(name);
-            if (node != null && node.unansweredCount >= REQUESTS_MIN) {
-                sentences.add(
-                        node.answeredNanos < 0
-                                ? name
-                                        + " answered none of its "
-                                        + node.unansweredCount
-                                        + " requests."
-                                : String.format(
-                                        Locale.ROOT,
-                                        "%s stopped answering clients: its last answer came at %.3f"
-                                                + " s, and %d requests got none since.",
-                                        name,
-                                        node.answeredNanos / 1e9,
-                                        node.unansweredCount));
+            if (node != null
+                    && node.unansweredCount >= REQUESTS_MIN
+                    && (node.answeredNanos < 0
+                            || node.unansweredNanos - node.answeredNanos >= NANOS_MIN)) {
+                sentences.add(words(name, node));
             }
             if (lastExceptions.containsKey(name)) {
                 sentences.add(name + "'s last exception: " + lastExceptions.get(name));
             }
         }
         return sentences;
+    }
+
+    /** The history lacks the refusals after which a client has asked another node. */
+    private static String words(String name, Node node) {
+        return "%s left %d requests unanswered. The history has no definite answer of it%s."
+                .formatted(
+                        name,
+                        node.unansweredCount,
+                        node.answeredNanos < 0
+                                ? ""
+                                : String.format(
+                                        Locale.ROOT, " after %.3f s", node.answeredNanos / 1e9));
     }
 }

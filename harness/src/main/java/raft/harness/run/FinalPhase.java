@@ -38,6 +38,7 @@ final class FinalPhase {
         if (run.options.writesMarker()) {
             MarkerRound marker = new MarkerRound(nodes);
             if (!runRound(marker, patienceNanos).isComplete()) {
+                run.record.lacksOnlyReads = marker.isWritten();
                 return;
             }
             current = marker.current();

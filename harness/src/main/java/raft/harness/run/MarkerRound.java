@@ -32,6 +32,10 @@ final class MarkerRound implements FinalRound {
         this.readsLeft = TURNS * nodes.size();
     }
 
+    boolean isWritten() {
+        return isWritten;
+    }
+
     /** Returns the nodes that have shown the marker. */
     List<String> current() {
         return List.copyOf(current);

@@ -3,6 +3,8 @@ package raft.harness.judge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import raft.checker.history.Value;
 import raft.harness.cluster.Chronicle;
@@ -29,6 +31,31 @@ final class SilencesTest {
         }
 
         assertThat(silences.describe(Map.of()))
-                .containsExactly("n1 answered none of its 3 requests.");
+                .containsExactly(
+                        "n1 left 3 requests unanswered. The history has no definite answer of it.");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30, true", "9, false"})
+    void theTimeoutOfAClientProgramIsNoAnswer(int seconds, boolean isTold) {
+        var silences = new Silences();
+        var chronicle = new Chronicle();
+        var read = new Invocation(0, "n1", "read", Value.of(1), Value.NIL, 1);
+        for (long second = 1; second <= seconds; second++) {
+            Ending ending =
+                    second == 1
+                            ? Ending.REFUSED
+                            : second % 2 == 0 ? Ending.UNKNOWN : Ending.TIMED_OUT;
+            var invoked = chronicle.invoked(read, second * 1_000_000_000);
+            silences.completed(
+                    chronicle.ended(
+                            Completion.Operation.of(read, ending, null, "", "n1", 0, 0),
+                            invoked.timeNanos()),
+                    invoked);
+        }
+
+        assertThat(silences.describe(Map.of()))
+                .hasSize(isTold ? 1 : 0)
+                .allMatch(words -> words.endsWith("after 1.000 s."));
     }
 }

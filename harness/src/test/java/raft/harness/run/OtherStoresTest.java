@@ -187,7 +187,8 @@ final class OtherStoresTest {
         Results results = run("register", "none");
 
         assertThat(results.stuckNodes()).hasSize(2);
-        assertThat(results.stuckNodes().getFirst()).startsWith("n2 stopped answering clients");
+        assertThat(results.stuckNodes().getFirst())
+                .matches("n2 left \\d+ requests unanswered.* after .* s\\.");
         assertThat(results.stuckNodes().getLast())
                 .startsWith("n2's last exception")
                 .endsWith("NullPointerException");
