@@ -2,6 +2,7 @@ package raft.harness.real.host;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.ElectionProgress;
 import raft.harness.cluster.LogWindow;
 import raft.harness.cluster.MessageView;
 import raft.harness.cluster.NodeStatus;
@@ -49,6 +50,10 @@ public interface Eavesdropper extends MessageView, AutoCloseable {
     /** Returns whether there are several nodes, and none has ever sent a packet to another. */
     default boolean hearsSilence() {
         return false;
+    }
+
+    default ElectionProgress electionProgress() {
+        return ElectionProgress.UNKNOWN;
     }
 
     /** Call this while a node is down, just before it gets a new process. */

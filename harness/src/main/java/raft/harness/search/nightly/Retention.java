@@ -1,5 +1,6 @@
 package raft.harness.search.nightly;
 
+import raft.harness.cluster.LinkTraffic;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.support.files.FileTools;
 
@@ -27,6 +28,7 @@ public final class Retention {
                     SavedRun.FAULTS,
                     "history.jsonl.index",
                     "messages.jsonl",
+                    LinkTraffic.FILE,
                     "raft.jsonl",
                     "report.html");
 

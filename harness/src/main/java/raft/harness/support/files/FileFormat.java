@@ -1,10 +1,19 @@
 package raft.harness.support.files;
 
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -33,6 +42,9 @@ public enum FileFormat {
     MESSAGE_LINES(1),
     ANSWER_LINES(1),
     FAULT_LINES(1),
+    LINK_LINES(1),
+    FILE_CHANGE_LINES(1),
+    EXPERIMENT_LINES(1),
     NIGHT(2),
     NIGHT_SUMMARY(1),
     NIGHT_LINES(1),
@@ -104,5 +116,34 @@ public enum FileFormat {
         if (found > version) {
             throw new NewerFormatException(file, found, version);
         }
+    }
+
+    /** Adds a line to a file of JSON lines. */
+    public void append(Path file, Object content) throws IOException {
+        Files.writeString(
+                file,
+                stamped(content) + "\n",
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
+    }
+
+    /** Returns the lines of such a file, up to the first that cannot be read. */
+    public <T> List<T> readLines(Path file, Class<T> type) {
+        ObjectReader reader =
+                JsonMapper.shared()
+                        .readerFor(type)
+                        .with(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
+        List<T> all = new ArrayList<>();
+        try (BufferedReader lines = Files.newBufferedReader(file)) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                if (!(known(reader.readTree(line), file) instanceof ObjectNode fields)) {
+                    break;
+                }
+                all.add(reader.readValue(fields));
+            }
+        } catch (IOException | JacksonException | NewerFormatException e) {
+            // Older runs lack the file, and a lab that is killed leaves half a line.
+        }
+        return all;
     }
 }

@@ -23,6 +23,6 @@ final class Memories {
     }
 
     static String killed(Rpc earlier, Rpc later) {
-        return restartedBetween(earlier, later) ? ", was killed" : "";
+        return restartedBetween(earlier, later) ? ", restarted" : "";
     }
 }

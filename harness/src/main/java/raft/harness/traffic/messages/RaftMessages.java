@@ -1,5 +1,6 @@
 package raft.harness.traffic.messages;
 
+import raft.harness.cluster.ElectionProgress;
 import raft.harness.cluster.MessageProgress;
 import raft.harness.faults.Cue;
 import raft.harness.judge.Judgment;
@@ -36,6 +37,7 @@ public final class RaftMessages {
     private final Function<Dialect, RuleCheck> checks;
     private final MessageTrace trace;
     private final Constellations constellations = new Constellations();
+    private final FirstElection firstElection = new FirstElection();
     private final Gists gists = new Gists();
     private final StateReports reports = new StateReports();
     private final Understanding understanding;
@@ -133,6 +135,7 @@ public final class RaftMessages {
                 reports.sent(rpc);
                 said.from.state.sent(rpc);
                 goals.sent(rpc);
+                firstElection.sent(said, rpc);
                 if (firstCandidacyMillis == 0 && rpc.kind == Kind.VOTE_REQUEST) {
                     firstCandidacyMillis = said.millis;
                 }
@@ -241,6 +244,10 @@ public final class RaftMessages {
                                                 !check.hasStood(node)
                                                         && !check.elections.hasVoted(node))
                         || retrial().assumed().stream().anyMatch(Assumption::concernsVoters));
+    }
+
+    public ElectionProgress electionProgress() {
+        return hasSeenAll() ? firstElection.progress() : ElectionProgress.UNKNOWN;
     }
 
     /** See {@link Repairs#isUnderWay}. */

@@ -32,7 +32,7 @@ final class Capture {
     }
 
     Tap add(ObservedNode node, String address) {
-        Tap tap = new Tap(node, transcript::missed);
+        Tap tap = new Tap(node, transcript::missedPackets);
         taps.add(tap);
 
         byAddress.put(Packet.address(address), node);

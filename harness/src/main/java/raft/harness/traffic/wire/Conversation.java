@@ -75,6 +75,12 @@ final class Conversation implements Connection.Listener {
             streams.put(side, new Stream(segment.sequence(), sender.life()));
         }
         Stream stream = streams.get(side);
+        transcript.passed(
+                sender,
+                node(side == Side.CALLER ? Side.LISTENER : Side.CALLER),
+                nanos,
+                segment.dataLength(),
+                stream != null);
         if (stream == null || segment.resets()) {
 
             return () -> {};
@@ -121,7 +127,8 @@ final class Conversation implements Connection.Listener {
         if (unreadable.contains(side)) {
             ObservedNode to = node(side == Side.CALLER ? Side.LISTENER : Side.CALLER);
             stream.whenArrived(
-                    stream.readCount(), transcript.opaque(node(side), to, stream.life, nanos));
+                    stream.readCount(),
+                    transcript.opaque(node(side), to, port, stream.life, nanos));
         }
     }
 

@@ -65,6 +65,7 @@ final class Network {
 
         Transcript.Port destination = new Transcript.Port(to, packet.destinationPort());
         if (packet.protocol() == Packet.UDP) {
+            transcript.passed(from, to, packet.nanos, packet.dataLength(), true);
             return packet.dataLength() == 0 ? () -> {} : datagram(from, destination, packet);
         }
         Ends ends = Ends.of(from, to, packet);
@@ -77,6 +78,7 @@ final class Network {
             open.put(ends, known);
         }
         if (known == null) {
+            transcript.passed(from, to, packet.nanos, packet.dataLength(), !hasOverflowed);
             // Otherwise it is a stray copy, to which address translation gave another port.
             if (hasOverflowed && packet.dataLength() > 0) {
                 transcript.missed("the nodes use more connections than the lab can follow");
@@ -129,7 +131,7 @@ final class Network {
                     @Override
                     public void unreadable(Connection.Side sender, String why) {
                         transcript.unreadable(to, why);
-                        onArrival.add(transcript.opaque(from, to.node(), life, packet.nanos));
+                        onArrival.add(transcript.opaque(from, to.node(), to, life, packet.nanos));
                     }
                 });
         return () -> onArrival.forEach(Runnable::run);

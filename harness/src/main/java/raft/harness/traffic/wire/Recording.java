@@ -40,6 +40,8 @@ final class Recording implements Closeable {
         }
     }
 
+    final LinkMeter links;
+
     private final MessageLog log;
     private final Deque<Line> waiting = new ArrayDeque<>();
     private long waitingChars;
@@ -47,6 +49,7 @@ final class Recording implements Closeable {
 
     Recording(Path folder) throws IOException {
         this.log = new MessageLog(folder);
+        this.links = new LinkMeter(folder);
     }
 
     Line sent(Said said, long nanos) {
@@ -56,7 +59,7 @@ final class Recording implements Closeable {
                         || waitingChars > WAITING_CHARS_MAX)) {
             writeFirst();
         }
-        if (allChars > FILE_CHARS_MAX) {
+        if (isFull()) {
             return new Line(nanos, "", List.of());
         }
         Line line = new Line(nanos, said.json(), said.gists());
@@ -64,6 +67,10 @@ final class Recording implements Closeable {
         waitingChars += line.text.length();
         allChars += line.text.length();
         return line;
+    }
+
+    boolean isFull() {
+        return allChars > FILE_CHARS_MAX;
     }
 
     boolean isNearlyFull() {
@@ -78,7 +85,8 @@ final class Recording implements Closeable {
 
     @Override
     public void close() throws IOException {
-        try (log) {
+        try (log;
+                links) {
             while (!waiting.isEmpty()) {
                 writeFirst();
             }

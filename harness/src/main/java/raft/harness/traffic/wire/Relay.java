@@ -186,6 +186,10 @@ final class Relay implements Source, Carrier {
                         && !packet.isFragment()
                         && packet.destination() == RelayPipes.receiver(frame);
         dataPacketCount += isReadable && packet.dataLength() > 0 ? 1 : 0;
+        if (!isReadable || !reads) {
+            transcript.passed(
+                    from, to, packet.nanos, isReadable ? packet.dataLength() : frame.length, false);
+        }
         Runnable onArrival = isReadable ? guarded(from, to, packet) : () -> {};
         List<Said> said = transcript.takeFresh();
         Link link = new Link(from.name(), to.name());

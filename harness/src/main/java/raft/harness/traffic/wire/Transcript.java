@@ -80,9 +80,30 @@ final class Transcript {
     }
 
     /** Takes data that cannot be read, and returns what to do when it arrives. */
-    Runnable opaque(ObservedNode from, ObservedNode to, int life, long nanos) {
+    Runnable opaque(ObservedNode from, ObservedNode to, Port port, int life, long nanos) {
+        recording.links.count(from, to, nanos, 0, isOfOtherProtocol(port));
         Said said = new Said(from, to, life, "", MissingNode.getInstance(), nanos / 1_000_000);
         return () -> messages.arrived(said);
+    }
+
+    /** Returns whether its node gets the messages of Raft at another port. */
+    private boolean isOfOtherProtocol(Port port) {
+        return !ofRaft.containsKey(port)
+                && ofRaft.keySet().stream().anyMatch(other -> other.node.equals(port.node));
+    }
+
+    /**
+     * @param isRead whether the packet goes to a decoder
+     */
+    void passed(ObservedNode from, ObservedNode to, long nanos, int bytes, boolean isRead) {
+        if (bytes > 0) {
+            recording.links.count(from, to, nanos, bytes, isRead && !recording.isFull());
+        }
+    }
+
+    void missedPackets(String why) {
+        recording.links.missed();
+        missed(why);
     }
 
     /** Other ports may carry anything, such as gossip or the requests of clients. */

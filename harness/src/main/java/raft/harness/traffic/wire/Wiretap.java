@@ -2,6 +2,7 @@ package raft.harness.traffic.wire;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.ElectionProgress;
 import raft.harness.cluster.LogWindow;
 import raft.harness.cluster.MessageProgress;
 import raft.harness.cluster.NodeStatus;
@@ -48,6 +49,9 @@ public final class Wiretap implements Eavesdropper {
     private final ScaledClock clock;
     private final BooleanSupplier isToldRoles;
     private final Map<String, ObservedNode> nodes = new TreeMap<>();
+
+    /** The lab has seen all packets up to this moment. */
+    private long seenUntilNanos;
 
     /** The faults that can hold a packet until its sender has restarted. */
     private final Set<Long> holding = ConcurrentHashMap.newKeySet();
@@ -119,6 +123,13 @@ public final class Wiretap implements Eavesdropper {
     public boolean hearsSilence() {
         synchronized (messages) {
             return nodes.size() > 1 && source.isReading() && !network.hasSeenPacket();
+        }
+    }
+
+    @Override
+    public ElectionProgress electionProgress() {
+        synchronized (messages) {
+            return messages.electionProgress();
         }
     }
 
@@ -220,7 +231,13 @@ public final class Wiretap implements Eavesdropper {
 
     @Override
     public void catchUp() {
+        long nanos = clock.utcNanos();
         source.catchUp();
+        synchronized (messages) {
+            boolean seesAll =
+                    source instanceof Relay relay ? relay.problem().isEmpty() : source.isReading();
+            seenUntilNanos = seesAll ? nanos : seenUntilNanos;
+        }
     }
 
     // ---- What is known ----
@@ -278,7 +295,7 @@ public final class Wiretap implements Eavesdropper {
 
     @Override
     public @Nullable Overheard overheard() {
-        source.catchUp();
+        catchUp();
         synchronized (messages) {
             return nodes.size() < 2
                     ? null
@@ -292,6 +309,7 @@ public final class Wiretap implements Eavesdropper {
         source.close();
         synchronized (messages) {
             try {
+                recording.links.end(seenUntilNanos);
                 recording.close();
             } catch (IOException | UncheckedIOException e) {
                 // The run's other files meet the same full disk, and report it.

@@ -97,7 +97,7 @@ class RaftMessagesTest {
         assertThat(scene.messages.broken().getFirst().words())
                 .isEqualTo(
 """
-one vote per term (§5.2): n3 voted for n2 in term 2, was killed, and then voted for n4
+one vote per term (§5.2): n3 voted for n2 in term 2, restarted, and then voted for n4
   n2 to n3: {term: 2, lastLogIndex: 3, lastLogTerm: 1}
   n3 to n2: {term: 2, voteGranted: true}
   n4 to n3: {term: 2, lastLogIndex: 3, lastLogTerm: 1}
@@ -213,7 +213,7 @@ one vote per term (§5.2): n3 voted for n2 in term 2, was killed, and then voted
         scene.accept(scene.append(1, 2, 1, 3, 1, 1, 3));
 
         assertBroken(
-                "terms (§5.1): n2 was in term 5, was killed, but now accepts an append in term 1");
+                "terms (§5.1): n2 was in term 5, restarted, but now accepts an append in term 1");
     }
 
     @Test
@@ -224,8 +224,7 @@ one vote per term (§5.2): n3 voted for n2 in term 2, was killed, and then voted
         scene.restart(2);
         scene.ask(2, 4, 2, 3, 1);
 
-        assertBroken(
-                "terms (§5.1): n2 was in term 5, was killed, but now asks for votes in term 2");
+        assertBroken("terms (§5.1): n2 was in term 5, restarted, but now asks for votes in term 2");
     }
 
     @Test
@@ -385,7 +384,7 @@ one vote per term (§5.2): n3 voted for n2 in term 2, was killed, and then voted
         assertThat(wire.broken())
                 .singleElement()
                 .asString()
-                .endsWith("was killed, but now says that it does not have index 6");
+                .endsWith("restarted, but now says that it does not have index 6");
     }
 
     @Test
