@@ -16,6 +16,16 @@ static bool is_stopped(struct thread *thread) {
   if (wait->is_repeat) {
     return false;
   }
+  disk->change_number++;
+  if (breakpoints_catch(thread, NULL)) {
+    return true;
+  }
+  /* Only a node that is about to be killed pays for the names of its files. */
+  if (disk->strike == 1 || disk->change_count + 1 == disk->first_hanging) {
+    disk->stopped = changes_describe(thread);
+  } else if (disk->strike == 2 || disk->change_count + 2 == disk->first_hanging) {
+    disk->begun = changes_describe(thread);
+  }
   wait->is_hanging = disk->first_hanging > 0 && ++disk->change_count >= disk->first_hanging;
   if (wait->is_hanging) {
     disk->hung_count++;
@@ -25,6 +35,9 @@ static bool is_stopped(struct thread *thread) {
   }
   bool is_struck = disk->strike > 0 && --disk->strike == 0;
   thread->process->program->is_doomed |= is_struck;
+  if (is_struck) {
+    changes_tell_gap(host_of(thread));
+  }
   return is_struck;
 }
 

@@ -14,6 +14,7 @@
  *   ADJUST    host                       text, like the launcher's file "wanted"
  *   FLUSH     host
  *   POWER     host
+ *   BREAK     host     time or change    text: PEER DEPTH (breakpoints.c); the peer is -1 for a change
  *
  *   event
  *   IDLE      processor
@@ -24,6 +25,7 @@
  *   PORT      host     port              negative if it was closed
  *   COUNTS    host                       text, like the launcher's file "seen"
  *   POWER     host     how many files have lost data
+ *   CHANGE    host     its number        text: FATE VERB TIME PATH (changes.c)
  */
 #include "network.h"
 
@@ -42,7 +44,8 @@ enum request {
   REQUEST_STRIKE,
   REQUEST_ADJUST,
   REQUEST_FLUSH,
-  REQUEST_POWER
+  REQUEST_POWER,
+  REQUEST_BREAK
 };
 
 struct header {
@@ -130,7 +133,10 @@ static void adjust(struct host *host, const char *text) {
     program->has_news |= program->host == host && (disk->sync_delay != delay_ms * MILLISECOND || disk->first_hanging != first_hanging);
   }
   disk->sync_delay = delay_ms * MILLISECOND;
-  disk->change_count = disk->first_hanging == first_hanging ? disk->change_count : 0;
+  if (disk->first_hanging != first_hanging) {
+    disk->change_count = 0;
+    disk->stopped.verb = NULL;
+  }
   disk->first_hanging = first_hanging;
   disk->fails_all = all_fail;
   disk->fails_next = failure == disk->failure ? disk->fails_next : failure != 0;
@@ -147,11 +153,21 @@ static void serve_program(const struct header *request, const char *bytes) {
     if (request->kind == REQUEST_INPUT) {
       programs_feed(program, bytes, request->size);
     } else if (request->kind == REQUEST_SIGNAL) {
+      if (request->number == SIGKILL) {
+        changes_tell_gap(program->host);
+      }
       programs_signal(program, request->number, atoi(bytes));
     } else {
       program->is_paused = request->number;
     }
   }
+}
+
+static void set_breakpoint(const struct header *request, const char *text) {
+  int peer = -1;
+  int depth = 0;
+  sscanf(text, "%d %d", &peer, &depth);
+  breakpoints_set((struct breakpoint){&hosts[request->subject], peer < 0 ? NULL : &hosts[peer], request->number, depth});
 }
 
 static void serve(const struct header *request, char *bytes) {
@@ -179,6 +195,9 @@ static void serve(const struct header *request, char *bytes) {
     break;
   case REQUEST_POWER:
     lab_tell(EVENT_POWER, request->subject, pagecache_lose(&hosts[request->subject]), NULL, 0);
+    break;
+  case REQUEST_BREAK:
+    set_breakpoint(request, bytes);
     break;
   default:
     serve_program(request, bytes);

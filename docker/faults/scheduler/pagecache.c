@@ -30,6 +30,8 @@ struct dirty_file {
   bool is_mapped;
   size_t saved_size;
   struct old_bytes *latest;
+  /* The first write since the last sync. */
+  struct change oldest;
 };
 
 static int reopen(int descriptor, int flags) {
@@ -45,6 +47,7 @@ static void flush(struct dirty_file *file, off_t size) {
     free(old);
   }
   file->saved_size = 0;
+  file->oldest.verb = NULL;
   file->synced.st_size = size;
   file->expected_size = size;
   file->since = now;
@@ -104,6 +107,9 @@ void pagecache_before_write(struct thread *thread, off_t offset, size_t size) {
   }
   if (file->expected_size != thread->wait.status.st_size || file->saved_size > SAVED_SIZE_MAX) {
     flush(file, thread->wait.status.st_size);
+  }
+  if (!file->oldest.verb) {
+    file->oldest = changes_describe(thread);
   }
   if (offset < file->synced.st_size) {
     save(file, offset, MIN(size, (size_t)(file->synced.st_size - offset)));
@@ -172,6 +178,7 @@ int pagecache_lose(struct host *host) {
       if (!restore(file)) {
         fail("the scheduler cannot take the unsynced data from a file of %s (%s)", host->name, strerror(errno));
       }
+      changes_tell(host, "UNDONE", &file->oldest);
       count++;
     }
     forget(host, file);

@@ -22,7 +22,7 @@ struct rename {
   ino_t inode;
   /* The file that had the new name before, or -1. */
   int replaced;
-  int64_t time;
+  struct change change;
 };
 
 /* Follows no link, which could lead out of the node's own folders. The folder is -1 if that fails. */
@@ -84,7 +84,7 @@ void renames_before_change(struct thread *thread) {
   last->to = find_place(thread, has_bases ? (int)argument(thread, 2) : AT_FDCWD, argument(thread, has_bases ? 3 : 1));
   last->inode = file_at(&last->from);
   last->replaced = file_at(&last->to) ? openat(last->to.folder, last->to.name, O_RDONLY | O_NOFOLLOW | O_CLOEXEC) : -1;
-  last->time = now;
+  last->change = changes_describe(thread);
   if (!last->inode || !pagecache_is_in_layer(last->to.folder) || (last->replaced < 0 && !is_free(&last->to))) {
     renames_flush(host);
   }
@@ -102,10 +102,13 @@ static bool put_back(int replaced, const struct place *place) {
 /* Returns whether there was a rename to undo. The processes of the node must have ended. */
 bool renames_lose(struct host *host) {
   const struct rename *last = host->disk.last_rename;
-  bool is_lost = last && now - last->time < COMMIT_TIME && file_at(&last->to) == last->inode && is_free(&last->from) &&
+  bool is_lost = last && now - last->change.time < COMMIT_TIME && file_at(&last->to) == last->inode && is_free(&last->from) &&
                  renameat(last->to.folder, last->to.name, last->from.folder, last->from.name) == 0;
   if (is_lost && last->replaced >= 0 && !put_back(last->replaced, &last->to)) {
     fail("the scheduler cannot undo a rename of %s (%s)", host->name, strerror(errno));
+  }
+  if (is_lost) {
+    changes_tell(host, "UNDONE", &last->change);
   }
   renames_flush(host);
   return is_lost;

@@ -58,7 +58,20 @@ struct clock {
   int64_t monotonic_reads;
 };
 
+/* A call that changes a file. */
+struct change {
+  int64_t number;
+  int64_t time;
+  const char *verb;
+  char path[512];
+};
+
 struct disk {
+  /* Counts the changes of files. A replay gives each the same number. */
+  int64_t change_number;
+  /* The change that a strike or a hanging disk has stopped, and the one before it. */
+  struct change stopped;
+  struct change begun;
   int64_t sync_delay;
   bool fails_all;
   bool fails_next;
@@ -259,11 +272,29 @@ static inline struct host *host_of(const struct thread *thread) {
 #define LOAD(thread, address, variable) memory_read((thread)->process, address, &(variable), sizeof(variable))
 #define STORE(thread, address, variable) memory_write((thread)->process, address, &(variable), sizeof(variable))
 
+/* breakpoints.c */
+struct breakpoint {
+  const struct host *host;
+  const struct host *peer;
+  /* With a peer, the earliest time. Otherwise the number of a change. */
+  int64_t from;
+  /* The least depth of the processes that get the signal. */
+  int depth;
+};
+void breakpoints_set(struct breakpoint breakpoint);
+bool breakpoints_catch(struct thread *thread, const struct host *peer);
+long breakpoints_hold(struct thread *thread);
+
 /* calls.c */
 bool calls_install_filter(void);
 handler calls_handle;
 bool calls_is_poll(long number);
 _Noreturn void calls_refuse(const struct thread *thread, const char *what);
+
+/* changes.c */
+struct change changes_describe(const struct thread *thread);
+void changes_tell(const struct host *host, const char *fate, const struct change *change);
+void changes_tell_gap(struct host *host);
 
 /* clocks.c */
 extern int64_t now;
@@ -330,7 +361,8 @@ enum event {
   EVENT_ENDED,
   EVENT_PORT,
   EVENT_COUNTS,
-  EVENT_POWER
+  EVENT_POWER,
+  EVENT_CHANGE
 };
 
 extern int64_t lab_awaited_since;

@@ -241,6 +241,9 @@ void tcp_send(struct thread *thread, struct socket *socket, const char *bytes, s
 long tcp_write(struct thread *thread, struct socket *socket, const struct transfer *transfer) {
   static char bytes[SEGMENT_SIZE_MAX];
   long *done = &thread->wait.progress;
+  if (socket->peer.host && breakpoints_catch(thread, socket->peer.host)) {
+    return BLOCKED;
+  }
   do {
     long room = tcp_await_room(thread, socket, transfer->flags);
     if (room < 0) {

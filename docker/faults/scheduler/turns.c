@@ -56,7 +56,8 @@ static bool serve_call(struct thread *thread) {
   }
   long call = machine_call(thread);
   waits_unwatch(thread);
-  long result = calls_handle(thread);
+  long result = breakpoints_hold(thread);
+  result = result == PASS ? calls_handle(thread) : result;
   links_deliver_local();
   if (result == BLOCKED) {
     thread->wait.is_repeat = !thread->wait.is_hanging;

@@ -18,6 +18,9 @@ static long send_to(struct thread *thread, const struct socket *socket, const st
   if (!to.host) {
     return -ENETUNREACH;
   }
+  if (breakpoints_catch(thread, to.host)) {
+    return BLOCKED;
+  }
   struct packet *packet = links_new_packet(DATAGRAM, sockets_own_side(socket), to, transfer->size);
   packet->from.endpoint.address = addresses_source(socket, to.endpoint.address);
   if (!transfers_load(thread, transfer, 0, packet->bytes, packet->size)) {
@@ -41,7 +44,7 @@ long udp_write(struct thread *thread, struct socket *socket, const struct transf
   if (!addresses_is_for_all(socket->token.host, to.address)) {
     return send_to(thread, socket, transfer, addresses_route(socket, to));
   }
-  for (struct host *host = hosts; host < hosts + host_count; host++) {
+  for (struct host *host = hosts; host < hosts + host_count && result != BLOCKED; host++) {
     result = send_to(thread, socket, transfer, (struct side){.host = host, .endpoint = to});
   }
   return result;

@@ -232,7 +232,7 @@ public sealed interface FaultAction {
         @Override
         public String toString() {
             if (catchMillis > 0) {
-                return "hold back the messages of " + catchMillis + " ms on " + links;
+                return "hold back the messages of the next " + catchMillis + " ms on " + links;
             }
             return (selection == 0
                             ? "hold back all messages"

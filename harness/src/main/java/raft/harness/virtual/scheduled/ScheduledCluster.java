@@ -1,11 +1,18 @@
 package raft.harness.virtual.scheduled;
 
 import raft.harness.cluster.ClusterReport;
+import raft.harness.cluster.Completion;
+import raft.harness.cluster.Intervention;
+import raft.harness.faults.ActiveFault;
+import raft.harness.faults.FaultOutcome;
+import raft.harness.faults.Findings;
 import raft.harness.real.host.Equipment;
 import raft.harness.real.host.HostCluster;
 import raft.harness.system.SystemUnderTest;
 
 import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** A cluster of unchanged programs in virtual time. The same seed and the same calls repeat it. */
@@ -14,6 +21,7 @@ public final class ScheduledCluster extends HostCluster {
     public static final String KIND = "virtual";
 
     private final ScheduledHosts hosts;
+    private final Set<Long> omittedFaults = new HashSet<>();
 
     private ScheduledCluster(ScheduledHosts hosts, Settings settings) throws IOException {
         super(hosts, settings);
@@ -40,6 +48,43 @@ public final class ScheduledCluster extends HostCluster {
         hosts.startNodes(equipment.eavesdropper());
         cluster.awaitStart(progress);
         return cluster;
+    }
+
+    /** Call it before the first fault. */
+    public void intervene(Intervention intervention) {
+        switch (intervention) {
+            case Intervention.WithoutFault(long id) -> omittedFaults.add(id);
+            case Intervention.WithoutDataLoss() ->
+                    nodes().forEach(node -> hosts.host(node).keepUnsyncedData());
+            case Intervention.Breakpoint at when at.peer().isEmpty() ->
+                    hosts.host(at.node()).breakAtChange(at.position());
+            case Intervention.Breakpoint at ->
+                    hosts.host(at.node()).breakAtSend(hosts.host(at.peer()), at.position());
+        }
+    }
+
+    @Override
+    public void inject(ActiveFault fault) {
+        if (!omits(fault, true)) {
+            super.inject(fault);
+        }
+    }
+
+    @Override
+    public void heal(ActiveFault fault) {
+        if (!omits(fault, false)) {
+            super.heal(fault);
+        }
+    }
+
+    private boolean omits(ActiveFault fault, boolean injects) {
+        if (!omittedFaults.contains(fault.id())) {
+            return false;
+        }
+        FaultOutcome skipped =
+                Findings.of(FaultOutcome.Status.SKIPPED, "this replay leaves it out");
+        complete(new Completion.FaultChange(fault.id(), injects, skipped));
+        return true;
     }
 
     @Override

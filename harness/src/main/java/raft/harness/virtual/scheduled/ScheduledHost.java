@@ -3,6 +3,7 @@ package raft.harness.virtual.scheduled;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 
+import raft.harness.cluster.FileChange;
 import raft.harness.cluster.Timeline;
 import raft.harness.faults.Needs;
 import raft.harness.real.host.Forwarding;
@@ -15,6 +16,8 @@ import raft.harness.real.host.Tool;
 import raft.harness.real.launcher.Launcher;
 import raft.harness.real.netns.LocalHost;
 import raft.harness.real.netns.LocalHosts;
+import raft.harness.real.netns.NodeCommand;
+import raft.harness.support.files.FileFormat;
 import raft.harness.virtual.scheduled.SchedulerPipes.Event;
 import raft.harness.virtual.scheduled.SchedulerPipes.Request;
 
@@ -40,6 +43,8 @@ final class ScheduledHost implements NodeHost {
     /** How many files the last power loss has hit. */
     private CompletableFuture<Long> loss = CompletableFuture.completedFuture(0L);
 
+    private boolean losesData = true;
+
     ScheduledHost(Scheduler scheduler, LocalHost place, Forwarding.Mode mode) throws IOException {
         this.scheduler = scheduler;
         this.place = place;
@@ -61,11 +66,48 @@ final class ScheduledHost implements NodeHost {
             seen = new String(event.bytes(), StandardCharsets.UTF_8);
         } else if (event.kind() == SchedulerPipes.Kind.POWER) {
             loss.complete(event.number());
+        } else if (event.kind() == SchedulerPipes.Kind.CHANGE) {
+            record(event);
         } else if (event.number() > 0) {
             ports.add((int) event.number());
         } else {
             ports.remove((int) -event.number());
         }
+    }
+
+    private void record(Event event) {
+        String[] words = new String(event.bytes(), StandardCharsets.UTF_8).split(" ", 4);
+        var change =
+                new FileChange(
+                        node(),
+                        FileChange.Fate.valueOf(words[0]),
+                        words[1],
+                        words[3].replace(LocalHosts.DATA_FOLDER, "{data}"),
+                        event.number(),
+                        (VirtualTimeline.WALL_ORIGIN_NANOS + Long.parseLong(words[2])) / 1_000,
+                        (VirtualTimeline.WALL_ORIGIN_NANOS + event.nanos()) / 1_000);
+        try {
+            FileFormat.FILE_CHANGE_LINES.append(
+                    place.command().log().resolveSibling(FileChange.FILE), change);
+        } catch (IOException e) {
+            // A full disk must not stop the run; the writer of the history reports it.
+        }
+    }
+
+    void keepUnsyncedData() {
+        losesData = false;
+    }
+
+    void breakAtSend(ScheduledHost peer, long utcNanos) {
+        scheduler.send(
+                Request.BREAK,
+                number,
+                utcNanos - VirtualTimeline.WALL_ORIGIN_NANOS,
+                peer.number + " " + NodeCommand.DEPTH);
+    }
+
+    void breakAtChange(long change) {
+        scheduler.send(Request.BREAK, number, change, "-1 " + NodeCommand.DEPTH);
     }
 
     /** The scheduler takes the same requests as a launcher. */
@@ -100,6 +142,9 @@ final class ScheduledHost implements NodeHost {
 
         @Override
         public boolean restore() {
+            if (!losesData) {
+                flush();
+            }
             loss = new CompletableFuture<>();
             scheduler.send(Request.POWER, number, 0);
             var _ = scheduler.timeline.join(loss);

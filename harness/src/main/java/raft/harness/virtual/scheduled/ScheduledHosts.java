@@ -105,6 +105,10 @@ public final class ScheduledHosts implements Hosts, ClientHost {
         hosts.forEach(host -> host.process().start());
     }
 
+    ScheduledHost host(String node) {
+        return (ScheduledHost) named(node);
+    }
+
     LocalHosts places() {
         return places;
     }

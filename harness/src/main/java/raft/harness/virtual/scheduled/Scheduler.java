@@ -135,7 +135,7 @@ final class Scheduler implements AutoCloseable {
                     program(event).ended((int) event.number());
                     programs.remove(event.subject());
                 }
-                case PORT, COUNTS, POWER -> hosts.get(event.subject()).accept(event);
+                case PORT, COUNTS, POWER, CHANGE -> hosts.get(event.subject()).accept(event);
             }
         }
     }

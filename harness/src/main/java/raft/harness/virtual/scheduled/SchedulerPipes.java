@@ -29,7 +29,8 @@ final class SchedulerPipes implements AutoCloseable {
         STRIKE,
         ADJUST,
         FLUSH,
-        POWER
+        POWER,
+        BREAK
     }
 
     enum Kind {
@@ -40,7 +41,8 @@ final class SchedulerPipes implements AutoCloseable {
         ENDED,
         PORT,
         COUNTS,
-        POWER
+        POWER,
+        CHANGE
     }
 
     /**

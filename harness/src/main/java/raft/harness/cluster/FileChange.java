@@ -1,0 +1,39 @@
+package raft.harness.cluster;
+
+/**
+ * A change of a file that the end of a node has hit, in virtual time. It is a line of {@value
+ * #FILE}.
+ *
+ * @param verb what the call does, such as "write" or "rename". Of a file's unsynced writes, it is
+ *     the first
+ * @param number counts the node's changes; a replay has the same numbers
+ * @param micros when the node made the call
+ * @param endMicros when the node ended
+ */
+public record FileChange(
+        String node,
+        Fate fate,
+        String verb,
+        String path,
+        long number,
+        long micros,
+        long endMicros) {
+    /** It lies beside the node's log. Its times count from 1970. */
+    public static final String FILE = "files.jsonl";
+
+    /** What has become of a change. */
+    public enum Fate {
+        /** It was not synced when the power failed. */
+        UNDONE,
+        /** It is the last before one that was prevented. */
+        BEGUN,
+        /** The node was killed just before it. */
+        PREVENTED
+    }
+
+    /** Returns the same change with times that count from a moment. */
+    public FileChange since(long beginMicros) {
+        return new FileChange(
+                node, fate, verb, path, number, micros - beginMicros, endMicros - beginMicros);
+    }
+}

@@ -1,0 +1,24 @@
+package raft.harness.cluster;
+
+/**
+ * The one thing in which a replay in virtual time differs from its run. Up to there, both are
+ * equal.
+ */
+public sealed interface Intervention {
+    /** A fault is left out. Those that wait for it still come. */
+    record WithoutFault(long id) implements Intervention {}
+
+    /** A power loss keeps all data, as a kill does. */
+    record WithoutDataLoss() implements Intervention {}
+
+    /**
+     * A node prints its stacks when it is about to send a message or to change a file.
+     *
+     * @param peer the receiver; "" for a change
+     * @param position for a message, its earliest time since 1970; otherwise {@link
+     *     FileChange#number}
+     * @param runNanos about when that is in the run
+     */
+    record Breakpoint(String node, String peer, long position, long runNanos)
+            implements Intervention {}
+}
