@@ -9,8 +9,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
+import raft.checker.history.HistoryIndex;
 import raft.harness.explain.report.Explained;
+import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.why.Diagnosis;
+import raft.harness.explain.why.Facts;
+import raft.harness.explain.why.Failure;
+import raft.harness.explain.why.Inquiry;
+import raft.harness.judge.Rules;
 import raft.harness.search.CampaignFolder;
 import raft.shell.view.DiagnosisView;
 import raft.testing.NeedsPrograms;
@@ -22,6 +28,7 @@ import tools.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -48,6 +55,8 @@ final class MistakesTest {
                         Arguments.of("P09", "stale-read", "receive"),
                         Arguments.of("P10", "stale-read", "receive"),
                         Arguments.of("P12", "stall", "wake"),
+                        Arguments.of("H04", "broken-rule", "append_entries"),
+                        Arguments.of("P03", "broken-rule", "append_entries"),
                         Arguments.of("P18", "crash", "append_entries_res"))
                 .limit(Size.of(1, 2, Integer.MAX_VALUE));
     }
@@ -86,6 +95,46 @@ final class MistakesTest {
     @Tag("nightly")
     void anEntryThatIsLostInARestartIsBlamedOnTheSaving() throws IOException {
         findAndExplain("U05", "broken-rule", "save", "--seed=8");
+    }
+
+    /** Its log is known only from messages, so a restart says nothing about it. */
+    @Test
+    void aLogThatWasNeverReportedIsNotCalledLost() throws IOException {
+        String text = Files.readString(CommandRun.HOME.resolve("examples/raft.py"));
+        String bin =
+                "python3 "
+                        + Files.writeString(
+                                folder.resolve("raft.py"),
+                                text.replace("**report)", "type='step', wake=report['wake'])"));
+        new Commands(folder)
+                .run("test", "--bin", bin, "--faults=kill-one", "--time-limit=8s", "--seed=1");
+        // A replay from a search saves no reading of the messages either.
+        Files.delete(folder.resolve("latest/results.json"));
+
+        SavedRun run = new SavedRun(folder.resolve("latest"));
+        try (HistoryIndex history = HistoryIndex.open(run.history())) {
+            long end = history.timeNanos(history.size() - 1);
+            var failure =
+                    new Failure(Rules.STATE_MACHINE_SAFETY, "differs", "n1", end, end, List.of());
+            Facts facts = Explained.facts(run, history, history.header(), null, List.of(failure));
+            assertThat(facts.starts().values()).anyMatch(starts -> starts.size() > 1);
+            assertThat(new Inquiry(facts).diagnosis().step().rule())
+                    .isEqualTo(failure.rule().name());
+        }
+    }
+
+    @Test
+    @Tag("nightly")
+    void anAnswerOnStandardErrorIsNamed() throws IOException {
+        Path script =
+                Files.writeString(
+                        folder.resolve("node.sh"),
+                        "exec python3 "
+                                + CommandRun.HOME.resolve("examples/raft.py")
+                                + " 3>&1 >&2");
+
+        assertThat(new Commands(folder).run("test", "--bin", "sh " + script).err())
+                .containsIgnoringWhitespaces("printed init_ok on standard error");
     }
 
     private void findAndExplain(String id, String kind, String function, String... more)

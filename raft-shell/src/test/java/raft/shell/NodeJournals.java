@@ -300,7 +300,7 @@ watch("receive", lambda now, source, body: journal(source=source, body=brief(bod
                                 .anyMatch(body -> body.path("type").asString().equals("error")));
         claims.put(
                 "NODE (?:had committed the write as ENTRY, but .*|gave the wrong answer to this"
-                        + " \\w+, and the logs show no cause\\.)",
+                        + " \\w+, and the lab found no cause in the logs\\.)",
                 w ->
                         w.text(2) == null
                                 ? near(w.text(1), at, leads(0))
@@ -309,40 +309,56 @@ watch("receive", lambda now, source, body: journal(source=source, body=brief(bod
                                         at,
                                         has(w.number(2), w.number(3)).and(commits(w.number(2)))));
         claims.put(
-                "NODE sent the last NUMBER appends to NODE behind the same index NUMBER, although"
-                        + " they were rejected\\..*",
+                "NODE rejected NUMBER appends of NODE, but n. keeps sending them behind index"
+                        + " NUMBER\\..*",
                 w ->
-                        sent(w.text(1), w.text(3), "append_entries", w.number(2), at)
+                        sent(w.text(3), w.text(1), "append_entries", w.number(2) / 2, at)
                                 .allMatch(
                                         body ->
                                                 body.path("prev_log_index").asLong()
                                                         == w.number(4)));
         claims.put(
-                "NODE rejected the last NUMBER appends of NODE at index NUMBER, .*",
+                "NODE rejected NUMBER appends of NODE\\. It keeps rejecting those behind index"
+                        + " NUMBER, and .*",
                 w ->
-                        sent(w.text(1), w.text(3), "append_entries_res", w.number(2), at)
+                        sent(w.text(1), w.text(3), "append_entries_res", w.number(2) / 2, at)
                                 .allMatch(
                                         body ->
                                                 !body.path("success").asBoolean()
                                                         && body.path("match").asLong()
                                                                 >= w.number(4)));
         claims.put(
-                "NODE has entries up to index NUMBER, but its last NUMBER appends to NODE ended at"
-                        + " index NUMBER\\.",
+                "NODE (?:sent entries|has entries .* none) to NODE .*",
                 w ->
-                        once(w.text(1), at, state -> state.path("log").size() >= w.number(2))
-                                && sent(w.text(1), w.text(4), "append_entries", w.number(3), at)
-                                        .allMatch(body -> end(body) == w.number(5)));
+                        sent(w.text(1), w.text(2), "append_entries", 100, at)
+                                .allMatch(body -> body.path("entries").isEmpty()));
         claims.put(
-                "NODE stood for term NUMBER at .*\\. Nobody leads, but no node has asked for votes"
-                        + " since\\.",
+                "NODE has sent no byte to another node since ([\\d.]+) s.*",
                 w ->
-                        near(w.text(1), at, state -> state.path("term").asLong() == w.number(2))
-                                && journals.keySet().stream()
-                                        .noneMatch(node -> near(node, at, leads(w.number(2)))));
+                        journals.get(w.text(1)).stream()
+                                .noneMatch(
+                                        line ->
+                                                line.seconds > Double.parseDouble(w.text(2)) + slack
+                                                        && line.seconds < at
+                                                        && journals.containsKey(
+                                                                line.facts
+                                                                        .path("to")
+                                                                        .asString(""))));
         claims.put(
-                "NODE refused its vote to NODE, although it had given none in term NUMBER, and its"
-                        + " own log ends with ENTRY, which is not newer\\..*",
+                "NODE had the committed ENTRY, but one of term NUMBER in its place after a"
+                        + " restart\\.",
+                w ->
+                        follows(
+                                w.text(1),
+                                at,
+                                has(w.number(2), w.number(3)),
+                                has(w.number(2), w.number(4))));
+        claims.put(
+                "NODE acknowledged ENTRY, which the log in its reports did not have\\.",
+                w -> !once(w.text(1), at, has(w.number(2), w.number(3))));
+        claims.put(
+                "NODE refused its vote to NODE, although the lab saw it give none in term NUMBER\\."
+                        + " Its own log ends with ENTRY, which is not newer\\.",
                 w ->
                         !once(
                                         w.text(1),

@@ -11,6 +11,7 @@ import raft.harness.explain.report.Parameters;
 import raft.harness.explain.report.Results;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.ShortPath;
+import raft.harness.explain.report.StalledStart;
 import raft.harness.judge.Gate;
 import raft.harness.plan.Policy;
 import raft.harness.plan.Settings;
@@ -24,6 +25,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Runs one test in four stages, each of which hands a value to the next.
@@ -146,6 +149,15 @@ public final class TestRun {
                         e.getCause() instanceof UnservedException unserved
                                 ? unserved.failure()
                                 : reason;
+                if (e.getCause() instanceof UnservedException unserved
+                        && unserved.obstacle() == UnservedException.Obstacle.FAILED_ELECTIONS) {
+                    symptom = reason;
+                    reason =
+                            Stream.concat(
+                                            Stream.of(reason),
+                                            StalledStart.lines(context.path()).stream())
+                                    .collect(Collectors.joining("\n  "));
+                }
                 context.failedStart(reason, symptom).forEach(recorder::add);
             } catch (IOException | RuntimeException e) {
                 recorder.add(RunContext.errorOf(e));

@@ -2,6 +2,7 @@ package raft.harness.search;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.Intervention;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
 import raft.harness.plan.PlanFile;
@@ -19,8 +20,17 @@ import java.util.Objects;
  *
  * @param scenarios the first one stands for the start, and has no faults
  * @param endsEarly whether no episode follows a violation
+ * @param intervention null unless the run is an experiment
  */
-record Playback(List<Scenario> scenarios, boolean testsClient, boolean endsEarly) {
+record Playback(
+        List<Scenario> scenarios,
+        boolean testsClient,
+        boolean endsEarly,
+        @Nullable Intervention intervention) {
+    Playback with(Intervention other) {
+        return new Playback(scenarios, testsClient, endsEarly, other);
+    }
+
     /**
      * Returns the exact repetition of a saved plan, or null if that was played in real time.
      *
@@ -39,7 +49,7 @@ record Playback(List<Scenario> scenarios, boolean testsClient, boolean endsEarly
                     && reproducer.nodes() <= Search.NODES_MAX
                     && (size == 0 || size == reproducer.nodes())) {
                 return new Playback(
-                        reproducer.scenarios(saved.plan()), reproducer.selfTest(), false);
+                        reproducer.scenarios(saved.plan()), reproducer.selfTest(), false, null);
             }
         } catch (IllegalArgumentException unknownWorkload) {
             problem = "its workload is unknown";
@@ -69,7 +79,8 @@ record Playback(List<Scenario> scenarios, boolean testsClient, boolean endsEarly
         for (List<PlannedFault> faults : PlanParts.episodes(plan)) {
             all.add(StormFeed.episode(whole, PlanParts.only(plan, faults), whole.load()));
         }
-        return new Playback(plan.faults().isEmpty() ? List.of(calm, calm) : all, false, endsEarly);
+        return new Playback(
+                plan.faults().isEmpty() ? List.of(calm, calm) : all, false, endsEarly, null);
     }
 
     /** Returns the same episodes under another schedule of threads and messages. */
@@ -84,6 +95,7 @@ record Playback(List<Scenario> scenarios, boolean testsClient, boolean endsEarly
                                                                 one.options().seed() + difference)))
                         .toList(),
                 testsClient,
-                endsEarly);
+                endsEarly,
+                intervention);
     }
 }

@@ -6,6 +6,7 @@ import com.google.common.collect.Sets;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.Budget;
+import raft.harness.cluster.Cluster;
 import raft.harness.cluster.UnservedException;
 import raft.harness.explain.report.Parameters;
 import raft.harness.explain.report.Results;
@@ -22,6 +23,7 @@ import raft.harness.run.TestRun;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
 import raft.harness.support.files.FileTools;
+import raft.harness.virtual.scheduled.ScheduledCluster;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -129,7 +131,11 @@ public final class RealRunner implements Runner {
                     folders.add(setup.folder());
                     ids.add(setup.runId());
                     try {
-                        return warm.start(subject, setup);
+                        Cluster cluster = warm.start(subject, setup);
+                        if (playback != null && playback.intervention() != null) {
+                            ((ScheduledCluster) cluster).intervene(playback.intervention());
+                        }
+                        return cluster;
                     } catch (UnservedException e) {
                         unserved.add(e);
                         throw e;
@@ -147,7 +153,7 @@ public final class RealRunner implements Runner {
                                     playback == null));
             // A second try would only wait as long again.
             if (profile.startSeconds() == 0
-                    && unserved.stream().anyMatch(UnservedException::isSilent)) {
+                    && unserved.stream().anyMatch(one -> isLasting(one, warm))) {
                 throw new IOException(String.join("; ", results.reasons()), unserved.getFirst());
             }
             if (warm.hasBegun() || !handle.isFinishing()) {
@@ -175,6 +181,15 @@ public final class RealRunner implements Runner {
             FileTools.deleteTree(folder);
         }
         return null;
+    }
+
+    /** Fast clocks and virtual time may spoil elections that work in real time. */
+    private boolean isLasting(UnservedException unserved, WarmCluster warm) {
+        return switch (unserved.obstacle()) {
+            case SILENCE -> true;
+            case FAILED_ELECTIONS -> !profile.isScheduled && warm.clock.topSpeed() == 1;
+            case MAYBE_NO_LEADER, OTHER -> false;
+        };
     }
 
     void buildImages() throws IOException {

@@ -161,7 +161,7 @@ final class TimeChoice {
 
     private static String failure(RunResult run) {
         return "a run in virtual time had an error: "
-                + Iterables.getFirst(run.results().reasons(), "");
+                + Iterables.getFirst(run.results().reasons(), "").lines().findFirst().orElse("");
     }
 
     /**

@@ -214,6 +214,14 @@ final class Triage {
         if (isVirtual) {
             best.keepCounts();
         }
+        if (isVirtual
+                && usual > 0
+                && sure.runCount() == 0
+                && best.isFirstOfRun()
+                && !best.isOfStart()) {
+            long seconds = Math.min(2 * usual, usual + 2 * (long) best.run().cost().seconds());
+            new Experiments(best, pool, observer, Duration.ofSeconds(seconds)).run();
+        }
         findings.add(best);
         unshrunk.put(best, sure.scenario());
         observer.found(best.saved(1), best);

@@ -56,7 +56,7 @@ final class FindingView {
         } else {
             DiagnosisView view =
                     new DiagnosisView(explained.diagnosis(), SearchReport.columns() - 2);
-            Stream.concat(view.firstScreen().stream(), view.rawProof().stream())
+            Stream.concat(view.firstScreen().stream(), view.proof().stream())
                     .forEach(line -> out.println(("  " + line).stripTrailing()));
             out.println();
         }

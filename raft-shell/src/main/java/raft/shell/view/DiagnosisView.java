@@ -54,6 +54,7 @@ public final class DiagnosisView {
         for (int i = 0; i < suspicious.size(); i++) {
             blocks.add(new Block(3 * i, exception(suspicious.get(i), "", i == 0)));
         }
+        addDifferences();
         addStacks();
         addPointers();
         while (blocks.stream().mapToInt(block -> block.lines.size()).sum() > SCREEN_LINES) {
@@ -85,7 +86,7 @@ public final class DiagnosisView {
                 .forEach(message -> blocks.add(new Block(2, List.of(line(message)))));
         say(4, "  ", step.knew().isEmpty() ? "" : "Last known state: " + step.knew() + ".");
         say(
-                step.behaviour() == null ? 0 : 4,
+                step.behaviour() == null ? 0 : 7,
                 "  ",
                 step.requirement().isEmpty() ? "" : "The rule: " + step.requirement());
     }
@@ -107,6 +108,17 @@ public final class DiagnosisView {
         List<String> lines = new ArrayList<>(isFirst ? List.of("") : List.of());
         lines.addAll(TextLines.wrap(indent, text, width));
         return lines;
+    }
+
+    private void addDifferences() {
+        List<Diagnosis.Difference> all = diagnosis.differences();
+        if (!all.isEmpty()) {
+            blocks.add(new Block(6, List.of("")));
+            say(0, "", Diagnosis.Difference.TITLE + ":");
+        }
+        for (int i = 0; i < all.size(); i++) {
+            say(Math.min(2 * i, 5), "  ", TextLines.fit(all.get(i).line(), 2 * width - width / 4));
+        }
     }
 
     private void addStacks() {
@@ -143,7 +155,7 @@ public final class DiagnosisView {
         for (int i = 0; i < pointers.size(); i++) {
             Diagnosis.Pointer pointer = pointers.get(i);
             say(i == 0 ? 0 : 1 + 2 * i, "  ", pointer.place() + " " + pointer.reason());
-            if (i == 0) {
+            if (i == 0 && !pointer.text().isEmpty()) {
                 blocks.add(new Block(1, List.of(TextLines.fit("      " + pointer.text(), width))));
             }
         }
@@ -166,10 +178,10 @@ public final class DiagnosisView {
     }
 
     /**
-     * Returns the fields of the messages that show the step, behind an empty line. The first screen
-     * has only the lab's reading of them.
+     * Returns what replays have shown, and the fields of the messages that show the step, behind an
+     * empty line. The first screen has only the lab's reading of them.
      */
-    public List<String> rawProof() {
+    public List<String> proof() {
         List<String> quotes =
                 diagnosis.messages().stream()
                         .filter(message -> message.isProof() && !message.content().isEmpty())
@@ -183,6 +195,7 @@ public final class DiagnosisView {
                         .distinct()
                         .toList();
         List<String> lines = new ArrayList<>();
+        part("What replays have shown:", wrapped("  ", diagnosis.replays()), lines);
         part("The fields of these messages, as they were sent:", wrapped("  ", quotes), lines);
         return lines;
     }

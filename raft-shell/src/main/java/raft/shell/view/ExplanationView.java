@@ -23,7 +23,7 @@ public final class ExplanationView {
         Diagnosis diagnosis = explained.diagnosis();
         DiagnosisView view = new DiagnosisView(diagnosis, width);
         List<String> lines = new ArrayList<>(view.firstScreen(hasHeadline));
-        lines.addAll(view.rawProof());
+        lines.addAll(view.proof());
         boolean mayBeClient =
                 diagnosis.step() == null
                         || diagnosis.kind() == Diagnosis.Kind.FAILED_WRITE
@@ -43,7 +43,7 @@ public final class ExplanationView {
         DiagnosisView view = new DiagnosisView(explained.diagnosis(), width);
         List<String> lines = new ArrayList<>(view.firstScreen(hasHeadline));
         warnings.forEach(warning -> lines.addAll(TextLines.wrap("", "WARNING: " + warning, width)));
-        lines.addAll(view.rawProof());
+        lines.addAll(view.proof());
         Counterexample example = explained.example();
         if (example != null && !example.events().isEmpty()) {
             addOperations(example, width, lines);

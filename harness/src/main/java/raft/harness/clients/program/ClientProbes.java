@@ -64,6 +64,10 @@ final class ClientProbes {
     private final RepeatedErrors errors;
     private final BiConsumer<Invocation, Consumer<Completion.Operation>> clients;
     private final Set<String> unsupported = ConcurrentHashMap.newKeySet();
+
+    /** The nodes at which a probe has succeeded. */
+    private final Set<String> served = ConcurrentHashMap.newKeySet();
+
     private final AtomicLong firstWriteMillis = new AtomicLong(-1);
 
     /**
@@ -240,9 +244,7 @@ final class ClientProbes {
         for (Probe probe : probes(node)) {
             while (mayHave(probe.f())) {
                 long asked = timeline.nanoTime();
-                CompletableFuture<Completion.Operation> result = new CompletableFuture<>();
-                clients.accept(probe.at(node, timeoutNanos), result::complete);
-                Completion.Operation answer = timeline.join(result);
+                Completion.Operation answer = ask(node, probe, timeoutNanos);
                 long now = timeline.nanoTime();
                 Problem crash = pool.takeProblem(node);
                 if (crash != null && crash.isLasting()) {
@@ -281,14 +283,8 @@ final class ClientProbes {
                 timeoutNanos =
                         timedOut ? Math.min(PROBE_NANOS_MAX, 2 * timeoutNanos) : timeoutNanos;
                 if (now - deadline > 0) {
-                    String failure = failure(node, probe, String.valueOf(answer.error()));
-                    String advice = advice(timedOut, now - asked);
-                    throw new UnservedException(
-                            failure,
-                            advice,
-                            timedOut
-                                    || now - asked > WAITED_NANOS
-                                    || Ending.REFUSED.isIn(answer.error()));
+                    throw givenUp(
+                            node, probe, String.valueOf(answer.error()), timedOut, now - asked);
                 }
                 if (crash == null) {
                     errors.note(
@@ -313,6 +309,56 @@ final class ClientProbes {
         }
     }
 
+    private Completion.Operation ask(String node, Probe probe, long timeoutNanos) {
+        CompletableFuture<Completion.Operation> result = new CompletableFuture<>();
+        clients.accept(probe.at(node, timeoutNanos), result::complete);
+        Completion.Operation answer = timeline.join(result);
+        if (answer.type() == HistoryEvent.Type.OK) {
+            served.add(node);
+        }
+        return answer;
+    }
+
+    private UnservedException givenUp(
+            String node, Probe probe, String error, boolean timedOut, long waitedNanos) {
+        String failure = failure(node, probe, error);
+        if (probe.kind().equals("read") && takesWrite(node)) {
+            boolean readsNow = ask(node, probe, PROBE_NANOS).type() == HistoryEvent.Type.OK;
+            return new UnservedException(
+                    failure,
+                    readsNow
+                            ? "a write then succeeded, and so did the next read; check whether"
+                                    + " reads wait for a first write or fail for a missing key"
+                            : "a write succeeded, so only reads fail; check how the node and the"
+                                    + " client read",
+                    UnservedException.Obstacle.OTHER);
+        }
+        boolean mayLackLeader =
+                timedOut || waitedNanos > WAITED_NANOS || Ending.REFUSED.isIn(error);
+        return new UnservedException(
+                failure,
+                advice(node, timedOut, waitedNanos),
+                mayLackLeader
+                        ? UnservedException.Obstacle.MAYBE_NO_LEADER
+                        : UnservedException.Obstacle.OTHER);
+    }
+
+    /** After a refusal, the next attempt asks another node. */
+    private boolean takesWrite(String node) {
+        Probe write =
+                probes(node).stream()
+                        .filter(probe -> probe.kind().equals("write") && mayHave(probe.f()))
+                        .findFirst()
+                        .orElse(null);
+        for (int i = 0; write != null && i < pool.names().size(); i++) {
+            Completion.Operation answer = ask(node, write, PROBE_NANOS);
+            if (!Ending.REFUSED.isIn(answer.error())) {
+                return answer.type() == HistoryEvent.Type.OK;
+            }
+        }
+        return false;
+    }
+
     private String failure(String node, Probe probe, String error) {
         if (probe.kind().equals("write") && Ending.UNKNOWN.isIn(error)) {
             refusing.put(
@@ -327,19 +373,20 @@ final class ClientProbes {
     }
 
     /** Says what to do about a node that accepts connections, but whose probes all fail. */
-    private static String advice(boolean timedOut, long waitedNanos) {
+    private String advice(String node, boolean timedOut, long waitedNanos) {
         String waited = String.format(Locale.ROOT, "%.1f s", waitedNanos / 1e9);
         if (timedOut) {
             return "the node accepts connections, but no answer came within "
                     + waited
-                    + ", far more than a usual --timeout; check that --port is the port for"
-                    + " clients, and raise --startup only if the node is still starting";
+                    + ", far more than a usual --timeout; "
+                    + (served.contains(node)
+                            ? "reads work, so check how the node commits a write"
+                            : "check that --port is the port for clients");
         }
         return waitedNanos > WAITED_NANOS
                 ? "the client gave up after "
                         + waited
                         + "; if answers take longer, raise the client's own timeout and --timeout"
-                : "remove the cause of this error, or give the node more time with --startup if it"
-                        + " is still starting";
+                : "remove the cause of this error";
     }
 }

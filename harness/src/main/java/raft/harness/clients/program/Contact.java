@@ -59,7 +59,8 @@ public final class Contact {
                             + " did not answer init within "
                             + INIT_MILLIS / 1000
                             + " s"
-                            + process.output.unfinishedLine(),
+                            + process.output.unfinishedLine()
+                            + process.misplacedAnswer(),
                     e);
         } catch (ExecutionException e) {
             @Nullable Throwable cause = e.getCause();

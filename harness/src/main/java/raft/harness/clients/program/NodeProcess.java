@@ -140,6 +140,14 @@ public final class NodeProcess {
         return last == null || last.reach() == Traces.Reach.THREAD ? lines.getLast() : last.words();
     }
 
+    /** Returns a clause if the program has printed its init_ok into its log, or else "". */
+    String misplacedAnswer() {
+        return tail(log, 0, log.toFile().length()).contains("\"init_ok\"")
+                ? "; it printed init_ok on standard error, but messages must go to standard output,"
+                        + " with a flush after each"
+                : "";
+    }
+
     private String lastWords() {
         List<String> lines =
                 tail(log, 0, log.toFile().length())

@@ -32,6 +32,16 @@ final class DiagnosisPart {
         }
         out.append(
                 part(
+                        Diagnosis.Difference.TITLE,
+                        diagnosis.differences().stream()
+                                .map(one -> Html.text(one.line()))
+                                .toList()));
+        out.append(
+                part(
+                        "What replays have shown",
+                        diagnosis.replays().stream().map(Html::text).toList()));
+        out.append(
+                part(
                         "Where to look (a pointer, not a proof)",
                         diagnosis.pointers().stream().map(DiagnosisPart::pointer).toList()));
         out.append(
@@ -79,9 +89,9 @@ final class DiagnosisPart {
                 + Html.text(pointer.place())
                 + "</b> "
                 + Html.text(pointer.reason())
-                + "<br><code>"
-                + Html.text(pointer.text())
-                + "</code>";
+                + (pointer.text().isEmpty()
+                        ? ""
+                        : "<br><code>" + Html.text(pointer.text()) + "</code>");
     }
 
     private static String exception(Diagnosis.Trace trace) {

@@ -9,10 +9,11 @@ import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryIndex;
 import raft.checker.model.Models;
-import raft.harness.cluster.MessageProgress;
+import raft.harness.cluster.Intervention;
 import raft.harness.cluster.ThreadDumps;
 import raft.harness.explain.why.Change;
 import raft.harness.explain.why.Diagnosis;
+import raft.harness.explain.why.Experiment;
 import raft.harness.explain.why.Facts;
 import raft.harness.explain.why.Failure;
 import raft.harness.explain.why.Inquiry;
@@ -24,6 +25,7 @@ import raft.harness.faults.FaultKind;
 import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
 import raft.harness.real.mit.MitSolution;
+import raft.harness.support.files.FileFormat;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,9 +43,13 @@ import java.util.stream.IntStream;
  *
  * @param failures what the judges found; the one that the diagnosis starts from comes first
  * @param example the operations that show a wrong answer, or null
+ * @param breakpoint where a replay in virtual time should take a stack, or null
  */
 public record Explained(
-        Diagnosis diagnosis, List<Failure> failures, @Nullable Counterexample example) {
+        Diagnosis diagnosis,
+        List<Failure> failures,
+        @Nullable Counterexample example,
+        Intervention.@Nullable Breakpoint breakpoint) {
     /** About what an event or a message takes in memory, with all that is derived from it. */
     private static final long ITEM_BYTES = 2_000;
 
@@ -89,7 +95,8 @@ public record Explained(
                 ordered,
                 example != null && isOther
                         ? example.instead(first, inquiry.events(), history)
-                        : example);
+                        : example,
+                inquiry.breakpoint(NodeLane.beginUtcMicros(run.folder()) * 1000));
     }
 
     /** Returns the checker's proof in words, or "" if the diagnosis has said as much. */
@@ -189,6 +196,7 @@ public record Explained(
                                 .anyMatch(
                                         one -> one.gist() != null && !one.gist().terms().isEmpty());
         long lastNanos = sent.isEmpty() ? 0 : sent.getLast().nanos();
+        var raw = new RawRecords(run.folder(), NodeLane.beginUtcMicros(run.folder()));
         return new Facts(
                 failures,
                 events,
@@ -213,9 +221,15 @@ public record Explained(
                         .toList(),
                 lanes.stream().flatMap(lane -> lane.exceptions().stream()).toList(),
                 ThreadDumps.read(run.folder(), roles.keySet()),
+                raw.links(messages, isProgram),
+                raw.fileChanges(roles.keySet()),
+                FileFormat.EXPERIMENT_LINES.readLines(
+                        run.folder().resolve(Experiment.FILE), Experiment.class),
                 new Facts.Coverage(
                         !messages.startsLate() && lastNanos > failureMicros * 1000 - 1_000_000_000,
-                        isProgram && !changes.isEmpty() && run.results().messages() == null,
+                        isProgram
+                                && !changes.isEmpty()
+                                && lanes.stream().allMatch(NodeLane::reportsState),
                         !lanes.isEmpty(),
                         roles.keySet().stream()
                                 .anyMatch(
@@ -224,9 +238,8 @@ public record Explained(
                                                                 .toFile()
                                                                 .length()
                                                         > 0),
-                        messages.endsEarly()
-                                || run.folder().resolve(NodeMessages.FILE).toFile().length()
-                                        > MessageProgress.RECORDED_CHARS_MAX),
+                        lanes.stream().allMatch(lane -> lane.logs().size() < NodeLane.LINES_MAX),
+                        raw.isFull(messages)),
                 project(run.parameters().source()));
     }
 

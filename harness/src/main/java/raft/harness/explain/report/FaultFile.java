@@ -13,7 +13,6 @@ import tools.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -36,11 +35,7 @@ public final class FaultFile {
         Line line =
                 new Line(
                         ActiveFault.name(fault.kind(), fault.id()), FaultEffect.of(fault.action()));
-        Files.writeString(
-                runFolder.resolve(SavedRun.FAULTS),
-                FileFormat.FAULT_LINES.stamped(line) + "\n",
-                StandardOpenOption.CREATE,
-                StandardOpenOption.APPEND);
+        FileFormat.FAULT_LINES.append(runFolder.resolve(SavedRun.FAULTS), line);
     }
 
     /** Returns the effects by the faults' keys, up to the first line that cannot be read. */

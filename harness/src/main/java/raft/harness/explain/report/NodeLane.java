@@ -54,6 +54,7 @@ record NodeLane(
 
     private static final String CHANGES = "raft.jsonl";
     private static final int CHANGES_MAX = 6_000;
+    static final int LINES_MAX = 200_000;
 
     /** Smaller clock offsets are measurement noise, which a busy machine can cause. */
     private static final int CLOCK_NOISE_MILLIS = 100;
@@ -106,6 +107,17 @@ record NodeLane(
             problems.accept("the nodes' folders cannot be read: " + e.getMessage());
         }
         return lanes;
+    }
+
+    /**
+     * Returns whether the node has told its role at its first start, when no message could show it
+     * yet.
+     */
+    boolean reportsState() {
+        return roles.stream()
+                .filter(role -> !role.sampled() && !role.role().isEmpty())
+                .limit(1)
+                .anyMatch(role -> role.term() == 0 || startNanos.contains(role.micros() * 1000));
     }
 
     /** Returns when a run began, in microseconds since 1970; Long.MIN_VALUE if it is unknown. */
@@ -226,7 +238,8 @@ record NodeLane(
                     new NodeOutput(
                             id,
                             micros -> hasBegin ? runMicros(micros) : Long.MIN_VALUE,
-                            failureMicros);
+                            failureMicros,
+                            Math.min(changesMax / 2, LINES_MAX));
             output.read(runFolder, beginMicros, problems);
             List<Long> starts =
                     all.stream()

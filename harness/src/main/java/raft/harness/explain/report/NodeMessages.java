@@ -92,6 +92,21 @@ final class NodeMessages {
         return kept;
     }
 
+    /**
+     * Returns the captured messages of a run that has never begun. Their times count from {@code
+     * beginMicros}.
+     */
+    static NearFailure<Sent> ofStart(Path runFolder, long beginMicros) {
+        var kept = new NearFailure<Sent>(Long.MAX_VALUE, WAITING_MAX);
+        NodeLane.lines(
+                runFolder,
+                FILE,
+                FileFormat.MESSAGE_LINES,
+                _ -> {},
+                line -> add(line, beginMicros, kept));
+        return kept;
+    }
+
     private static void add(JsonNode entry, long aheadMicros, NearFailure<Sent> kept) {
         add(entry, entry.path("raft"), aheadMicros, kept);
         entry.path("moreRaft").forEach(part -> add(entry, part, aheadMicros, kept));

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * OutputTimes}, or else from the line itself if it begins as those of our node do.
  */
 final class NodeOutput {
-    private static final int LINES_MAX = 3000;
+
     private static final int EXCEPTIONS_MAX = 500;
     private static final int TRACE_LINES_MAX = 80;
     private static final int TEXT_MAX = 400;
@@ -66,10 +66,10 @@ final class NodeOutput {
      * @param ownClock turns a time on the node's clock into the run's, or into Long.MIN_VALUE
      * @param failureMicros of a long log, only the lines near this time are kept, and its warnings
      */
-    NodeOutput(String node, LongUnaryOperator ownClock, long failureMicros) {
+    NodeOutput(String node, LongUnaryOperator ownClock, long failureMicros, int linesMax) {
         this.node = node;
         this.ownClock = ownClock;
-        this.plain = new NearFailure<>(failureMicros, LINES_MAX);
+        this.plain = new NearFailure<>(failureMicros, linesMax);
     }
 
     static Path file(Path runFolder, String node) {

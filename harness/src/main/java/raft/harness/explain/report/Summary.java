@@ -68,7 +68,7 @@ public final class Summary {
         } else {
             addDiagnosis(results, diagnosis, lines);
         }
-        results.stuckNodes().forEach(fact -> lines.add("  " + fact));
+        lines.addAll(wrap.apply(results.stuckNodes().stream().map("  "::concat).toList()));
         if (results.system() != null) {
             lines.add("Tested: " + results.system());
         }

@@ -77,7 +77,7 @@ final class Background {
                     : "";
         }
         if (failure.rule().isLiveness()) {
-            return new Standstill(evidence, failure.toNanos()).clientErrors();
+            return "";
         }
         return failure.node().isEmpty()
                 ? ""

@@ -43,7 +43,12 @@ final class ClientSteps {
     /** Tries the suspects in the order of how much the facts prove. Returns null if none fits. */
     @Nullable Step find() {
 
-        return suspects().map(Supplier::get).filter(Objects::nonNull).findFirst().orElse(null);
+        return suspects()
+                .map(Supplier::get)
+                .filter(Objects::nonNull)
+                .filter(evidence.checker()::confirms)
+                .findFirst()
+                .orElse(null);
     }
 
     private Stream<Supplier<@Nullable Step>> suspects() {
@@ -60,6 +65,7 @@ final class ClientSteps {
         ReadSteps reads = new ReadSteps(evidence, answer, wrong, entry());
         return Stream.of(
                 this::refusedWrite,
+                this::lostByLeader,
                 this::uncommittedWrite,
                 this::writeAtSnapshot,
                 this::repeatedWrite,
@@ -108,6 +114,24 @@ final class ClientSteps {
                         Concern.FOLLOWER_COMMIT,
                         Concern.INSTALL_SNAPSHOT)
                 .shownBy(List.of(snapshot));
+    }
+
+    /** A leader may end after its answer, and before any message shows the commit. */
+    private @Nullable Step lostByLeader() {
+        Call write = write();
+        Entry entry = entry();
+        if (write == null
+                || entry == null
+                || !write.isAcknowledged()
+                || !logs.of(entry).getFirst().node().equals(write.node())) {
+            return null;
+        }
+        return new CommitSteps(evidence, nanos)
+                .ownCopyLost(
+                        entry,
+                        write.node(),
+                        write.end().timeNanos(),
+                        "acknowledged that write, which was " + entry);
     }
 
     private @Nullable Call write() {
@@ -173,12 +197,54 @@ final class ClientSteps {
                 if (append != null && append.rule().equals(Rules.LOG_MATCHING)) {
                     return append;
                 }
+                Step unchecked = answeredAtHigherCommit(write, fate);
+                if (unchecked != null) {
+                    return unchecked;
+                }
                 List<Entry> entries = writes.entriesOf(write.invocation());
                 return acknowledged(write, fate)
                         .about(entries.isEmpty() ? null : entries.getFirst());
             }
         }
         return null;
+    }
+
+    /** A deposed leader may have taken its successor's commit index for its own entries. */
+    private @Nullable Step answeredAtHigherCommit(Call write, String fate) {
+        long at = write.end().timeNanos();
+        Exchanges.Exchange accepted =
+                evidence.messages().accepted().stream()
+                        .filter(
+                                one ->
+                                        one.request().to().equals(write.node())
+                                                && one.request().arrivedNanos()
+                                                        > write.invocation().timeNanos()
+                                                && one.request().arrivedNanos() <= at)
+                        .findFirst()
+                        .orElse(null);
+        Sent append = accepted == null ? null : accepted.request();
+        if (append == null
+                || append.end() == Sent.NONE
+                || !append.isHeartbeat()
+                || append.commit() <= append.end()) {
+            return null;
+        }
+        String words =
+                "%s acknowledged %s, but %s. Before, an append had told it the commit index %d, but confirmed its log only up to index %d."
+                        .formatted(
+                                write.node(),
+                                Writes.words(write),
+                                fate,
+                                append.commit(),
+                                append.end());
+        return Step.likely(
+                        write.node(),
+                        at,
+                        Rules.COMMIT_INDEX,
+                        words,
+                        Concern.FOLLOWER_COMMIT,
+                        Concern.ANSWER_CLIENT)
+                .shownBy(List.of(append));
     }
 
     private Step acknowledged(Call write, String although) {

@@ -23,6 +23,12 @@ enum Concern {
             line(2, "candidate"),
             line(2, "<requestVote>|requestvote|voterequest"),
             line(1, "timeout|timer|deadline")),
+    BECOME_CANDIDATE(
+            "becomes a candidate",
+            6,
+            sets(4, "role|state|status", ".*candidate"),
+            line(2, "<requestVote>|requestvote|voterequest"),
+            line(2, "timeout|timer|deadline")),
     /** A candidate must note its vote for itself. */
     UNRECORDED_VOTE(
             "starts an election, and does not seem to note its own vote",
@@ -168,6 +174,13 @@ enum Concern {
                         + " *.*<log>(?:\\[:|\\.slice)|truncate|sublist|splice|deleteentries|<log>\\.(?:remove|pop|drain|erase|resize)|\\bsave\\(.+,"),
             line(3, "<prevLogTerm>|<prevLogIndex>"),
             line(2, "<entries>"),
+            line(2, "<leaderCommit>"),
+            line(-4, "<next>")),
+    TAKE_ENTRIES(
+            "takes entries, which must be on disk before it answers",
+            7,
+            line(4, "(?:save|persist|store|append|extend)\\w*\\(.*<entries>"),
+            line(3, "<prevLogTerm>|<prevLogIndex>"),
             line(2, "<leaderCommit>"),
             line(-4, "<next>")),
     FOLLOWER_COMMIT(

@@ -20,10 +20,13 @@ import java.util.stream.Collectors;
  * @param messages those around the step
  * @param output the lines that the involved nodes printed around the step
  * @param exceptions all different ones, the most suspicious first
- * @param stacks the threads of a silent node that are in the user's code, the most suspicious first
+ * @param stacks the threads of a stuck node that are in the user's code, the most suspicious first
  * @param pointers the most likely first
  * @param surroundings the leaders and the active faults, one sentence each
  * @param missing what would tell more, one sentence each
+ * @param differences what sets a stall apart from the healthy cluster of the same run
+ * @param replays what experiments in virtual time have shown, one sentence each
+ * @param claims what the sentences say has not happened; the records confirm each
  */
 public record Diagnosis(
         Kind kind,
@@ -38,7 +41,10 @@ public record Diagnosis(
         List<Stack> stacks,
         List<Pointer> pointers,
         List<String> surroundings,
-        List<String> missing) {
+        List<String> missing,
+        List<Difference> differences,
+        List<String> replays,
+        List<Claim> claims) {
     /** The kinds of failures. */
     public enum Kind {
         LOST_WRITE,
@@ -64,7 +70,8 @@ public record Diagnosis(
     public enum Behaviour {
         SILENT("is silent"),
         REPEATS("repeats one exchange"),
-        REFUSES("refuses");
+        REFUSES("refuses"),
+        STOPS("has stopped a part of its work");
 
         private final String words;
 
@@ -119,6 +126,23 @@ public record Diagnosis(
                             node,
                             time(seconds),
                             rule);
+        }
+    }
+
+    /**
+     * A message or a printed line that is new in a stall, or that has stopped.
+     *
+     * @param peer the receiver of a message; "" for a line
+     * @param count how often it came in the stall; 0 if it has stopped
+     * @param seconds the first of these times, or else the last time
+     */
+    public record Difference(String node, String peer, String words, int count, double seconds) {
+        public static final String TITLE = "Compared with the healthy cluster of this run";
+
+        /** Says all that in one line. */
+        public String line() {
+            String when = count == 0 ? "stopped at " + time(seconds) : "new, " + count + " times";
+            return when + ": " + node + (peer.isEmpty() ? " | " : " → " + peer + " ") + words;
         }
     }
 
@@ -195,9 +219,12 @@ public record Diagnosis(
     public record Stack(int count, boolean awaitsLock, boolean holdsLock, List<Pointer> frames) {
         /** Says how many threads stand where. */
         public String words() {
-            return count
-                    + (awaitsLock ? " waiting for a lock at " : " at ")
-                    + frames.getFirst().place()
+            return count + (awaitsLock ? " waiting for a lock at " : " at ") + chain(frames);
+        }
+
+        /** Names the first place and its callers. */
+        static String chain(List<Pointer> frames) {
+            return frames.getFirst().place()
                     + frames.stream()
                             .skip(1)
                             .filter(frame -> !frame.function().isEmpty())
@@ -207,7 +234,8 @@ public record Diagnosis(
     }
 
     /**
-     * A place in the user's source that may have the mistake. It is a guess from names.
+     * A place in the user's source that may have the mistake. It was observed, or is a guess from
+     * names.
      *
      * @param reason what the code there does
      */
@@ -222,8 +250,8 @@ public record Diagnosis(
         }
     }
 
-    /** Returns a moment as text. It is rounded down, as the nodes' reports are. */
+    /** Returns a moment as text. */
     public static String time(double seconds) {
-        return Words.time(Math.floorDiv(Math.round(seconds * 1e9), 1_000_000) * 1_000_000);
+        return Words.time(Math.round(seconds * 1e9));
     }
 }

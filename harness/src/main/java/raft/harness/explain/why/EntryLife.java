@@ -70,7 +70,8 @@ final class EntryLife {
                 .forEach(rival -> addRival(logs, rival, lines));
         addSnapshots(evidence, entry, failureNanos, lines);
         addMembers(evidence, entry, failureNanos, lines);
-        String content = Words.harmless(Writes.readable(logs.content(entry)));
+        String decoded = Writes.readable(logs.content(entry));
+        String content = decoded.contains("\uFFFD") ? "" : Words.harmless(decoded);
         return new Diagnosis.Life(
                 entry.index(),
                 entry.term(),
@@ -111,7 +112,10 @@ final class EntryLife {
                                                                     : ", up to index "
                                                                             + sent.index()))));
             reports(evidence, node, "snapshot", bornNanos, untilNanos)
-                    .filter(change -> Logs.index(change) >= entry.index())
+                    .filter(
+                            change ->
+                                    Logs.index(change) >= entry.index()
+                                            && Logs.index(change) != Logs.NO_INDEX)
                     .findFirst()
                     .ifPresent(
                             change ->

@@ -12,11 +12,16 @@ import java.util.List;
 import java.util.Objects;
 
 /** The facts of a run, with what follows from them about its messages, logs and writes. */
-record Evidence(Facts facts, Exchanges messages, Logs logs, Writes writes) {
+record Evidence(Facts facts, Exchanges messages, Logs logs, Writes writes, Baseline healthy) {
     static Evidence of(Facts facts) {
         Exchanges messages = new Exchanges(facts.messages());
         Logs logs = new Logs(facts, messages);
-        return new Evidence(facts, messages, logs, new Writes(facts.events(), logs));
+        return new Evidence(
+                facts, messages, logs, new Writes(facts.events(), logs), new Baseline(facts));
+    }
+
+    ClaimChecker checker() {
+        return new ClaimChecker(facts, messages, healthy);
     }
 
     /** Says what shows that an acknowledged write was never committed, or returns "". */
@@ -68,6 +73,23 @@ record Evidence(Facts facts, Exchanges messages, Logs logs, Writes writes) {
                                                 entry.index() > twins.getFirst().index()
                                                         && entry.index() < twins.getLast().index());
         return isBetween ? twins.getLast() : null;
+    }
+
+    /**
+     * Returns whether the answering node's last candidacy since a write has shown a log without it.
+     */
+    boolean hasShownLackOf(Call write, Call answer) {
+        Sent last =
+                messages.lastSent(
+                        answer.node(),
+                        answer.end().timeNanos(),
+                        sent ->
+                                sent.is(Gist.Kind.VOTE_REQUEST)
+                                        || (sent.is(Gist.Kind.APPEND_ANSWER) && sent.isYes()));
+        return last != null
+                && last.nanos() > write.end().timeNanos()
+                && writes.entriesOf(write.invocation()).stream()
+                        .anyMatch(entry -> messages.showsLackOf(entry, last));
     }
 
     /** Returns whether a write was acknowledged by a node that could reach no majority. */

@@ -11,13 +11,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Groups the exceptions of the nodes, and decides which of them may have caused a failure. */
 public final class Exceptions {
+
     private static final int EXCEPTIONS_MAX = 20;
 
     /** Faults provoke these in every program. */
@@ -191,15 +194,38 @@ public final class Exceptions {
     private static Found found(
             List<Thrown> same, @Nullable Thrown suspect, @Nullable Pointers source) {
         Thrown first = suspect == null ? same.getFirst() : suspect;
-        List<Frames.Frame> frames = Frames.of(first.trace());
-        List<Pointer> places = source == null ? List.of() : source.of(frames);
+        List<Frames.Frame> frames = Frames.withoutLogging(Frames.of(first.trace()));
+        List<Pointer> own = source == null ? List.of() : source.of(frames);
+        Frames.Frame inner =
+                frames.stream()
+                        .min(
+                                Comparator.comparing(
+                                        (Frames.Frame frame) ->
+                                                frame.isOfLibrary() && !frame.isOfRaft()))
+                        .orElse(null);
+        // The frame of a Raft library says more than the line that has called it.
+        boolean lacksSource =
+                inner != null
+                        && source != null
+                        && !inner.function().isEmpty()
+                        && source.all(List.of(inner)).isEmpty()
+                        && inner.isOfRaft();
+        List<Pointer> places =
+                inner != null && lacksSource
+                        ? Stream.concat(
+                                        Stream.of(inner.pointer(Pointers.THREW)),
+                                        own.stream()
+                                                .limit(1)
+                                                .map(
+                                                        place ->
+                                                                place.because(
+                                                                        "is further up its stack")))
+                                .toList()
+                        : own;
         String place =
                 !places.isEmpty()
                         ? places.getFirst().file() + ":" + places.getFirst().line()
-                        : frames.stream()
-                                .min(Comparator.comparing(Frames.Frame::isOfLibrary))
-                                .map(Frames.Frame::toString)
-                                .orElse("");
+                        : Objects.toString(inner, "");
         Double seconds = first.nanos() == Thrown.UNKNOWN_TIME ? null : first.nanos() / 1e9;
         return new Found(
                 new Trace(

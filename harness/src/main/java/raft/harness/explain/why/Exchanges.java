@@ -29,12 +29,18 @@ final class Exchanges {
     private final List<Exchange> accepted = new ArrayList<>();
     private final Map<String, Set<String>> names = new HashMap<>();
 
+    /** Whether a pre-vote has said yes or no. */
+    private final Set<Boolean> preVoteForms = new HashSet<>();
+
     Exchanges(List<Sent> all) {
         this.all = all;
         for (Sent sent : all) {
             Gist gist = sent.gist();
             if (gist == null) {
                 continue;
+            }
+            if (sent.is(Kind.PRE_VOTE)) {
+                preVoteForms.add(gist.yes() != null);
             }
             // A message that was held back is first recorded as lost.
             byNumber.merge(
@@ -68,8 +74,37 @@ final class Exchanges {
         return all.stream().anyMatch(sent -> sent.is(Kind.APPEND) || sent.is(Kind.VOTE_REQUEST));
     }
 
-    boolean areHeartbeatsAnswered() {
-        return accepted.stream().anyMatch(one -> one.request().isHeartbeat());
+    /** Returns whether the lab can tell the requests for pre-votes from their answers. */
+    boolean readsPreVotes() {
+        return preVoteForms.size() == 2;
+    }
+
+    boolean mayAskForVote(Sent sent) {
+        return sent.is(Kind.VOTE_REQUEST)
+                || (sent.is(Kind.PRE_VOTE) && !(readsPreVotes() && (sent.isYes() || sent.isNo())));
+    }
+
+    /** Returns false for the answer to a heartbeat only if its request is certain. */
+    boolean mayAnswerData(Sent sent) {
+        Sent request = requestOf(sent);
+        return sent.is(Kind.SNAPSHOT_ANSWER)
+                || (sent.is(Kind.APPEND_ANSWER) && (request == null || request.carriesData()));
+    }
+
+    /**
+     * Returns whether a candidate names an older last entry, or a new leader fills the entry's
+     * place.
+     */
+    boolean showsLackOf(Entry entry, Sent sent) {
+        Entry last = sent.logEnd();
+        return sent.is(Kind.VOTE_REQUEST)
+                ? last != null && Entry.BY_AGE.compare(last, entry) < 0
+                : sent.term() > entry.term()
+                        && sent.entries().stream()
+                                .anyMatch(
+                                        own ->
+                                                own.term() == sent.term()
+                                                        && own.index() <= entry.index());
     }
 
     /** Returns the program's own words for each of the paper's. */

@@ -4,6 +4,10 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.WrongAnswer;
 import raft.checker.history.HistoryEvent;
+import raft.checker.history.TxnStep;
+import raft.harness.cluster.FileChange;
+import raft.harness.cluster.LinkTraffic;
+import raft.harness.cluster.Outcomes;
 
 import java.util.List;
 import java.util.Map;
@@ -40,8 +44,25 @@ public record Facts(
         List<Printed> output,
         List<Thrown> exceptions,
         Map<String, String> threadDumps,
+        Links links,
+        List<FileChange> fileChanges,
+        List<Experiment> experiments,
         Coverage coverage,
         @Nullable Project project) {
+    /**
+     * What has passed the links between the nodes.
+     *
+     * @param traffic empty if the messages are all that a node can send, as with --bin
+     * @param seenUntilNanos up to here, each packet is in the traffic or among the messages
+     * @param keptFromNanos from here to {@code keptUntilNanos}, the facts have each message that
+     *     was decoded
+     */
+    public record Links(
+            List<LinkTraffic> traffic,
+            long seenUntilNanos,
+            long keptFromNanos,
+            long keptUntilNanos) {}
+
     /**
      * How much the records cover.
      *
@@ -49,6 +70,7 @@ public record Facts(
      * @param reportsLog whether a node reports its whole log, also after a restart
      * @param isOwnRun whether the lab itself has recorded the run, with all its faults
      * @param hasOutput whether any node has printed anything, with or without times
+     * @param hasAllOutput whether no timed line was left out
      * @param isFull whether the record of messages may end before the nodes' last message
      */
     public record Coverage(
@@ -56,6 +78,7 @@ public record Facts(
             boolean reportsLog,
             boolean isOwnRun,
             boolean hasOutput,
+            boolean hasAllOutput,
             boolean isFull) {}
 
     /** A line of a node's output. */
@@ -82,6 +105,15 @@ public record Facts(
                 .filter(role -> role.micros() <= nanos / 1000)
                 .findFirst()
                 .orElse(null);
+    }
+
+    /**
+     * Returns whether a node has told its state in the moment of a start. Otherwise its log is
+     * unknown then.
+     */
+    boolean reportsAt(String node, long startNanos) {
+        Role role = role(node, startNanos);
+        return coverage.reportsLog() && role != null && !role.isSilence() && !role.role().isEmpty();
     }
 
     /** Returns when a node last showed a higher term than at a moment; otherwise that moment. */
@@ -116,10 +148,14 @@ public record Facts(
                                         && event.process() != HistoryEvent.NEMESIS);
     }
 
+    static boolean isRead(HistoryEvent event) {
+        return Outcomes.isRead(event.f()) || TxnStep.onlyReads(event.f(), event.value());
+    }
+
     /** Returns when writes succeeded between two moments. */
     LongStream writeNanos(long fromNanos, long toNanos) {
         return successes(fromNanos, toNanos)
-                .filter(event -> !event.f().equals("read"))
+                .filter(event -> !isRead(event))
                 .mapToLong(HistoryEvent::timeNanos);
     }
 

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -34,6 +35,10 @@ final class Frames {
     /** The function of a frame, as Python, the JVM and Node.js name it. */
     private static final Pattern FUNCTION =
             Pattern.compile("(?:, in|\\bat) (?:\\S*[./])?([\\w$<>]+)(?: ?\\(|$)");
+
+    private static final Pattern REPORTING =
+            Pattern.compile(
+                    "(?i)(?:panic|fatal)(?:f|ln)?|_*assert\\w*|check(?:State|Argument)|requireTrue");
 
     /** Go names the function in the line before its file. */
     private static final Pattern GO_FUNCTION = Pattern.compile("(\\w+)\\([^()]*\\)$");
@@ -112,6 +117,20 @@ final class Frames {
             return count;
         }
 
+        /** Returns whether its package, or the end of its path, is named after Raft. */
+        boolean isOfRaft() {
+            return (shortFile() + jvmPackage).toLowerCase(Locale.ROOT).contains("raft");
+        }
+
+        private String shortFile() {
+            return file.replaceFirst(".*/(?=[^/]*/)", "");
+        }
+
+        /** Returns its place for a file whose source the lab does not have. */
+        Diagnosis.Pointer pointer(String reason) {
+            return new Diagnosis.Pointer(Words.harmless(shortFile()), line, function, "", reason);
+        }
+
         @Override
         public String toString() {
             return file + ":" + line;
@@ -119,6 +138,18 @@ final class Frames {
     }
 
     private Frames() {}
+
+    /** Leaves out the innermost frames that only report an error of their caller. */
+    static List<Frame> withoutLogging(List<Frame> frames) {
+        List<Frame> rest =
+                frames.stream()
+                        .dropWhile(
+                                frame ->
+                                        REPORTING.matcher(frame.function()).matches()
+                                                || frame.file().contains("/zap"))
+                        .toList();
+        return rest.isEmpty() ? frames : rest;
+    }
 
     /** Returns the frames of a report, the innermost first. */
     static List<Frame> of(String trace) {

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.WrongAnswer.Call;
 import raft.checker.history.HistoryEvent;
+import raft.harness.cluster.Intervention;
 import raft.harness.explain.why.Diagnosis.Message;
 import raft.harness.explain.why.Diagnosis.Pointer;
 import raft.harness.judge.Rules;
@@ -14,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds the symptom of a failed run and the step behind it, and puts the diagnosis together. */
@@ -33,6 +35,12 @@ public final class Inquiry {
     private final @Nullable Step step;
     private final @Nullable Pointers pointers;
 
+    /** Null unless the failure is a stall. */
+    private final @Nullable Standstill stall;
+
+    private final Background background;
+    private final ReplayFindings replays;
+
     /**
      * @param facts must have a failure
      */
@@ -46,7 +54,11 @@ public final class Inquiry {
                 facts.project() == null
                         ? null
                         : new Pointers(facts.project(), evidence.messages().names());
+        this.stall =
+                failure.rule().isLiveness() ? new Standstill(evidence, failure.toNanos()) : null;
         this.step = findStep();
+        this.background = new Background(evidence, failure, step);
+        this.replays = new ReplayFindings(facts, failure, step, background.ending());
     }
 
     /** Returns the failure that the diagnosis starts from. */
@@ -71,9 +83,8 @@ public final class Inquiry {
             Step step =
                     answer != null && !answer.node().isEmpty()
                             ? new ClientSteps(evidence, answer, symptom.wrong()).find()
-                            : failure.rule().isLiveness()
-                                    ? new StallSteps(evidence, failure.toNanos())
-                                            .find(this::stacksOf)
+                            : stall != null
+                                    ? new StallSteps(evidence, stall).find(this::stacksOf)
                                     : failure.isOfProcess() ? beforeCrash() : null;
             if (step != null || broken == null) {
                 return step;
@@ -84,6 +95,10 @@ public final class Inquiry {
                         ? new LogSteps(evidence, broken.toNanos()).find()
                         : null;
         earlier = earlier != null ? earlier : beforeWrongCommand(broken);
+        if (earlier == null && broken.rule().equals(Rules.COMMITTED_ON_MAJORITY)) {
+            earlier =
+                    new CommitSteps(evidence, broken.toNanos()).falseAcknowledgement(broken.node());
+        }
         return earlier != null ? earlier : RuleSteps.of(evidence, broken);
     }
 
@@ -104,41 +119,54 @@ public final class Inquiry {
                 : new CrashSteps(evidence, failure).find();
     }
 
+    /**
+     * Returns where a replay should take a stack, or null.
+     *
+     * @param beginNanos when the run began, since 1970
+     */
+    public Intervention.@Nullable Breakpoint breakpoint(long beginNanos) {
+        return replays.breakpoint(beginNanos);
+    }
+
     /** Returns the explanation. */
     public Diagnosis diagnosis() {
         List<Exceptions.Found> exceptions = new Exceptions(evidence, failure, node()).all(pointers);
-        List<Diagnosis.Stack> stacks =
-                step != null && step.behaviour() == Diagnosis.Behaviour.SILENT
-                        ? stacksOf(step.node())
-                        : List.of();
-        Background background = new Background(evidence, failure, step);
-        boolean usesLibrary =
-                pointers != null
-                        && (!facts.messages().isEmpty()
-                                || !Leadership.upTo(facts.roles(), Long.MAX_VALUE).isEmpty())
-                        && !pointers.hasRaft();
+        StallAccount account =
+                stall == null
+                        ? StallAccount.NONE
+                        : StallAccount.of(evidence, stall, step, pointers);
+        Leads leads = pointers == null ? null : new Leads(facts, pointers, failure, step, replays);
         long nanos = step == null ? failure.toNanos() : step.nanos();
         Entry entry = entry();
         List<Pointer> places =
-                pointers == null
+                leads == null
                         ? List.of()
-                        : new Leads(pointers, failure, step, usesLibrary).best(exceptions, stacks);
+                        : leads.best(exceptions, account.blocked(), account.differences());
         return new Diagnosis(
                 symptom.kind(),
                 symptom.words(),
                 (symptom.others() + " " + otherRules()).strip(),
                 step == null ? null : wrongStep(step),
-                background.words(),
+                Stream.of(background.words(), replays.files(), account.situation())
+                        .filter(part -> !part.isEmpty())
+                        .collect(Collectors.joining(" ")),
                 entry == null
                         ? null
                         : EntryLife.of(evidence, entry, Math.max(nanos, failure.toNanos())),
                 messages(nanos),
                 failure.hasMoment() ? OwnWords.around(facts, involved(), nanos) : List.of(),
                 exceptions.stream().map(Exceptions.Found::trace).toList(),
-                stacks,
+                account.stacks(),
                 places,
                 Surroundings.of(facts, failure, background.ending()),
-                missing(places, usesLibrary));
+                missing(places, leads != null && leads.usesLibrary),
+                account.differences(),
+                replays.sentences(pointers),
+                Stream.concat(
+                                step == null ? Stream.empty() : step.claims().stream(),
+                                account.claims().stream())
+                        .distinct()
+                        .toList());
     }
 
     /**
@@ -185,7 +213,9 @@ public final class Inquiry {
                 Rules.speaksForItself(step.rule()) ? "" : step.rule().requirement(),
                 step.isProven(),
                 step.words().equals(symptom.words()) ? "" : step.words(),
-                step.isAboutClient() ? "" : KnownState.before(evidence, step),
+                step.isAboutClient() || step.behaviour() != null
+                        ? ""
+                        : KnownState.before(evidence, step),
                 step.behaviour());
     }
 
@@ -268,7 +298,7 @@ public final class Inquiry {
         if (pointers != null && places.isEmpty() && step != null && !step.concerns().isEmpty()) {
             hints.add(
                     pointers.hasSource()
-                            ? "No place in the source has the usual names for this step."
+                            ? "No place in the source stands out for this step."
                                     + (usesLibrary
                                             ? " If a library does the work, put its source into the"
                                                     + " test's working folder."

@@ -59,10 +59,11 @@ record Leadership(String node, Role began, @Nullable Role ended, @Nullable Role 
      * Describes the leaders in a part of a run, one sentence each. There can be several at once.
      */
     static List<String> between(Map<String, List<Role>> lanes, long fromMicros, long toMicros) {
+        List<Leadership> all = upTo(lanes, toMicros);
         List<String> words =
-                upTo(lanes, toMicros).stream()
+                all.stream()
                         .filter(one -> one.isCurrent() || one.lastMicros() >= fromMicros)
-                        .map(Leadership::sentence)
+                        .map(one -> one.sentence(one.term() < all.getLast().term()))
                         .toList();
         return words.isEmpty() ? List.of("No node was known to be the leader.") : words;
     }
@@ -86,10 +87,13 @@ record Leadership(String node, Role began, @Nullable Role ended, @Nullable Role 
         return term() == 0 ? "" : " of term " + term();
     }
 
-    private String sentence() {
+    /** A replaced leader may have stepped down unseen. */
+    private String sentence(boolean isReplaced) {
         String from = began.micros() <= 0 ? "the start" : time(began);
         if (!began.sampled() && isCurrent()) {
-            return node + " had been the leader" + ofTerm() + " since " + from + ".";
+            return isReplaced
+                    ? node + " became the leader" + ofTerm() + " at " + from + "."
+                    : node + " had been the leader" + ofTerm() + " since " + from + ".";
         }
         if (!began.sampled() && silent == null && ended != null && !ended.sampled()) {
             return node

@@ -8,7 +8,9 @@ import raft.harness.explain.why.Logs.Event;
 import raft.harness.judge.Rules;
 
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
@@ -18,12 +20,14 @@ import java.util.stream.Stream;
  * suspects.
  */
 final class LogSteps {
+    private final Evidence evidence;
     private final Facts facts;
     private final Exchanges messages;
     private final Logs logs;
     private final long untilNanos;
 
     LogSteps(Evidence evidence, long untilNanos) {
+        this.evidence = evidence;
         this.facts = evidence.facts();
         this.messages = evidence.messages();
         this.logs = evidence.logs();
@@ -35,10 +39,13 @@ final class LogSteps {
         return Stream.of(
                         forgotten(),
                         exchanged(),
+                        lengthened(),
                         returned(),
                         committedUnchecked(),
-                        votedForOlderLog())
+                        votedForOlderLog(),
+                        new CommitSteps(evidence, untilNanos).find())
                 .filter(Objects::nonNull)
+                .filter(evidence.checker()::confirms)
                 .min(Comparator.comparingLong(Step::nanos))
                 .orElse(null);
     }
@@ -87,40 +94,101 @@ final class LogSteps {
                         lostPower ? Concern.UNSYNCED : Concern.SAVE,
                         lostPower ? Concern.SAVE : Concern.LOAD)
                 .about(event.entry())
-                .after(ending);
+                .after(ending)
+                .claiming(
+                        Claim.restartedWithout(
+                                event.node(), event.entry(), aliveNanos, event.nanos()));
     }
 
     /**
      * After a restart, a leader sends an older entry in the place of a committed one that it had.
      */
     private @Nullable Step exchanged() {
-        for (Event drop :
-                events(Deed.DROPS).filter(event -> logs.isCommitted(event.entry())).toList()) {
-            String node = drop.node();
-            Event gain =
-                    logs.first(drop.entry(), event -> event.gains() && event.node().equals(node));
-            Entry rival =
-                    logs.rivals(drop.entry())
-                            .filter(
-                                    other ->
-                                            other.term() < drop.entry().term()
-                                                    && logs.of(other)
-                                                            .contains(
-                                                                    new Event(
-                                                                            drop.nanos(),
-                                                                            node,
-                                                                            Deed.SHOWS,
-                                                                            other)))
-                            .findFirst()
-                            .orElse(null);
-            if (gain != null
-                    && rival != null
-                    && facts.restarted(node, gain.nanos(), drop.nanos())) {
-                String words =
-                        "%s had the committed %s, but one of term %d in its place after a restart."
-                                .formatted(node, drop.entry(), rival.term());
-                return wronglyRestored(gain, drop, words);
+        Map<Long, Entry> committed = new HashMap<>();
+        events(Deed.COMMITS)
+                .forEach(event -> committed.putIfAbsent(event.entry().index(), event.entry()));
+        Stream<Event> sent =
+                messages.stream()
+                        .filter(append -> append.is(Kind.APPEND) && append.nanos() < untilNanos)
+                        .flatMap(
+                                append ->
+                                        Stream.concat(
+                                                        Stream.ofNullable(append.named()),
+                                                        append.entries().stream())
+                                                .map(
+                                                        entry ->
+                                                                new Event(
+                                                                        append.nanos(),
+                                                                        append.from(),
+                                                                        Deed.SHOWS,
+                                                                        entry)));
+        return Stream.concat(events(Deed.SHOWS), sent)
+                .map(shown -> exchanged(shown, committed.get(shown.entry().index())))
+                .filter(Objects::nonNull)
+                .min(Comparator.comparingLong(Step::nanos))
+                .orElse(null);
+    }
+
+    private @Nullable Step exchanged(Event shown, @Nullable Entry committed) {
+        String node = shown.node();
+        if (committed == null
+                || shown.entry().term() >= committed.term()
+                || !logs.has(node, committed, shown.nanos())) {
+            return null;
+        }
+        Event gain = logs.first(committed, event -> event.gains() && event.node().equals(node));
+        String words =
+                "%s had the committed %s, but one of term %d in its place after a restart."
+                        .formatted(node, committed, shown.entry().term());
+        return gain != null && facts.restarted(node, gain.nanos(), shown.nanos())
+                ? wronglyRestored(gain, shown, words)
+                : null;
+    }
+
+    /**
+     * After a restart, a new leader has more entries of another leader's term than that one has
+     * sent.
+     */
+    private @Nullable Step lengthened() {
+        Map<Long, Sent> furthest = new HashMap<>();
+        for (Sent append :
+                messages.stream()
+                        .filter(sent -> sent.is(Kind.APPEND) && sent.nanos() < untilNanos)
+                        .toList()) {
+            boolean isFirst = !furthest.containsKey(append.term());
+            furthest.merge(
+                    append.term(), append, (old, next) -> next.end() > old.end() ? next : old);
+            Entry last = append.named();
+            Sent source = last == null ? null : furthest.get(last.term());
+            if (!isFirst
+                    || last == null
+                    || source == null
+                    || last.index() <= source.end()
+                    || source.from().equals(append.from())
+                    || !append.isSure()) {
+                continue;
             }
+            FaultSpan ending = facts.ending(append.from(), source.nanos(), append.nanos());
+            if (ending == null
+                    || logs.wasSent(last)
+                    || !facts.coverage().hasAllMessages()
+                    || messages.lastReceived(
+                                    append.from(), append.nanos(), sent -> sent.is(Kind.SNAPSHOT))
+                            != null) {
+                continue;
+            }
+            String words =
+                    "After a restart, %s has %s. But %s, which led that term, had sent entries only up to index %d."
+                            .formatted(append.from(), last, source.from(), source.end());
+            return Step.likely(
+                            append.from(),
+                            append.nanos(),
+                            Rules.PERSISTENT_STATE,
+                            words,
+                            Concern.LOAD,
+                            Concern.SAVE)
+                    .shownBy(List.of(source, append))
+                    .after(ending);
         }
         return null;
     }

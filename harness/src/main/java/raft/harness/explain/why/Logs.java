@@ -22,6 +22,9 @@ import java.util.stream.Stream;
  * leader has the entries that it sends, and a follower those that it acknowledges.
  */
 final class Logs {
+    /** Stands for an index that a report does not name. */
+    static final long NO_INDEX = Long.MAX_VALUE - 1;
+
     /** What happens to an entry on a node. */
     enum Deed {
         /** The node sends or reports it, without having acknowledged it. */
@@ -121,18 +124,15 @@ final class Logs {
     // ---- From reports ----
 
     private void read(String node, List<Change> changes, Facts facts) {
-        List<Long> starts =
-                new ArrayList<>(
-                        facts.coverage().reportsLog()
-                                ? facts.starts().getOrDefault(node, List.of())
-                                : List.of());
+        List<Long> starts = new ArrayList<>(facts.starts().getOrDefault(node, List.of()));
+        starts.removeIf(start -> !facts.reportsAt(node, start));
         for (int i = 0; i < changes.size(); i++) {
             Change change = changes.get(i);
             long nanos = change.micros() * 1000;
             while (!starts.isEmpty() && starts.getFirst() <= nanos) {
                 restart(node, starts.removeFirst(), changes.subList(i, changes.size()));
             }
-            Entry entry = entry(change);
+            Entry entry = change.topic().equals("log") ? entry(change.value()) : null;
             if (entry != null && !has(node, entry)) {
                 contents.putIfAbsent(entry, change.words());
                 add(node, entry, Deed.SHOWS, nanos);
@@ -162,15 +162,14 @@ final class Logs {
         return number(change.value().split("/", -1)[0]);
     }
 
-    private static @Nullable Entry entry(Change change) {
-        String[] parts = change.value().split("/", -1);
-        return change.topic().equals("log") && parts.length == 2
-                ? new Entry(number(parts[0]), number(parts[1]))
-                : null;
+    /** Reads "index/term". */
+    static @Nullable Entry entry(String place) {
+        String[] parts = place.split("/", -1);
+        return parts.length == 2 ? new Entry(number(parts[0]), number(parts[1])) : null;
     }
 
     private static long number(String text) {
-        return text.matches("\\d{1,18}") ? Long.parseLong(text) : Long.MAX_VALUE - 1;
+        return text.matches("\\d{1,18}") ? Long.parseLong(text) : NO_INDEX;
     }
 
     // ---- For both ----

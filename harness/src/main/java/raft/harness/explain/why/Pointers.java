@@ -1,5 +1,7 @@
 package raft.harness.explain.why;
 
+import com.google.common.base.Suppliers;
+
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.explain.why.Diagnosis.Pointer;
@@ -12,21 +14,32 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds the places in a project that have a {@link Concern}, or that a stack trace names. */
+/**
+ * Finds the places in a project that have a {@link Concern}, that a stack trace names, or that
+ * print a line.
+ */
 final class Pointers {
+    static final String THREW = "threw the exception";
+
     /** In a long function, only so many lines before and after a candidate belong to it. */
     private static final int REACH = 30;
 
     /** A line that acts comes before the line that saves. */
     private static final int SAVING_REACH = 6;
 
+    private static final int TIES_MAX = 2;
+
     private static final int HELPER_LINES_MAX = 15;
 
     /** A folder may hold several programs. */
     private static final double NAMED_BONUS = 2.5;
+
+    /** A function that was seen at work beats one with slightly better names. */
+    private static final double OBSERVED_BONUS = 2;
 
     private static final Pattern LOCK = Pattern.compile(Clue.LOCKS);
     private static final Pattern UNLOCK = Pattern.compile(Clue.UNLOCKS);
@@ -49,6 +62,8 @@ final class Pointers {
     private final Map<String, Set<String>> names;
     private final List<Path> files;
     private final List<SourceFile> sources;
+    private final Supplier<LiveCode> live;
+    private final Supplier<PrintStatements> prints;
     private final Map<Path, SourceFile> parsed = new HashMap<>();
 
     /**
@@ -58,7 +73,14 @@ final class Pointers {
         this.project = project;
         this.names = names;
         this.files = project.files();
-        this.sources = project.sources(files);
+        Map<Path, String> texts = project.texts(files);
+        this.sources =
+                texts.entrySet().stream()
+                        .filter(file -> project.mayHoldRaft(file.getValue()))
+                        .map(file -> SourceFile.of(file.getKey(), file.getValue()))
+                        .toList();
+        this.live = Suppliers.memoize(() -> new LiveCode(texts.values()));
+        this.prints = Suppliers.memoize(() -> new PrintStatements(texts));
     }
 
     boolean hasSource() {
@@ -67,11 +89,41 @@ final class Pointers {
 
     /** Returns whether the source seems to implement Raft itself. */
     boolean hasRaft() {
-        return project.hasOnlyNamed() || CORE.stream().anyMatch(concern -> of(concern) != null);
+        return project.hasOnlyNamed()
+                || CORE.stream().anyMatch(concern -> !candidates(concern, List.of()).isEmpty());
     }
 
-    /** Returns the best place of a concern, or null if none is good enough. */
-    @Nullable Pointer of(Concern concern) {
+    /**
+     * A place whose names fit a concern.
+     *
+     * @param isClear whether it has more than the necessary clues
+     */
+    record Guess(Pointer place, boolean isClear) {}
+
+    /**
+     * Returns the best place of a concern; null if none is good enough, or if many functions fit
+     * equally well.
+     *
+     * @param observed places at which the node was seen during the step
+     */
+    @Nullable Guess of(Concern concern, List<Pointer> observed) {
+        List<Place> places = candidates(concern, observed);
+        Place best = places.stream().max(Comparator.comparingDouble(Place::score)).orElse(null);
+        if (best == null
+                || places.stream()
+                                .filter(other -> other.score == best.score)
+                                .map(other -> other.line.function())
+                                .distinct()
+                                .count()
+                        > TIES_MAX) {
+            return null;
+        }
+        return new Guess(
+                pointer(best.file, best.line, concern.words),
+                best.score - bonus(best.file, best.line, List.of()) >= concern.scoreMin + 1);
+    }
+
+    private List<Place> candidates(Concern concern, List<Pointer> observed) {
         List<Pattern> patterns = concern.clues.stream().map(clue -> clue.compile(names)).toList();
         List<Place> places = new ArrayList<>();
         for (SourceFile file : sources) {
@@ -80,23 +132,43 @@ final class Pointers {
                         && line.number() != line.head()
                         && patterns.getFirst().matcher(line.code()).find()) {
                     double score = score(concern, patterns, file, line);
-                    if (score >= concern.scoreMin) {
-                        places.add(
-                                new Place(
-                                        file,
-                                        line,
-                                        score
-                                                + (project.named().contains(file.path())
-                                                        ? NAMED_BONUS
-                                                        : 0)));
+                    if (score >= concern.scoreMin && live.get().mayRun(file, line)) {
+                        places.add(new Place(file, line, score + bonus(file, line, observed)));
                     }
                 }
             }
         }
+        return places;
+    }
+
+    private double bonus(SourceFile file, Line line, List<Pointer> observed) {
+        return (project.named().contains(file.path()) ? NAMED_BONUS : 0)
+                + (isAmong(file, line, observed) ? OBSERVED_BONUS : 0);
+    }
+
+    private boolean isAmong(SourceFile file, Line line, List<Pointer> places) {
         return places.stream()
-                .max(Comparator.comparingDouble(Place::score))
-                .map(best -> pointer(best.file, best.line, concern.words))
-                .orElse(null);
+                .anyMatch(
+                        one ->
+                                one.function().equals(line.function())
+                                        && one.file().equals(project.shown(file.path())));
+    }
+
+    /** Returns the place that has a printed text, unless several functions have it. */
+    Stream<Pointer> printing(String text, String reason) {
+        List<Pointer> places =
+                prints.get().of(text).stream()
+                        .filter(one -> one.line() <= parsed(one.file()).lines().size())
+                        .map(
+                                one ->
+                                        pointer(
+                                                parsed(one.file()),
+                                                parsed(one.file()).lines().get(one.line() - 1),
+                                                reason))
+                        .toList();
+        return places.stream().map(Pointer::function).distinct().count() == 1
+                ? Stream.of(places.getFirst())
+                : Stream.empty();
     }
 
     /** A clue counts a little more on the line itself, so that the best line of a function wins. */
@@ -167,10 +239,10 @@ final class Pointers {
      */
     List<Pointer> of(List<Frames.Frame> frames) {
         List<Pointer> found = new ArrayList<>();
-        for (Place place : places(frames)) {
+        for (Place place : places(Frames.withoutLogging(frames))) {
             SourceFile file = place.file;
             Line line = place.line;
-            String reason = found.isEmpty() ? "threw the exception" : "is further up its stack";
+            String reason = found.isEmpty() ? THREW : "is further up its stack";
             found.add(pointer(file, line, reason));
             if (!isInHelper(file, line)) {
                 return Stream.of(found.getFirst(), found.getLast()).distinct().toList();
@@ -213,16 +285,16 @@ final class Pointers {
         List<Place> places = new ArrayList<>();
         for (Frames.Frame frame : frames) {
             Path path = frame.isOfLibrary() ? null : frame.among(files, project.root());
-            SourceFile file =
-                    path == null
-                            ? null
-                            : parsed.computeIfAbsent(
-                                    path, one -> SourceFile.of(one, Project.text(one)));
+            SourceFile file = path == null ? null : parsed(path);
             if (file != null && frame.line() <= file.lines().size()) {
                 places.add(new Place(file, file.lines().get(frame.line() - 1), 0));
             }
         }
         return places;
+    }
+
+    private SourceFile parsed(Path path) {
+        return parsed.computeIfAbsent(path, one -> SourceFile.of(one, Project.text(one)));
     }
 
     private static boolean isInHelper(SourceFile file, Line line) {

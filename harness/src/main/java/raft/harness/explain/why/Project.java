@@ -8,8 +8,9 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -100,23 +101,32 @@ public record Project(Path folder, List<Path> named, List<Path> clients, boolean
                 .orElse("");
     }
 
-    /** Reads the files that may hold a part of Raft. Those that cannot be read are left out. */
-    List<SourceFile> sources(List<Path> files) {
-        List<SourceFile> sources = new ArrayList<>();
-        long bytes = 0;
+    /** Reads the files that the nodes may have run. Those that cannot be read are left out. */
+    Map<Path, String> texts(List<Path> files) {
+        Map<Path, String> texts = new LinkedHashMap<>();
+        long raftBytes = 0;
+        long otherBytes = 0;
         for (Path file : files) {
             String text =
-                    bytes > BYTES_MAX || (clients.contains(file) && !named.contains(file))
+                    raftBytes > BYTES_MAX || (clients.contains(file) && !named.contains(file))
                             ? ""
                             : text(file);
-            if (hasOnlyNamed
-                    || ((isSource(file) || text.startsWith("#!"))
-                            && OF_RAFT.matcher(text).find())) {
-                sources.add(SourceFile.of(file, text));
-                bytes += text.length();
+            if (!hasOnlyNamed && !isSource(file) && !text.startsWith("#!")) {
+                continue;
+            }
+            if (mayHoldRaft(text)) {
+                texts.put(file, text);
+                raftBytes += text.length();
+            } else if (otherBytes < BYTES_MAX) {
+                texts.put(file, text);
+                otherBytes += text.length();
             }
         }
-        return sources;
+        return hasOnlyNamed ? texts : LiveCode.built(texts, named);
+    }
+
+    boolean mayHoldRaft(String text) {
+        return hasOnlyNamed || OF_RAFT.matcher(text).find();
     }
 
     static String text(Path file) {

@@ -142,6 +142,22 @@ final class ReadSteps {
         String words =
                 "%s had committed the write as %s, but its answer lacks the effect."
                         .formatted(node, entry);
+        Event gain = logs.first(entry, event -> event.node().equals(node));
+        FaultSpan ending = gain == null ? null : facts.ending(node, gain.nanos(), nanos);
+        // A mistake in applying would mostly show without a restart.
+        if (ending != null) {
+            return Step.likely(
+                            node,
+                            nanos,
+                            Rules.PERSISTENT_STATE,
+                            words
+                                    + " It has restarted since it got the entry. So it has restored"
+                                    + " a wrong log or snapshot, or applies wrongly.",
+                            Concern.LOAD,
+                            Concern.APPLY)
+                    .about(entry)
+                    .after(ending);
+        }
         return Step.likely(node, nanos, Rules.APPLY, words, Concern.APPLY, Concern.READ)
                 .about(entry);
     }
@@ -160,7 +176,7 @@ final class ReadSteps {
             return null;
         }
         String words =
-                "%s gave the wrong answer to this %s, and the logs show no cause."
+                "%s gave the wrong answer to this %s, and the lab found no cause in the logs."
                         .formatted(node, answer.invocation().f());
         return Step.likely(node, nanos, Rules.ANSWERS, words, Concern.APPLY, Concern.READ);
     }

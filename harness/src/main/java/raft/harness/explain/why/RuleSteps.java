@@ -30,6 +30,9 @@ final class RuleSteps {
     /** A node delivers what a message has brought within about this time. */
     static final long DELIVERY_LAG_NANOS = 500 * MILLI;
 
+    /** A node that loses no older entries than these has probably answered before its write. */
+    private static final long LATE_WRITE_NANOS = 100 * MILLI;
+
     /** A race lets a deposed leader send a few appends to each node. */
     private static final int STRAY_APPENDS_PER_NODE = 2;
 
@@ -113,6 +116,7 @@ final class RuleSteps {
                 failure.isOfDelivery()
                         ? Stream.ofNullable(recentSnapshot()).toList()
                         : failure.proof().isEmpty()
+                                        && !failure.rule().equals(Rules.PERSISTENT_STATE)
                                 ? messages.handledIn(node, failure.toNanos(), nanos)
                                 : proof;
     }
@@ -163,8 +167,19 @@ final class RuleSteps {
                                     earlier.term(),
                                     hasStopped(ledTerm())
                                             ? "still sent an append"
-                                            : "did not step down");
-            return new Step(node, at, STEP_DOWN, words, true, shown, concerns(), null, null, null);
+                                            : "went on sending appends");
+            return new Step(
+                    node,
+                    at,
+                    STEP_DOWN,
+                    words,
+                    true,
+                    shown,
+                    concerns(),
+                    null,
+                    null,
+                    null,
+                    List.of());
         }
         return new Step(
                 node,
@@ -180,7 +195,8 @@ final class RuleSteps {
                                 : concerns(),
                 entry(),
                 forgot || failure.rule().equals(Rules.UP_TO_DATE) ? ending : null,
-                null);
+                null,
+                List.of());
     }
 
     /**
@@ -249,7 +265,62 @@ final class RuleSteps {
                                                     && other.rule()
                                                             .equals(Rules.ACKNOWLEDGED_ARE_KEPT));
         }
-        return rule.equals(Rules.ONE_VOTE) || rule.equals(Rules.TERMS);
+        return rule.equals(Rules.ONE_VOTE) || (rule.equals(Rules.TERMS) && !hasKeptTerm(ending));
+    }
+
+    /** Returns whether the node still showed the higher term after its restart. */
+    private boolean hasKeptTerm(@Nullable FaultSpan ending) {
+        if (ending == null
+                || ending.healAskedNanos() < 0
+                || failure.proof().isEmpty()
+                || shown.isEmpty()) {
+            return false;
+        }
+        long older = shown.getLast().term();
+        long startNanos =
+                facts.starts().getOrDefault(node, List.of()).stream()
+                        .filter(start -> start <= nanos)
+                        .reduce(Long.MIN_VALUE, Math::max);
+        Role restored = facts.role(node, startNanos);
+        return (restored != null && facts.reportsAt(node, startNanos) && restored.term() > older)
+                || messages.lastSent(
+                                node,
+                                shown.getLast().nanos() - 1,
+                                sent ->
+                                        sent.nanos()
+                                                        > Math.max(
+                                                                        startNanos,
+                                                                        ending.healAskedNanos())
+                                                                + MILLI
+                                                && !sent.is(Kind.PRE_VOTE)
+                                                && sent.term() > older)
+                        != null;
+    }
+
+    /**
+     * Returns whether the node has reported a restart without only the entries that it got last.
+     */
+    private boolean lostOnlyNewest() {
+        Logs logs = evidence.logs();
+        List<Logs.Event> own =
+                logs.events()
+                        .filter(event -> event.node().equals(node) && event.nanos() <= nanos)
+                        .toList();
+        Logs.Event lost =
+                own.stream()
+                        .filter(
+                                event ->
+                                        event.deed() == Logs.Deed.FORGETS
+                                                && event.nanos() >= failure.toNanos())
+                        .findFirst()
+                        .orElse(null);
+        long lastNanos =
+                own.stream()
+                        .filter(event -> event.gains() && event.nanos() < failure.toNanos())
+                        .mapToLong(Logs.Event::nanos)
+                        .max()
+                        .orElse(0);
+        return lost != null && !logs.has(node, lost.entry(), lastNanos - LATE_WRITE_NANOS);
     }
 
     private boolean showsShorterAppend() {
@@ -267,6 +338,9 @@ final class RuleSteps {
         List<Concern> concerns = new ArrayList<>(List.of(Concern.RESET_AFTER_LOAD, unsaved));
         if (ending != null && ending.isPowerLoss()) {
             concerns.addAll(List.of(Concern.UNSYNCED, SAVE));
+        }
+        if (lostOnlyNewest()) {
+            concerns.addAll(List.of(Concern.TAKE_ENTRIES, SAVE));
         }
         concerns.add(LOAD);
         // The restart between two votes may be chance.

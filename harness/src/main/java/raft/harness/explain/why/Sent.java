@@ -8,6 +8,7 @@ import raft.harness.cluster.Gist.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.stream.IntStream;
 
 /**
@@ -66,6 +67,45 @@ public record Sent(
         return is(Kind.APPEND) && end() == index();
     }
 
+    boolean carriesData() {
+        return is(Kind.SNAPSHOT)
+                || (is(Kind.APPEND) && !Objects.requireNonNull(gist).terms().isEmpty());
+    }
+
+    /** Returns whether the lab does not know what it is for. */
+    boolean isUnknown() {
+        return gist == null || is(Kind.OTHER);
+    }
+
+    boolean isOfElection() {
+        return is(Kind.VOTE_REQUEST) || is(Kind.VOTE_ANSWER) || is(Kind.PRE_VOTE);
+    }
+
+    boolean isOn(String sender, String receiver) {
+        return from.equals(sender) && to.equals(receiver);
+    }
+
+    /**
+     * Names what it is for, or else its type. It tells entries from heartbeats, and refusals from
+     * other answers.
+     */
+    String label() {
+        return switch (gist == null ? Kind.OTHER : gist.kind()) {
+            case APPEND -> carriesData() ? "append with entries" : "empty append";
+            case APPEND_ANSWER ->
+                    isNo()
+                            ? "rejection of an append"
+                            : isYes() ? "success of an append" : "answer to an append";
+            case VOTE_REQUEST -> "request for a vote";
+            case VOTE_ANSWER ->
+                    isNo() ? "refusal of a vote" : isYes() ? "vote" : "answer to a candidate";
+            case PRE_VOTE -> "pre-vote";
+            case SNAPSHOT -> "snapshot";
+            case SNAPSHOT_ANSWER -> "answer to a snapshot";
+            case OTHER -> type.isEmpty() ? "unknown message" : type;
+        };
+    }
+
     boolean hasArrived() {
         return arrivedNanos != LOST;
     }
@@ -82,6 +122,13 @@ public record Sent(
     @Nullable Entry named() {
         long term = gist == null ? NONE : number(gist.indexTerm());
         return index() == NONE || term <= 0 ? null : new Entry(index(), term);
+    }
+
+    /** As {@link #named}, but an empty log ends with an entry of term 0. */
+    @Nullable Entry logEnd() {
+        return gist != null && index() != NONE && number(gist.indexTerm()) == 0
+                ? new Entry(index(), 0)
+                : named();
     }
 
     /** Returns the entries of an append whose terms are known. */

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Reads a thread dump of Java, Go or Python, and finds the threads that stand in the user's code.
@@ -29,14 +30,83 @@ final class Stacks {
     private static final Pattern WAITING_LINE =
             Pattern.compile("(?i)(?<!wg\\.|group\\.)\\ba?wait\\w*\\(");
 
+    /** The innermost function or line of a thread that writes to a socket or changes a file. */
+    private static final Pattern WRITING =
+            Pattern.compile(
+                    "(?i)write|send|flush|dump|sync\\b|force|rename|replace|unlink|remove|truncate|mkdir|open|close");
+
+    private static final Pattern SYSTEM_CALL = Pattern.compile("(?i)(?:raw)?syscall\\d*");
+
     private Stacks() {}
+
+    private static Stream<String> threads(String dump) {
+        return THREAD.splitAsStream(dump)
+                .filter(text -> THREAD.matcher(text).lookingAt())
+                .map(text -> END.split(text, 2)[0]);
+    }
+
+    /**
+     * Returns the frames of the thread that a breakpoint holds; none unless exactly one is writing.
+     */
+    static List<Frames.Frame> ofWriter(String dump, Pointers source) {
+        List<List<Frames.Frame>> all =
+                threads(dump).map(Frames::of).filter(frames -> !frames.isEmpty()).toList();
+        List<List<Frames.Frame>> writers =
+                all.stream()
+                        .filter(frames -> all.size() == 1 || isWriting(frames, source))
+                        .distinct()
+                        .toList();
+        return writers.size() == 1 ? writers.getFirst() : List.of();
+    }
+
+    private static boolean isWriting(List<Frames.Frame> frames, Pointers source) {
+        Frames.Frame top =
+                frames.stream()
+                        .filter(frame -> !SYSTEM_CALL.matcher(frame.function()).matches())
+                        .findFirst()
+                        .orElse(frames.getFirst());
+        List<Pointer> own = source.all(List.of(top));
+        return WRITING.matcher(own.isEmpty() ? top.function() : own.getFirst().text()).find();
+    }
+
+    /**
+     * Returns where a thread stands that is not just waiting for work: the only one of a silent
+     * node, or one that sends on a channel.
+     */
+    static List<Pointer> stuck(String dump, boolean isSilent, Pointers source) {
+        List<String> all = threads(dump).toList();
+        return all.stream()
+                .flatMap(
+                        thread -> {
+                            List<Frames.Frame> frames = Frames.of(thread);
+                            if (thread.lines().findFirst().orElse("").contains("[chan send")) {
+                                return source.all(frames).stream()
+                                        .limit(1)
+                                        .map(place -> place.because("waits to send on a channel"));
+                            }
+                            return source
+                                    .all(
+                                            frames.stream()
+                                                    .limit(isSilent && all.size() == 1 ? 1 : 0)
+                                                    .toList())
+                                    .stream()
+                                    .map(place -> place.because("is where its only thread stands"));
+                        })
+                .collect(
+                        Collectors.groupingBy(
+                                place -> place, LinkedHashMap::new, Collectors.counting()))
+                // Many threads queue up behind the one that is stuck.
+                .entrySet()
+                .stream()
+                .sorted(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
 
     /** Returns the different stacks: first those that hold a lock, then those that wait for one. */
     static List<Stack> of(String dump, Pointers source) {
         Map<List<Frames.Frame>, List<String>> threads =
-                THREAD.splitAsStream(dump)
-                        .filter(text -> THREAD.matcher(text).lookingAt())
-                        .map(text -> END.split(text, 2)[0])
+                threads(dump)
                         .collect(
                                 Collectors.groupingBy(
                                         Frames::of, LinkedHashMap::new, Collectors.toList()));

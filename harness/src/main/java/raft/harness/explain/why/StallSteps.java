@@ -1,85 +1,81 @@
 package raft.harness.explain.why;
 
+import com.google.common.collect.Streams;
+
 import org.jspecify.annotations.Nullable;
 
+import raft.checker.history.HistoryEvent;
 import raft.harness.cluster.Gist.Kind;
+import raft.harness.cluster.Outcomes;
 import raft.harness.explain.why.Diagnosis.Behaviour;
 import raft.harness.judge.Rules;
 
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
+import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Finds the node that a stuck cluster waits for, and what that node does instead. */
+/**
+ * Finds the node that a stuck cluster waits for. It is silent, it is in a loop that the healthy
+ * cluster does not have, or it has stopped its part of a write. The first suspect whose claims hold
+ * is named.
+ */
 final class StallSteps {
     private final Evidence evidence;
     private final Standstill stall;
-    private final long endNanos;
 
-    StallSteps(Evidence evidence, long endNanos) {
+    StallSteps(Evidence evidence, Standstill stall) {
         this.evidence = evidence;
-        this.endNanos = endNanos;
-        Facts facts = evidence.facts();
-        // A tight loop fills the record. What follows is no silence.
-        boolean endsEarly = facts.coverage().isFull() && !facts.messages().isEmpty();
-        this.stall =
-                new Standstill(
-                        evidence,
-                        endsEarly
-                                ? Math.min(endNanos, facts.messages().getLast().nanos())
-                                : endNanos);
+        this.stall = stall;
     }
 
     /** The stacks of a node may show a deadlock where the messages show nothing. */
     @Nullable Step find(Function<String, List<Diagnosis.Stack>> stacksOf) {
-        Step shown = fromMessages();
-        return shown != null ? shown : deadlock(stacksOf);
+        Stream<Step> deadlocks =
+                stall.present.stream().flatMap(node -> deadlock(node, stacksOf.apply(node)));
+        Sent led = stall.lastOfLeader();
+        Stream<Step> suspects;
+        if (led == null) {
+            suspects =
+                    Streams.concat(
+                            silentNodes(),
+                            hasAbsentLeader()
+                                    ? Stream.empty()
+                                    : new ElectionStalls(evidence, stall).suspects(),
+                            deadlocks,
+                            unservedReads(null));
+        } else {
+            var writes = new StoppedWrites(evidence, stall, led);
+            suspects =
+                    Streams.concat(
+                            writes.uncommitted(),
+                            silentNodes(),
+                            new ReplicationLoops(evidence, stall, led).suspects(),
+                            deadlocks,
+                            unservedReads(led),
+                            writes.suspects());
+        }
+        return suspects.filter(evidence.checker()::confirms).findFirst().orElse(null);
     }
 
-    private @Nullable Step deadlock(Function<String, List<Diagnosis.Stack>> stacksOf) {
-        for (String node : new Standstill(evidence, endNanos).present) {
-            List<Diagnosis.Stack> stacks = stacksOf.apply(node);
-            int count =
-                    stacks.stream()
-                            .filter(Diagnosis.Stack::awaitsLock)
-                            .mapToInt(Diagnosis.Stack::count)
-                            .sum();
-            if (count >= Standstill.REPEATS_MIN && !Stacks.blockers(stacks).isEmpty()) {
-                return Step.likely(
+    private Stream<Step> deadlock(String node, List<Diagnosis.Stack> stacks) {
+        int count =
+                stacks.stream()
+                        .filter(Diagnosis.Stack::awaitsLock)
+                        .mapToInt(Diagnosis.Stack::count)
+                        .sum();
+        return count < Standstill.REPEATS_MIN || Stacks.blockers(stacks).isEmpty()
+                ? Stream.empty()
+                : Stream.of(
+                        stall.step(
                                 node,
-                                endNanos,
                                 Rules.LIVENESS,
-                                "%d threads of %s wait for a lock.".formatted(count, node))
-                        .stalling(Diagnosis.Behaviour.SILENT);
-            }
-        }
-        return null;
+                                Behaviour.STOPS,
+                                "%d threads of %s wait for a lock.".formatted(count, node)));
     }
 
-    private @Nullable Step fromMessages() {
-        if (!evidence.messages().areUnderstood() || !isRecorded()) {
-            return null;
-        }
-        if (hasAbsentLeader()) {
-            return muteNode();
-        }
-        ReplicationStalls replication = new ReplicationStalls(evidence, stall);
-        return Stream.<Supplier<@Nullable Step>>of(
-                        replication::idleLeader,
-                        this::muteNode,
-                        replication::find,
-                        new ElectionStalls(evidence, stall)::find)
-                .map(Supplier::get)
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse(null);
-    }
-
-    /** A leader that is being removed, or that can only send, keeps the others from electing. */
+    /** A leader that can only send keeps the others from electing. */
     private boolean hasAbsentLeader() {
         return evidence.messages().stream()
                 .anyMatch(
@@ -92,57 +88,83 @@ final class StallSteps {
                                         && stall.present.contains(sent.to()));
     }
 
-    /** Writes that succeed long after the last message show that the recording has ended early. */
-    private boolean isRecorded() {
-        long lastNanos = evidence.facts().messages().getLast().nanos();
-        return !evidence.facts().tookWrite(lastNanos + Inquiry.JUDGES_LAG_NANOS, endNanos);
-    }
-
     /**
-     * A node sends nothing at all while others do. Even a node that hears nothing must ask for
-     * votes.
+     * Even a node that hears nothing must ask for votes. Those that owe the most answers come
+     * first.
      */
-    private @Nullable Step muteNode() {
-        List<String> mute =
+    private Stream<Step> silentNodes() {
+        List<String> silent =
                 stall.present.stream()
-                        .filter(node -> lastSentNanos(node) < stall.fromNanos)
+                        .filter(
+                                node ->
+                                        lastSentNanos(node) > Long.MIN_VALUE
+                                                && lastSentNanos(node) < stall.fromNanos
+                                                && !needsNoAnswer(node))
+                        .sorted(
+                                Comparator.comparingInt(
+                                                (String node) ->
+                                                        -unanswered(node).size()
+                                                                / Standstill.REPEATS_MIN)
+                                        .thenComparing(
+                                                node ->
+                                                        !evidence.facts()
+                                                                .threadDumps()
+                                                                .containsKey(node))
+                                        .thenComparingLong(this::lastSentNanos))
                         .toList();
-        if (mute.isEmpty() || stall.recent.isEmpty()) {
-            return null;
+        if (silent.isEmpty()) {
+            return Stream.empty();
         }
-        String node = Collections.max(mute, Comparator.comparingInt(one -> unanswered(one).size()));
+        String node = silent.getFirst();
         List<Sent> unanswered = unanswered(node);
-        List<Sent> recent = stall.all(sent -> sent.to().equals(node));
-        if (lastSentNanos(node) == Long.MIN_VALUE
-                || (!recent.isEmpty() && recent.stream().allMatch(this::mayNeedNoAnswer))) {
-            return null;
-        }
-        List<String> others = mute.stream().filter(one -> !one.equals(node)).toList();
         String words =
-                "%s has sent nothing since %s%s.%s"
+                "%s has sent no byte to another node since %s%s.%s"
                         .formatted(
                                 node,
                                 Words.time(lastSentNanos(node)),
                                 unanswered.size() > 1
                                         ? ", although " + unanswered.size() + " messages reached it"
                                         : "",
-                                others.isEmpty()
+                                silent.size() == 1
                                         ? ""
-                                        : " Also silent: " + Words.list(others) + ".");
-        return Step.likely(
-                        node,
-                        stall.endNanos,
-                        stall.all(sent -> sent.is(Kind.APPEND)).isEmpty()
-                                ? Rules.LIVENESS_OF_ELECTIONS
-                                : Rules.LIVENESS_OF_REPLICATION,
-                        words)
-                .stalling(Behaviour.SILENT)
-                .shownBy(unanswered.stream().limit(1).toList());
+                                        : " Also silent: "
+                                                + Words.list(
+                                                        new TreeSet<>(
+                                                                silent.subList(1, silent.size())))
+                                                + ".");
+        return Stream.of(
+                stall.step(
+                                node,
+                                stall.lastOfLeader() == null
+                                        ? Rules.LIVENESS_OF_ELECTIONS
+                                        : Rules.LIVENESS_OF_REPLICATION,
+                                Behaviour.SILENT,
+                                words,
+                                unanswered.size() < Standstill.REPEATS_MIN
+                                        ? new Concern[] {Concern.START_ELECTION}
+                                        : new Concern[0])
+                        .shownBy(unanswered.stream().limit(1).toList())
+                        .claiming(
+                                silent.stream()
+                                        .map(
+                                                one ->
+                                                        Claim.Kind.SILENT.of(
+                                                                one,
+                                                                "",
+                                                                lastSentNanos(one),
+                                                                stall.endNanos))
+                                        .toArray(Claim[]::new)));
     }
 
     private long lastSentNanos(String node) {
         Sent last = evidence.messages().lastSent(node, stall.endNanos, _ -> true);
-        return last == null ? Long.MIN_VALUE : last.nanos();
+        return evidence.facts().links().traffic().stream()
+                .filter(
+                        one ->
+                                one.from().equals(node)
+                                        && one.firstMicros() * 1000 <= stall.endNanos)
+                .mapToLong(one -> one.lastMicros() * 1000)
+                .reduce(last == null ? Long.MIN_VALUE : last.nanos(), Math::max);
     }
 
     private List<Sent> unanswered(String node) {
@@ -157,9 +179,52 @@ final class StallSteps {
     }
 
     /** Some followers answer only appends with entries. */
-    private boolean mayNeedNoAnswer(Sent sent) {
-        return sent.gist() == null
-                || sent.is(Kind.OTHER)
-                || (sent.isHeartbeat() && !evidence.messages().areHeartbeatsAnswered());
+    private boolean needsNoAnswer(String node) {
+        boolean answersHeartbeats =
+                evidence.messages().accepted().stream()
+                        .anyMatch(one -> one.request().isHeartbeat());
+        List<Sent> got = stall.recent.stream().filter(sent -> sent.to().equals(node)).toList();
+        return !got.isEmpty()
+                && got.stream()
+                        .allMatch(
+                                sent ->
+                                        !answersHeartbeats
+                                                && (sent.isUnknown() || sent.isHeartbeat()));
+    }
+
+    private Stream<Step> unservedReads(@Nullable Sent led) {
+        List<HistoryEvent> writes = stall.clients.otherSuccesses();
+        String node = led != null ? led.from() : reportedLeader();
+        if (!stall.clients.isOfReads
+                || !stall.clients.hasTried()
+                || writes.isEmpty()
+                || node.isEmpty()) {
+            return Stream.empty();
+        }
+        String words =
+                "%s leads, and a write succeeded at %s. But no read succeeds."
+                        .formatted(node, Words.time(writes.getLast().timeNanos()));
+        boolean refuses = Outcomes.Ending.REFUSED.isIn(stall.clients.usualError(node));
+        return Stream.of(
+                stall.step(
+                                node,
+                                Rules.LIVENESS,
+                                refuses ? Behaviour.REFUSES : Behaviour.STOPS,
+                                words,
+                                Concern.READ)
+                        .claiming(stall.clients.claim()));
+    }
+
+    /** Returns "" unless exactly one node says that it leads. */
+    private String reportedLeader() {
+        List<String> leaders =
+                Leadership.upTo(evidence.facts().roles(), stall.endNanos / 1000).stream()
+                        .filter(Leadership::isCurrent)
+                        .map(Leadership::node)
+                        .filter(stall.present::contains)
+                        .toList();
+        return leaders.size() == 1 && !evidence.messages().areUnderstood()
+                ? leaders.getFirst()
+                : "";
     }
 }

@@ -1,23 +1,22 @@
 package raft.harness.explain.why;
 
-import com.google.common.base.Ascii;
+import org.jspecify.annotations.Nullable;
 
-import raft.checker.history.HistoryEvent;
 import raft.harness.cluster.Gist.Kind;
+import raft.harness.explain.why.Diagnosis.Behaviour;
+import raft.harness.judge.Rule;
 
-import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
-/**
- * The second half of the time in which a cluster was stuck, and the nodes that no fault kept away.
- */
+/** The time in which a cluster was stuck, the nodes that no fault kept away, and their messages. */
 final class Standstill {
     /** Fewer repetitions may be chance. */
     static final int REPEATS_MIN = 5;
@@ -25,54 +24,79 @@ final class Standstill {
     /** The end of a run may heal faults. */
     private static final long LAST_HEALS_NANOS = 1_000_000_000;
 
-    private static final int ERROR_CHARS_MAX = 120;
+    final ClientOutage clients;
 
+    /** The second half begins here. By then, the nodes have had time to recover. */
     final long fromNanos;
+
     final long endNanos;
+
+    /** The members that are not being removed. */
     final List<String> present;
 
-    /** The messages between the present nodes. */
+    final List<String> leaving;
+
+    /** The messages of the second half, between the nodes that are present or leaving. */
     final List<Sent> recent;
 
+    final List<Flow> flows;
+
+    private final Evidence evidence;
     private final Facts facts;
 
-    Standstill(Evidence evidence, long endNanos) {
+    Standstill(Evidence evidence, long failureNanos) {
+        this.evidence = evidence;
         this.facts = evidence.facts();
-        this.endNanos = endNanos;
-        this.fromNanos = (calmSince() + endNanos) / 2;
-        List<String> leaving = new Membership(evidence, fromNanos, endNanos).leaving();
-        this.present =
-                facts.nodes().stream()
-                        .filter(node -> !isKeptAway(node) && !leaving.contains(node))
-                        .toList();
-        this.recent =
+        this.clients = new ClientOutage(facts, calmSince(failureNanos), failureNanos);
+        // A tight loop fills the record. What follows is no silence.
+        long keptNanos =
+                facts.coverage().isFull() && !facts.messages().isEmpty()
+                        ? facts.messages().getLast().nanos()
+                        : failureNanos;
+        this.endNanos =
+                keptNanos > clients.sinceNanos ? Math.min(keptNanos, failureNanos) : failureNanos;
+        this.fromNanos = (clients.sinceNanos + endNanos) / 2;
+        this.leaving = new Membership(evidence, fromNanos, endNanos).leaving();
+        List<String> reachable = facts.nodes().stream().filter(node -> !isKeptAway(node)).toList();
+        this.present = reachable.stream().filter(node -> !leaving.contains(node)).toList();
+        Set<Long> numbers = new HashSet<>();
+        List<Sent> all =
                 evidence.messages().stream()
-                        .filter(sent -> sent.nanos() >= fromNanos && sent.nanos() <= endNanos)
                         .filter(
                                 sent ->
-                                        present.contains(sent.from())
-                                                && present.contains(sent.to()))
+                                        sent.nanos() > clients.sinceNanos
+                                                && sent.nanos() <= endNanos)
+                        .filter(
+                                sent ->
+                                        reachable.contains(sent.from())
+                                                && reachable.contains(sent.to()))
+                        .filter(sent -> sent.gist() == null || numbers.add(sent.gist().number()))
+                        .toList();
+        this.recent = all.stream().filter(sent -> sent.nanos() > fromNanos).toList();
+        this.flows =
+                all.stream()
+                        .collect(
+                                Collectors.groupingBy(
+                                        sent -> List.of(sent.from(), sent.to(), sent.label()),
+                                        LinkedHashMap::new,
+                                        Collectors.toList()))
+                        .values()
+                        .stream()
+                        .map(Flow::new)
+                        .filter(flow -> flow.last().nanos() > fromNanos)
                         .toList();
     }
 
-    private long calmSince() {
-        long untilNanos = endNanos - LAST_HEALS_NANOS;
-        LongStream faults =
-                facts.faults().stream()
-                        .flatMapToLong(
-                                fault ->
-                                        LongStream.of(
-                                                fault.askedNanos(),
-                                                fault.healAskedNanos(),
-                                                fault.healedNanos()));
-        LongStream writes =
-                facts.tookWrite(untilNanos, endNanos)
-                        ? LongStream.empty()
-                        : facts.writeNanos(0, untilNanos);
-        return LongStream.concat(faults, writes)
-                .filter(nanos -> nanos < untilNanos)
-                .max()
-                .orElse(0);
+    private long calmSince(long failureNanos) {
+        return facts.faults().stream()
+                .flatMapToLong(
+                        fault ->
+                                LongStream.of(
+                                        fault.askedNanos(),
+                                        fault.healAskedNanos(),
+                                        fault.healedNanos()))
+                .filter(nanos -> nanos < failureNanos - LAST_HEALS_NANOS)
+                .reduce(0, Math::max);
     }
 
     /** An unproven fault counts too: its victim must not be blamed. */
@@ -85,49 +109,56 @@ final class Standstill {
                                                 && fault.effect().nodes().contains(node));
     }
 
+    /** Returns some of the recent messages between the present nodes. */
     List<Sent> all(Predicate<Sent> fits) {
-        return recent.stream().filter(fits).toList();
+        return recent.stream().filter(this::isAmongPresent).filter(fits).toList();
     }
 
-    /** Returns the messages of one kind that one node has got from another. */
-    List<Sent> between(String from, String to, Kind kind) {
-        return all(
-                sent ->
-                        sent.is(kind)
-                                && sent.hasArrived()
-                                && sent.from().equals(from)
-                                && sent.to().equals(to));
+    boolean isAmongPresent(Sent sent) {
+        return present.contains(sent.from()) && present.contains(sent.to());
     }
 
-    /** Says which error the clients of each node got most often, or returns "". */
-    String clientErrors() {
-        Map<String, List<String>> nodesByError = new LinkedHashMap<>();
-        for (String node : present) {
-            facts.events().stream()
-                    .filter(event -> event.timeNanos() >= fromNanos && node.equals(event.node()))
-                    .map(HistoryEvent::error)
-                    .filter(Objects::nonNull)
-                    .collect(
-                            Collectors.groupingBy(
-                                    error ->
-                                            Ascii.truncate(
-                                                    Words.harmless(error), ERROR_CHARS_MAX, "…"),
-                                    TreeMap::new,
-                                    Collectors.counting()))
-                    .entrySet()
-                    .stream()
-                    .max(Map.Entry.comparingByValue())
-                    .ifPresent(
-                            usual ->
-                                    nodesByError
-                                            .computeIfAbsent(usual.getKey(), _ -> new ArrayList<>())
-                                            .add(node));
-        }
-        return nodesByError.entrySet().stream()
-                .map(
-                        one ->
-                                "The clients of %s mostly got \"%s\"."
-                                        .formatted(Words.list(one.getValue()), one.getKey()))
-                .collect(Collectors.joining(" "));
+    /** Returns the repeating flows between the present nodes whose last message fits. */
+    Stream<Flow> loops(Predicate<Sent> fits) {
+        return flows.stream()
+                .filter(
+                        flow ->
+                                flow.repeats()
+                                        && isAmongPresent(flow.last())
+                                        && fits.test(flow.last()));
+    }
+
+    /**
+     * Returns the usual message of the leader with the highest term; null if no leader keeps
+     * sending.
+     */
+    @Nullable Sent lastOfLeader() {
+        return flows.stream()
+                .filter(Flow::repeats)
+                .sorted(Comparator.comparingInt(flow -> -flow.all().size()))
+                .map(Flow::last)
+                .filter(sent -> present.contains(sent.to()))
+                .filter(
+                        sent ->
+                                sent.is(Kind.APPEND)
+                                        || sent.is(Kind.SNAPSHOT)
+                                        || evidence.healthy().isOnlyOfLeaders(sent.label()))
+                .max(Comparator.comparingLong(sent -> ledTerm(sent.from())))
+                .orElse(null);
+    }
+
+    /** Returns the term of a node's last append. */
+    long ledTerm(String node) {
+        Sent last =
+                evidence.messages()
+                        .lastSent(
+                                node,
+                                endNanos,
+                                sent -> sent.is(Kind.APPEND) || sent.is(Kind.SNAPSHOT));
+        return last == null ? Sent.NONE : last.term();
+    }
+
+    Step step(String node, Rule rule, Behaviour behaviour, String words, Concern... concerns) {
+        return Step.likely(node, endNanos, rule, words, concerns).stalling(behaviour);
     }
 }

@@ -6,6 +6,7 @@ import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A step in which a node broke a rule.
@@ -17,6 +18,7 @@ import java.util.List;
  * @param entry the entry in question, if there is one
  * @param ending a fault after which the node had forgotten something
  * @param behaviour null unless a stuck cluster waits for the node
+ * @param claims what the words say has not happened
  */
 record Step(
         String node,
@@ -28,15 +30,27 @@ record Step(
         List<Concern> concerns,
         @Nullable Entry entry,
         @Nullable FaultSpan ending,
-        Diagnosis.@Nullable Behaviour behaviour) {
+        Diagnosis.@Nullable Behaviour behaviour,
+        List<Claim> claims) {
     static Step likely(String node, long nanos, Rule rule, String words, Concern... concerns) {
         return new Step(
-                node, nanos, rule, words, false, List.of(), List.of(concerns), null, null, null);
+                node,
+                nanos,
+                rule,
+                words,
+                false,
+                List.of(),
+                List.of(concerns),
+                null,
+                null,
+                null,
+                List.of());
     }
 
     Step stalling(Diagnosis.Behaviour instead) {
         return new Step(
-                node, nanos, rule, words, isProven, messages, concerns, entry, ending, instead);
+                node, nanos, rule, words, isProven, messages, concerns, entry, ending, instead,
+                claims);
     }
 
     /** For such a step, the node's role and the faults say more than its log. */
@@ -47,21 +61,40 @@ record Step(
 
     Step proven() {
         return new Step(
-                node, nanos, rule, words, true, messages, concerns, entry, ending, behaviour);
+                node, nanos, rule, words, true, messages, concerns, entry, ending, behaviour,
+                claims);
     }
 
     Step shownBy(List<Sent> shown) {
         return new Step(
-                node, nanos, rule, words, isProven, shown, concerns, entry, ending, behaviour);
+                node, nanos, rule, words, isProven, shown, concerns, entry, ending, behaviour,
+                claims);
     }
 
     Step about(@Nullable Entry other) {
         return new Step(
-                node, nanos, rule, words, isProven, messages, concerns, other, ending, behaviour);
+                node, nanos, rule, words, isProven, messages, concerns, other, ending, behaviour,
+                claims);
     }
 
     Step after(@Nullable FaultSpan fault) {
         return new Step(
-                node, nanos, rule, words, isProven, messages, concerns, entry, fault, behaviour);
+                node, nanos, rule, words, isProven, messages, concerns, entry, fault, behaviour,
+                claims);
+    }
+
+    Step claiming(Claim... more) {
+        return new Step(
+                node,
+                nanos,
+                rule,
+                words,
+                isProven,
+                messages,
+                concerns,
+                entry,
+                ending,
+                behaviour,
+                Stream.concat(claims.stream(), Stream.of(more)).toList());
     }
 }

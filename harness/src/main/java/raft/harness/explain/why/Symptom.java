@@ -182,6 +182,7 @@ record Symptom(
                                                         entry,
                                                         answer.end().timeNanos()));
         FaultSpan ending = evidence.wipedOut(write, answer);
+        isKept &= !evidence.hasShownLackOf(write, answer);
         boolean isLost =
                 (evidence.wasIsolated(write) && staysIsolated)
                         || (seenAgain == null

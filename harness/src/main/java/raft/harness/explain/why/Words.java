@@ -26,9 +26,9 @@ public final class Words {
                 : String.format(Locale.ROOT, "%.1f s", nanos / 1e9);
     }
 
-    /** Returns a moment of the run. */
+    /** Returns a moment of the run. It is rounded down, as the nodes' reports are. */
     static String time(long nanos) {
-        return String.format(Locale.ROOT, "%.3f s", nanos / 1e9);
+        return String.format(Locale.ROOT, "%.3f s", Math.floorDiv(nanos, 1_000_000) / 1e3);
     }
 
     static String capital(String words) {

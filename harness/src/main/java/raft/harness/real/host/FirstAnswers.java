@@ -5,6 +5,7 @@ import com.google.common.base.Throwables;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.ClientSide;
+import raft.harness.cluster.ElectionProgress;
 import raft.harness.cluster.ScaledClock;
 import raft.harness.cluster.UnservedException;
 import raft.harness.system.SystemClients;
@@ -16,8 +17,8 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
 /**
- * Waits until a new cluster serves its clients. Meanwhile it watches for two causes that the
- * clients cannot see: nodes that have ended, and nodes that never talk to each other.
+ * Waits until a new cluster serves its clients. Meanwhile it watches for causes that the clients
+ * cannot see: nodes that have ended, that never talk to each other, or that elect nobody.
  */
 final class FirstAnswers {
     private static final long LOOK_MILLIS = 100;
@@ -31,6 +32,11 @@ final class FirstAnswers {
 
     /** The engine may restart the containers of other clusters. */
     private final boolean endsAreFinal;
+
+    /** When the messages last showed no leader. */
+    private long leaderlessNanos;
+
+    private boolean hasToldElections;
 
     FirstAnswers(
             Hosts hosts,
@@ -46,8 +52,8 @@ final class FirstAnswers {
     }
 
     /**
-     * @param millis the true time that the clients get. Silent nodes get as much on their own
-     *     clocks, which may run fast
+     * @param millis the true time that the clients get. Nodes that are silent or elect nobody get
+     *     as much on their own clocks, which may run fast
      * @throws IOException with one sentence for the user
      */
     void await(SystemClients clients, ClientSide programs, long millis)
@@ -63,10 +69,8 @@ final class FirstAnswers {
             watch(answers, programs, millis);
         } catch (ExecutionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
-            if (cause instanceof UnservedException unserved
-                    && unserved.mayLackLeader()
-                    && eavesdropper.hearsSilence()) {
-                throw UnservedException.ofSilence(unserved.failure());
+            if (cause instanceof UnservedException unserved) {
+                throw withMessages(unserved);
             }
             Throwables.throwIfInstanceOf(cause, IOException.class);
             Throwables.throwIfUnchecked(cause);
@@ -76,13 +80,51 @@ final class FirstAnswers {
         }
     }
 
+    /** Adds what the messages say about the cause. */
+    private UnservedException withMessages(UnservedException unserved) {
+        if (unserved.obstacle() == UnservedException.Obstacle.MAYBE_NO_LEADER) {
+            if (eavesdropper.hearsSilence()) {
+                return UnservedException.ofSilence(unserved.failure());
+            }
+            if (eavesdropper.electionProgress() == ElectionProgress.FAILING) {
+                eavesdropper.catchUp();
+                return UnservedException.ofElections(unserved.failure());
+            }
+        }
+        boolean hasStarted = clock.timeline().nanoTime() - leaderlessNanos > NOTICE_NANOS;
+        return hasStarted ? unserved : unserved.orStillStarting();
+    }
+
+    private void watchElections(long beginNanos) {
+        ElectionProgress elections = eavesdropper.electionProgress();
+        if (elections != ElectionProgress.WON) {
+            leaderlessNanos = clock.timeline().nanoTime();
+        }
+        if (elections == ElectionProgress.FAILING
+                && !hasToldElections
+                && leaderlessNanos - beginNanos > NOTICE_NANOS) {
+            hasToldElections = true;
+            progress.accept("the nodes talk, but have elected nobody so far");
+        }
+    }
+
     private void watch(Future<@Nullable Void> answers, ClientSide programs, long millis)
             throws IOException, InterruptedException, ExecutionException {
         long trueBegin = clock.timeline().nanoTime();
         long nodesBegin = clock.nanoTime();
         boolean hasTold = false;
+        long begin = trueBegin;
+        long nodesEnd = nodesBegin + millis * 1_000_000;
+        leaderlessNanos = begin;
         while (!endsSoon(answers)) {
             requireMajority();
+            watchElections(begin);
+            if (hasToldElections
+                    && clock.speed() > 1
+                    && clock.nanoTime() > nodesEnd
+                    && eavesdropper.electionProgress() == ElectionProgress.FAILING) {
+                throw UnservedException.ofElections("");
+            }
             // Some stores stay silent until a step of their client has initiated them.
             if (!programs.isProbing() || !eavesdropper.hearsSilence()) {
                 trueBegin = clock.timeline().nanoTime();

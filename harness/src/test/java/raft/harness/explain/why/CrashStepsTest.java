@@ -49,7 +49,8 @@ func (rf *Raft) onAnswer() {
 
     /** Returns the functions to look at. The node n1 restarts after 3 s, and crashes after 9 s. */
     private List<String> functions(String exception) throws IOException {
-        Files.writeString(folder.resolve("raft.go"), SOURCE);
+        Files.writeString(
+                folder.resolve("raft.go"), SOURCE + "var handlers = {readPersist, onAnswer}\n");
         Failure crash =
                 new Failure(Rules.CRASH, "n1 ended", "n1", 9 * SECOND, 9 * SECOND, List.of());
         Facts facts =
@@ -67,7 +68,10 @@ func (rf *Raft) onAnswer() {
                         List.of(),
                         List.of(new Facts.Thrown(9 * SECOND, "n1", exception, true, "raft.go:2")),
                         Map.of(),
-                        new Facts.Coverage(true, false, true, true, false),
+                        RunFacts.ALL_LINKS,
+                        List.of(),
+                        List.of(),
+                        new Facts.Coverage(true, false, true, true, true, false),
                         Project.of(folder, "./node", ""));
         return new Inquiry(facts)
                 .diagnosis().pointers().stream().map(Diagnosis.Pointer::function).toList();

@@ -72,7 +72,8 @@ impl Raft {
     private Pointers pointers(String name, String text, Map<String, Set<String>> names)
             throws IOException {
         Files.createDirectories(folder.resolve(name).getParent());
-        Files.writeString(folder.resolve(name), text);
+        // A function that nothing names would be left out.
+        Files.writeString(folder.resolve(name), text + "\n// " + text.replaceAll("\\W+", " "));
         return new Pointers(Project.of(folder, "./node", ""), names);
     }
 
@@ -90,7 +91,11 @@ impl Raft {
     @MethodSource("languages")
     void theCheckOfAVoteIsFoundInCodeAndNotInComments(String name, String text, String place)
             throws IOException {
-        assertThat(pointers(name, text, Map.of()).of(Concern.COMPARE_LOGS).place())
+        assertThat(
+                        pointers(name, text, Map.of())
+                                .of(Concern.COMPARE_LOGS, List.of())
+                                .place()
+                                .place())
                 .isEqualTo(place);
     }
 
@@ -103,10 +108,11 @@ def ballot(self, m):
         self.vote = m['from']
 """;
 
-        assertThat(pointers("a.py", text, Map.of()).of(Concern.COMPARE_LOGS)).isNull();
+        assertThat(pointers("a.py", text, Map.of()).of(Concern.COMPARE_LOGS, List.of())).isNull();
         assertThat(
                         pointers("a.py", text, Map.of("lastLogTerm", Set.of("top_epoch")))
-                                .of(Concern.COMPARE_LOGS)
+                                .of(Concern.COMPARE_LOGS, List.of())
+                                .place()
                                 .line())
                 .isEqualTo(2);
     }
@@ -115,8 +121,14 @@ def ballot(self, m):
     void aVoteThatIsSavedIsNotCalledUnsaved() throws IOException {
         String saved = GO.replace("args.CandidateId\n", "args.CandidateId\n\t\trf.persist()\n");
 
-        assertThat(pointers("raft.go", GO, Map.of()).of(Concern.UNSAVED_VOTE).line()).isEqualTo(8);
-        assertThat(pointers("raft.go", saved, Map.of()).of(Concern.UNSAVED_VOTE)).isNull();
+        assertThat(
+                        pointers("raft.go", GO, Map.of())
+                                .of(Concern.UNSAVED_VOTE, List.of())
+                                .place()
+                                .line())
+                .isEqualTo(8);
+        assertThat(pointers("raft.go", saved, Map.of()).of(Concern.UNSAVED_VOTE, List.of()))
+                .isNull();
     }
 
     @Test
@@ -139,11 +151,15 @@ func (rf *Raft) RequestVote(args *RequestVoteArgs, reply *RequestVoteReply) {
 }
 """;
         Pointers right = pointers("raft.go", sender.replace("GAP", ""), Map.of());
-        assertThat(right.of(Concern.UNCHECKED_SENDER)).isNull();
-        assertThat(right.of(Concern.KEPT_ROLE)).isNull();
+        assertThat(right.of(Concern.UNCHECKED_SENDER, List.of())).isNull();
+        assertThat(right.of(Concern.KEPT_ROLE, List.of())).isNull();
 
         String racy = sender.replace("GAP", "rf.mu.Unlock()\n\trf.mu.Lock()");
-        assertThat(pointers("raft.go", racy, Map.of()).of(Concern.UNCHECKED_SENDER).place())
+        assertThat(
+                        pointers("raft.go", racy, Map.of())
+                                .of(Concern.UNCHECKED_SENDER, List.of())
+                                .place()
+                                .place())
                 .isEqualTo("raft.go:8 send()");
     }
 
@@ -163,7 +179,9 @@ func (rf *Raft) becomeLeader() {
 """;
         Pointers pointers = pointers("raft.go", text, Map.of());
 
-        assertThat(Stream.of(Concern.CLEAR_VOTE, Concern.UNGUARDED_CLEAR).map(pointers::of))
+        assertThat(
+                        Stream.of(Concern.CLEAR_VOTE, Concern.UNGUARDED_CLEAR)
+                                .map(concern -> pointers.of(concern, List.of()).place()))
                 .allMatch(pointer -> pointer.place().equals("raft.go:8 becomeLeader()"));
     }
 
@@ -259,12 +277,13 @@ Traceback:
                 List.of("args.PrevLogIndex + len(args.Entries)", "previous + len(entries)")) {
             assertThat(
                             pointers("raft.go", text.formatted(right), Map.of())
-                                    .of(Concern.GUESSED_MATCH))
+                                    .of(Concern.GUESSED_MATCH, List.of()))
                     .isNull();
         }
         assertThat(
                         pointers("raft.go", text.formatted("len(rf.log) - 1"), Map.of())
-                                .of(Concern.GUESSED_MATCH)
+                                .of(Concern.GUESSED_MATCH, List.of())
+                                .place()
                                 .line())
                 .isEqualTo(3);
     }
@@ -280,10 +299,12 @@ def quorum(self):
     return self.size // 2
 """;
         Pointers wrong = pointers("node.py", text.replace("RESET", ""), Map.of());
-        assertThat(wrong.of(Concern.KEPT_MATCH).place()).isEqualTo("node.py:2 init_leader()");
-        assertThat(wrong.of(Concern.MAJORITY).place()).isEqualTo("node.py:5 quorum()");
+        assertThat(wrong.of(Concern.KEPT_MATCH, List.of()).place().place())
+                .isEqualTo("node.py:2 init_leader()");
+        assertThat(wrong.of(Concern.MAJORITY, List.of()).place().place())
+                .isEqualTo("node.py:5 quorum()");
 
         String right = text.replace("RESET", "self.match_index = [0] * self.size");
-        assertThat(pointers("node.py", right, Map.of()).of(Concern.KEPT_MATCH)).isNull();
+        assertThat(pointers("node.py", right, Map.of()).of(Concern.KEPT_MATCH, List.of())).isNull();
     }
 }

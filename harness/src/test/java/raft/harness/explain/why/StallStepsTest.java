@@ -12,8 +12,6 @@ import raft.harness.cluster.Gist.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
 
 final class StallStepsTest {
     private static final long END_NANOS = 30_000_000_000L;
@@ -43,15 +41,19 @@ final class StallStepsTest {
         messages.add(new Sent(nanos, nanos, from, to, kind.name(), "", gist));
     }
 
+    private static StallSteps steps(List<Sent> messages) {
+        Evidence evidence = evidence(messages);
+        return new StallSteps(evidence, new Standstill(evidence, END_NANOS));
+    }
+
     private Step step() {
-        return new StallSteps(evidence(messages), END_NANOS).find(_ -> List.of());
+        return steps(messages).find(_ -> List.of());
     }
 
     private static Step stepWithBlockedThreads(int count, boolean holdsLock) {
         var frame = new Diagnosis.Pointer("node.py", 7, "step_down", "", "");
         var stack = new Diagnosis.Stack(count, true, holdsLock, List.of(frame));
-        return new StallSteps(evidence(List.of()), END_NANOS)
-                .find(node -> node.equals("n2") ? List.of(stack) : List.of());
+        return steps(List.of()).find(node -> node.equals("n2") ? List.of(stack) : List.of());
     }
 
     @Test
@@ -63,24 +65,9 @@ final class StallStepsTest {
 
     /** Returns the evidence of a run that has recorded nothing but messages. */
     static Evidence evidence(List<Sent> messages) {
-        Facts facts =
-                new Facts(
-                        List.of(),
-                        List.of(),
-                        List.of(),
-                        null,
-                        List.of(),
-                        Set.of(),
-                        new TreeMap<>(Map.of("n1", List.of(), "n2", List.of())),
-                        messages,
-                        Map.of(),
-                        Map.of(),
-                        List.of(),
-                        List.of(),
-                        Map.of(),
-                        new Facts.Coverage(true, true, true, false, false),
-                        null);
-        return Evidence.of(facts);
+        var run = new RunFacts("n1", "n2");
+        run.messages.addAll(messages);
+        return Evidence.of(run.facts());
     }
 
     private void reject(long index) {
@@ -97,8 +84,7 @@ final class StallStepsTest {
 
         assertThat(step().words())
                 .isEqualTo(
-                        "n2 rejected the last 12 appends of n1, which went back to index 7 and no"
-                                + " further.");
+                        "n2 rejected 12 appends of n1, which go back to index 7 again and again.");
     }
 
     @Test
@@ -118,9 +104,7 @@ final class StallStepsTest {
         }
 
         assertThat(step().words())
-                .isEqualTo(
-                        "n2 refused its vote in the last 6 terms, but never started an election"
-                                + " itself.");
+                .isEqualTo("n2 refused the last 6 votes, and asked for none itself in that time.");
     }
 
     @Test
@@ -163,7 +147,9 @@ final class StallStepsTest {
         speakOnlyOnceAndGet(Kind.VOTE_REQUEST);
 
         assertThat(step().words())
-                .isEqualTo("n2 has sent nothing since 1.000 s, although 6 messages reached it.");
+                .isEqualTo(
+                        "n2 has sent no byte to another node since 1.000 s, although 6 messages"
+                                + " reached it.");
         assertThat(step().concerns()).isEmpty();
     }
 

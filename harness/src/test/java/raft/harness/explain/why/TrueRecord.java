@@ -152,6 +152,9 @@ final class TrueRecord {
         claims.put(
                 "NODE was not the leader when it was last asked\\.",
                 m -> near(m.group(1), now - 1, now, term -> term == 0));
+        claims.put(
+                "NODE became the leaderTERM at TIME\\.",
+                m -> leads(m.group(1), m.group(2), seconds(m.group(3))));
         claims.put("No node was known to be the leader\\.", m -> true);
 
         String cause = "(?:n\\d did not know, because )?([\\w-]+) had ";

@@ -61,7 +61,10 @@ final class WritesTest {
                                 List.of(),
                                 List.of(),
                                 Map.of(),
-                                new Facts.Coverage(true, true, true, false, false),
+                                RunFacts.ALL_LINKS,
+                                List.of(),
+                                List.of(),
+                                new Facts.Coverage(true, true, true, false, true, false),
                                 null))
                 .writes();
     }

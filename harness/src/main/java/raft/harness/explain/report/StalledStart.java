@@ -1,0 +1,93 @@
+package raft.harness.explain.report;
+
+import com.google.common.collect.Streams;
+
+import raft.harness.cluster.LinkTraffic;
+import raft.harness.explain.why.Diagnosis;
+import raft.harness.explain.why.Facts;
+import raft.harness.explain.why.Failure;
+import raft.harness.explain.why.Inquiry;
+import raft.harness.explain.why.Role;
+import raft.harness.explain.why.Sent;
+import raft.harness.judge.Rules;
+import raft.harness.support.files.FileFormat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Explains a cluster that has never elected a leader, like any other stall. Such a run has no
+ * history.
+ */
+public final class StalledStart {
+    private static final int MESSAGES_MAX = 3;
+
+    private StalledStart() {}
+
+    /**
+     * Returns the step, its messages and where to look, one line each. Times count from the first
+     * packet.
+     */
+    public static List<String> lines(Path runFolder) {
+        List<LinkTraffic> traffic =
+                FileFormat.LINK_LINES.readLines(
+                        runFolder.resolve(LinkTraffic.FILE), LinkTraffic.class);
+        long beginMicros =
+                traffic.stream()
+                        .filter(one -> one.bytes() > 0)
+                        .mapToLong(LinkTraffic::firstMicros)
+                        .min()
+                        .orElse(Long.MIN_VALUE);
+        NearFailure<Sent> messages = NodeMessages.ofStart(runFolder, beginMicros);
+        if (messages.items().isEmpty() || beginMicros == Long.MIN_VALUE) {
+            return List.of();
+        }
+        Diagnosis diagnosis =
+                new Inquiry(facts(new RawRecords(runFolder, beginMicros), messages)).diagnosis();
+        Diagnosis.WrongStep step = diagnosis.step();
+        return Streams.concat(
+                        Stream.ofNullable(step).map(Diagnosis.WrongStep::words),
+                        diagnosis.messages().stream()
+                                .filter(one -> step == null || one.isProof())
+                                .limit(MESSAGES_MAX)
+                                .map(one -> one.from() + " → " + one.to() + " " + one.words()),
+                        diagnosis.pointers().stream()
+                                .limit(1)
+                                .map(one -> "Where to look: " + one.place() + " " + one.reason()))
+                .toList();
+    }
+
+    private static Facts facts(RawRecords raw, NearFailure<Sent> messages) {
+        List<Sent> sent = List.copyOf(messages.items());
+        SortedMap<String, List<Role>> roles = new TreeMap<>();
+        NodeLane.read(raw.folder(), 0, _ -> {}).forEach(lane -> roles.put(lane.id(), List.of()));
+        Facts.Links links = raw.links(messages, false);
+        long endNanos =
+                links.seenUntilNanos() > 0 ? links.seenUntilNanos() : sent.getLast().nanos();
+        return new Facts(
+                List.of(new Failure(Rules.LIVENESS, "", "", endNanos, endNanos, List.of())),
+                List.of(),
+                List.of(),
+                null,
+                List.of(),
+                Set.of(),
+                roles,
+                sent,
+                Map.of(),
+                Map.of(),
+                List.of(),
+                List.of(),
+                Map.of(),
+                links,
+                List.of(),
+                List.of(),
+                new Facts.Coverage(
+                        !messages.startsLate(), false, true, true, false, raw.isFull(messages)),
+                Explained.project(new SavedRun(raw.folder()).parameters().source()));
+    }
+}

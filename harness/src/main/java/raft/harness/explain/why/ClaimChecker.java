@@ -1,0 +1,121 @@
+package raft.harness.explain.why;
+
+import raft.harness.cluster.Gist.Kind;
+import raft.harness.cluster.LinkTraffic;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Tests a {@link Claim} against the raw records: the bytes on each link, all messages, and the
+ * history. What the lab did not record or decode is unknown, and confirms nothing.
+ */
+record ClaimChecker(Facts facts, Exchanges messages, Baseline healthy) {
+    boolean confirms(Step step) {
+        return step.claims().stream().allMatch(this::confirms);
+    }
+
+    boolean confirms(Claim claim) {
+        return switch (claim.kind()) {
+            case SILENT ->
+                    claim.toNanos() <= facts.links().seenUntilNanos()
+                            && traffic(claim).findAny().isEmpty()
+                            && sent(claim).findAny().isEmpty();
+            case NO_MESSAGE ->
+                    lacks(
+                            claim,
+                            sent ->
+                                    List.of(sent.label(), sent.type()).contains(claim.subject())
+                                            || isStrange(sent));
+            case NO_ENTRIES -> lacks(claim, sent -> sent.carriesData() || isStrange(sent));
+            case NO_ACKNOWLEDGEMENT ->
+                    lacks(claim, sent -> messages.mayAnswerData(sent) || isStrange(sent));
+            case NO_CANDIDACY ->
+                    lacks(claim, sent -> messages.mayAskForVote(sent) || isStrange(sent));
+            case NO_VOTE ->
+                    lacks(
+                            claim,
+                            sent ->
+                                    sent.is(Kind.VOTE_ANSWER)
+                                            || (sent.is(Kind.PRE_VOTE)
+                                                    && (sent.isYes()
+                                                            || sent.isNo()
+                                                            || !messages.readsPreVotes()))
+                                            || isStrange(sent));
+            case NO_LEADER ->
+                    lacks(
+                            claim,
+                            sent ->
+                                    sent.is(Kind.APPEND)
+                                            || sent.is(Kind.SNAPSHOT)
+                                            || sent.isUnknown());
+            case NO_WRITE -> lacksSuccess(claim, false);
+            case NO_READ -> lacksSuccess(claim, true);
+            case RESTARTED_WITHOUT ->
+                    facts.restarted(claim.node(), claim.fromNanos(), claim.toNanos())
+                            && showsShorterLog(claim);
+        };
+    }
+
+    /**
+     * A message that the lab does not know may be anything, unless the healthy cluster sends it
+     * too.
+     */
+    private boolean isStrange(Sent sent) {
+        return sent.isUnknown() && (sent.gist() == null || !healthy.hasType(sent.label()));
+    }
+
+    /** Returns whether the facts have all messages that a node has sent in a period. */
+    boolean hasAllMessages(String node, long fromNanos, long toNanos) {
+        return lacks(Claim.Kind.NO_MESSAGE.of(node, "", fromNanos, toNanos), _ -> false);
+    }
+
+    private boolean lacks(Claim claim, Predicate<Sent> refutes) {
+        return claim.fromNanos() >= facts.links().keptFromNanos()
+                && claim.toNanos() <= facts.links().keptUntilNanos()
+                && traffic(claim).allMatch(LinkTraffic::isDecoded)
+                && sent(claim).noneMatch(refutes);
+    }
+
+    private boolean lacksSuccess(Claim claim, boolean ofReads) {
+        return !facts.events().isEmpty()
+                && facts.successes(claim.fromNanos(), claim.toNanos())
+                        .noneMatch(event -> Facts.isRead(event) == ofReads);
+    }
+
+    private boolean showsShorterLog(Claim claim) {
+        Entry entry = Objects.requireNonNull(Logs.entry(claim.subject()));
+        if (facts.coverage().reportsLog()) {
+            long startNanos =
+                    facts.starts().getOrDefault(claim.node(), List.of()).stream()
+                            .filter(start -> start <= claim.toNanos())
+                            .reduce(Long.MIN_VALUE, Math::max);
+            return facts.reportsAt(claim.node(), startNanos)
+                    && facts.changes().getOrDefault(claim.node(), List.of()).stream()
+                            .noneMatch(
+                                    change ->
+                                            change.micros() * 1000 == startNanos
+                                                    && change.topic().equals("log")
+                                                    && change.value().equals(claim.subject()));
+        }
+        return sent(claim).anyMatch(sent -> messages.showsLackOf(entry, sent));
+    }
+
+    private Stream<LinkTraffic> traffic(Claim claim) {
+        return facts.links().traffic().stream()
+                .filter(
+                        one ->
+                                claim.covers(
+                                        one.from(),
+                                        one.to(),
+                                        one.firstMicros() * 1000,
+                                        one.lastMicros() * 1000));
+    }
+
+    private Stream<Sent> sent(Claim claim) {
+        return messages.stream()
+                .filter(sent -> claim.covers(sent.from(), sent.to(), sent.nanos(), sent.nanos()));
+    }
+}

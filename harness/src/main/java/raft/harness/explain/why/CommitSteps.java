@@ -1,0 +1,218 @@
+package raft.harness.explain.why;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.cluster.Gist.Kind;
+import raft.harness.judge.Rules;
+
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * A leader answers for the copies that it counted towards a commit. If the entry is lost later, it
+ * had too few of them, or its own was not durable. The next leader is then innocent.
+ */
+final class CommitSteps {
+    private final Evidence evidence;
+    private final Facts facts;
+    private final Exchanges messages;
+    private final long untilNanos;
+
+    CommitSteps(Evidence evidence, long untilNanos) {
+        this.evidence = evidence;
+        this.facts = evidence.facts();
+        this.messages = evidence.messages();
+        this.untilNanos = untilNanos;
+    }
+
+    /** Returns the step that lost the first committed entry, or null. */
+    @Nullable Step find() {
+        Entry entry = evidence.logs().firstContradicted();
+        Sent commit =
+                entry == null
+                        ? null
+                        : messages.stream()
+                                .filter(
+                                        sent ->
+                                                sent.is(Kind.APPEND)
+                                                        && sent.term() >= entry.term()
+                                                        && sent.commit() >= entry.index())
+                                .findFirst()
+                                .orElse(null);
+        if (entry == null
+                || commit == null
+                || commit.term() != entry.term()
+                || commit.nanos() > untilNanos
+                || !evidence.checker()
+                        .hasAllMessages(
+                                commit.from(),
+                                evidence.logs().of(entry).getFirst().nanos(),
+                                commit.nanos())) {
+            return null;
+        }
+        List<String> reached =
+                messages.stream()
+                        .filter(
+                                sent ->
+                                        sent.arrivedNanos() <= commit.nanos()
+                                                && sent.term() == entry.term())
+                        .filter(
+                                sent ->
+                                        sent.is(Kind.APPEND)
+                                                ? sent.end() >= entry.index()
+                                                : sent.is(Kind.SNAPSHOT)
+                                                        && (sent.index() == Sent.NONE
+                                                                || sent.index() >= entry.index()))
+                        .map(Sent::to)
+                        .distinct()
+                        .sorted()
+                        .toList();
+        int fewestMembers =
+                facts.nodes().size()
+                        - new Membership(evidence, commit.nanos(), commit.nanos()).leaving().size();
+        if (2 * (reached.size() + 1) <= fewestMembers) {
+            return tooFewCopies(entry, commit, reached);
+        }
+        return ownCopyLost(entry, commit.from(), commit.nanos(), "called " + entry + " committed");
+    }
+
+    /**
+     * Returns the acknowledgement that a leader got last, if its sender has reported a log without
+     * that entry.
+     */
+    @Nullable Step falseAcknowledgement(String leader) {
+        Sent answer =
+                messages.lastReceived(
+                        leader,
+                        untilNanos + 999_999,
+                        sent -> sent.is(Kind.APPEND_ANSWER) && sent.isYes());
+        Sent request = answer == null ? null : messages.requestOf(answer);
+        Entry entry = request == null ? null : request.last();
+        if (answer == null
+                || request == null
+                || entry == null
+                || !facts.coverage().reportsLog()
+                || !messages.accepted().contains(new Exchanges.Exchange(request, answer))) {
+            return null;
+        }
+        String follower = answer.from();
+        boolean mayHaveIt =
+                evidence.logs()
+                                        .first(
+                                                entry,
+                                                event ->
+                                                        event.node().equals(follower)
+                                                                && event.nanos() <= answer.nanos())
+                                != null
+                        || messages.lastReceived(
+                                        follower, answer.nanos(), sent -> sent.is(Kind.SNAPSHOT))
+                                != null;
+        String words =
+                "%s acknowledged %s, which the log in its reports did not have."
+                        .formatted(follower, entry);
+        return mayHaveIt
+                ? null
+                : Step.likely(
+                                follower,
+                                answer.nanos(),
+                                Rules.LOG_MATCHING,
+                                words,
+                                Concern.MATCH_CHECK)
+                        .shownBy(List.of(request, answer))
+                        .about(entry);
+    }
+
+    private static Step tooFewCopies(Entry entry, Sent commit, List<String> reached) {
+        String words =
+                "%s called %s committed when it had reached %s."
+                        .formatted(
+                                commit.from(),
+                                entry,
+                                reached.isEmpty()
+                                        ? "no other node"
+                                        : "only " + Words.list(reached));
+        return Step.likely(
+                        commit.from(),
+                        commit.nanos(),
+                        Rules.COMMITTED_ON_MAJORITY,
+                        words,
+                        Concern.COMMIT,
+                        Concern.MAJORITY,
+                        Concern.APPEND_ANSWER)
+                .shownBy(List.of(commit))
+                .about(entry);
+    }
+
+    /**
+     * Returns the step of a leader that has lost an entry whose majority needed it, or null.
+     *
+     * @param deed how the leader has shown the commit at that moment
+     */
+    @Nullable Step ownCopyLost(Entry entry, String leader, long nanos, String deed) {
+        // A leader need not save an entry that a majority has without it (thesis §10.2.1).
+        long otherCount =
+                facts.nodes().stream()
+                        .filter(
+                                node ->
+                                        !node.equals(leader)
+                                                && evidence.logs().has(node, entry, nanos + 1))
+                        .count();
+        // Once another leader has changed its log, the loss may be that leader's work.
+        Sent sign =
+                messages.stream()
+                        .filter(
+                                sent ->
+                                        sent.from().equals(leader)
+                                                && sent.nanos() > nanos
+                                                && sent.nanos() <= untilNanos)
+                        .takeWhile(sent -> !(sent.is(Kind.APPEND_ANSWER) && sent.isYes()))
+                        .filter(
+                                sent ->
+                                        messages.showsLackOf(entry, sent)
+                                                || votesWithout(entry, sent))
+                        .min(Comparator.comparing(sent -> sent.is(Kind.VOTE_ANSWER)))
+                        .orElse(null);
+        FaultSpan ending = sign == null ? null : facts.ending(leader, nanos, sign.nanos());
+        if (sign == null || ending == null || otherCount != facts.nodes().size() / 2) {
+            return null;
+        }
+        boolean isVote = sign.is(Kind.VOTE_ANSWER);
+        String words =
+                "At %s, %s %s. A majority needed its own copy. "
+                                .formatted(Words.time(nanos), leader, deed)
+                        + (isVote
+                                ? "After a restart, it voted for "
+                                        + sign.to()
+                                        + ", which lacked the entry. So it has lost it, or compares"
+                                        + " logs wrongly."
+                                : "It restarted without it.");
+        Step step =
+                Step.likely(
+                                leader,
+                                sign.nanos(),
+                                Rules.PERSISTENT_STATE,
+                                words,
+                                ending.isPowerLoss() ? Concern.UNSYNCED : Concern.LOAD,
+                                isVote ? Concern.COMPARE_LOGS : Concern.SAVE)
+                        .shownBy(List.of(sign))
+                        .about(entry)
+                        .after(ending);
+        return isVote
+                ? step
+                : step.claiming(Claim.restartedWithout(leader, entry, nanos, sign.nanos()));
+    }
+
+    /**
+     * Returns whether a vote went to a node that shows in the same term that it lacks the entry.
+     */
+    private boolean votesWithout(Entry entry, Sent vote) {
+        return vote.is(Kind.VOTE_ANSWER)
+                && vote.isYes()
+                && messages.stream()
+                        .anyMatch(
+                                sent ->
+                                        sent.from().equals(vote.to())
+                                                && sent.term() == vote.term()
+                                                && messages.showsLackOf(entry, sent));
+    }
+}

@@ -1,0 +1,21 @@
+package raft.harness.explain.why;
+
+/**
+ * What a replay with one {@link Intervention} has shown. It is a line of {@value #FILE}.
+ *
+ * @param subject the name of the fault that was left out, or the node that printed its stacks;
+ *     otherwise ""
+ * @param hasFailed whether the replay has shown the same finding; false for a stack
+ * @param stacks the thread dump, or ""
+ */
+public record Experiment(Experiment.Kind kind, String subject, boolean hasFailed, String stacks) {
+    public static final String FILE = "experiments.jsonl";
+
+    /** The kinds of interventions. */
+    public enum Kind {
+        WITHOUT_FAULT,
+        WITHOUT_DATA_LOSS,
+        STACK_AT_SEND,
+        STACK_AT_CHANGE
+    }
+}

@@ -1,0 +1,104 @@
+package raft.harness.explain.why;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.explain.why.Diagnosis.Difference;
+
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The exchanges of a stall that the healthy cluster does not have, and those that have stopped. */
+final class MessageContrast {
+    private static final int EACH_MAX = 2;
+
+    private final Evidence evidence;
+    private final Standstill stall;
+
+    /** The links of the step come first. */
+    private final Comparator<Sent> byRelevance;
+
+    /** The last message of each type that has stopped. */
+    private final List<Sent> stopped;
+
+    MessageContrast(Evidence evidence, Standstill stall, @Nullable Step step) {
+        this.evidence = evidence;
+        this.stall = stall;
+        List<Sent> shown = step == null ? List.of() : step.messages();
+        this.byRelevance =
+                Comparator.comparing(
+                                (Sent sent) ->
+                                        shown.stream()
+                                                .noneMatch(
+                                                        one ->
+                                                                one.isOn(sent.from(), sent.to())
+                                                                        && one.label()
+                                                                                .equals(
+                                                                                        sent
+                                                                                                .label())))
+                        .thenComparing(sent -> !sent.carriesData())
+                        .thenComparing(Sent::isUnknown);
+        Map<String, Sent> lastOfType = new TreeMap<>();
+        evidence.messages().stream()
+                .filter(
+                        sent ->
+                                sent.nanos() <= stall.endNanos
+                                        && isReachable(sent.from())
+                                        && isReachable(sent.to()))
+                .forEach(sent -> lastOfType.put(sent.label(), sent));
+        this.stopped =
+                lastOfType.values().stream()
+                        .filter(
+                                last ->
+                                        last.nanos() <= stall.fromNanos
+                                                && evidence.healthy().isRegular(last.label()))
+                        .filter(last -> !last.isHeartbeat())
+                        // Without requests for writes, no entries are due.
+                        .filter(last -> !last.carriesData() || !stall.clients.isOfReads)
+                        .filter(last -> evidence.checker().confirms(claim(last)))
+                        .sorted(byRelevance)
+                        .limit(EACH_MAX)
+                        .toList();
+    }
+
+    private boolean isReachable(String node) {
+        return stall.present.contains(node) || stall.leaving.contains(node);
+    }
+
+    private Claim claim(Sent last) {
+        return Claim.Kind.NO_MESSAGE
+                .of(last.from(), last.to(), last.nanos(), stall.endNanos)
+                .about(last.label());
+    }
+
+    Stream<Claim> claims() {
+        return stopped.stream().map(this::claim);
+    }
+
+    Stream<Difference> differences() {
+        Set<String> types = new HashSet<>();
+        // A busy leader may need no heartbeats.
+        Stream<Flow> fresh =
+                stall.flows.stream()
+                        .filter(
+                                flow ->
+                                        flow.repeats()
+                                                && !evidence.healthy().hasType(flow.last().label())
+                                                && !flow.last().isHeartbeat())
+                        .sorted(Comparator.comparing(Flow::last, byRelevance))
+                        .filter(flow -> types.add(flow.last().label()))
+                        .limit(EACH_MAX);
+        return Stream.concat(
+                fresh.map(flow -> difference(flow.all().getFirst(), flow.all().size())),
+                stopped.stream().map(last -> difference(last, 0)));
+    }
+
+    private static Difference difference(Sent sent, int count) {
+        return new Difference(
+                sent.from(), sent.to(), Words.harmless(sent.label()), count, sent.nanos() / 1e9);
+    }
+}

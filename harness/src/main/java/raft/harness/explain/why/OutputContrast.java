@@ -1,0 +1,176 @@
+package raft.harness.explain.why;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.MultimapBuilder;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.Multisets;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.Table;
+import com.google.common.collect.TreeBasedTable;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.explain.why.Diagnosis.Difference;
+import raft.harness.explain.why.Facts.Printed;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The printed lines of a stall that the healthy cluster does not have, and those that have stopped.
+ * Lines that differ only in numbers are the same.
+ */
+final class OutputContrast {
+    private static final int NEW_MAX = 2;
+    private static final int REPEATS_MIN = 3;
+
+    private final Evidence evidence;
+    private final Standstill stall;
+    private final Multiset<String> usual = HashMultiset.create();
+
+    /** The lines of each node that is present or leaving, by their {@link OwnWords#template}. */
+    private final Table<String, String, List<Printed>> lines = TreeBasedTable.create();
+
+    OutputContrast(Evidence evidence, Standstill stall) {
+        this.evidence = evidence;
+        this.stall = stall;
+        // A part of the output shows neither what is new nor how often it came.
+        boolean isComplete = evidence.facts().coverage().hasAllOutput();
+        for (Printed line :
+                OwnWords.plain(
+                        evidence.facts(), one -> isComplete && one.nanos() <= stall.endNanos)) {
+            String template = OwnWords.template(line.text());
+            if (evidence.healthy().contains(line.nanos())) {
+                usual.add(template);
+            }
+            if (stall.present.contains(line.node()) || stall.leaving.contains(line.node())) {
+                lines.row(line.node()).computeIfAbsent(template, _ -> new ArrayList<>()).add(line);
+            }
+        }
+    }
+
+    /** Returns each new line with its repetitions during the stall. */
+    private Stream<List<Printed>> repeated() {
+        return lines.cellSet().stream()
+                .filter(cell -> !usual.contains(cell.getColumnKey()))
+                .map(
+                        cell ->
+                                cell.getValue().stream()
+                                        .filter(line -> line.nanos() > stall.clients.sinceNanos)
+                                        .toList())
+                .filter(
+                        same ->
+                                same.size() >= REPEATS_MIN
+                                        && same.getLast().nanos() > stall.fromNanos
+                                        && !isAboutFault(same.getLast()));
+    }
+
+    /** Every node complains about a peer that a fault keeps away. */
+    private boolean isAboutFault(Printed line) {
+        return stall.present.size() < evidence.facts().nodes().size()
+                && OwnWords.isOfNetwork(line.text());
+    }
+
+    /** Returns whether a node repeats an error when these messages reach it. */
+    boolean complainsAt(String node, List<Sent> messages) {
+        return repeated()
+                .anyMatch(
+                        same ->
+                                same.getLast().node().equals(node)
+                                        && OwnWords.isAlarming(same.getLast().text())
+                                        && accompanies(same, messages));
+    }
+
+    private static boolean accompanies(List<Printed> same, List<Sent> messages) {
+        String node = same.getLast().node();
+        RangeSet<Long> near = OwnWords.momentsOf(node, messages);
+        return 4 * same.stream().filter(line -> near.contains(line.nanos())).count()
+                >= 3L * same.size();
+    }
+
+    /**
+     * Returns the new lines, best first: errors, those of the step's node, and those that come with
+     * its exchange.
+     */
+    List<List<Printed>> telling(@Nullable Step step) {
+        List<Sent> exchange =
+                stall.flows.stream()
+                        .filter(
+                                flow ->
+                                        step != null
+                                                && !evidence.healthy().hasType(flow.last().label())
+                                                && step.messages().stream()
+                                                        .anyMatch(flow.all()::contains))
+                        .flatMap(flow -> flow.all().stream())
+                        .toList();
+        ListMultimap<Integer, List<Printed>> byWeight =
+                MultimapBuilder.treeKeys(Comparator.<Integer>reverseOrder())
+                        .arrayListValues()
+                        .build();
+        for (List<Printed> same : repeated().toList()) {
+            Printed last = same.getLast();
+            int weight =
+                    (OwnWords.isAlarming(last.text()) ? 2 : 0)
+                            + (accompanies(same, exchange) ? 3 : 0)
+                            + (isOfStallOnly(last) ? 1 : 0);
+            if (weight > 0) {
+                byWeight.put(
+                        weight + (step != null && step.node().equals(last.node()) ? 2 : 0), same);
+            }
+        }
+        Set<String> templates = new HashSet<>();
+        return byWeight.values().stream()
+                .filter(same -> templates.add(OwnWords.template(same.getLast().text())))
+                .limit(NEW_MAX)
+                .toList();
+    }
+
+    /** The healthy periods may be too short for a line that a timer prints. */
+    private boolean isOfStallOnly(Printed line) {
+        return lines.column(OwnWords.template(line.text())).values().stream()
+                .noneMatch(
+                        same ->
+                                evidence.facts()
+                                        .tookWrite(
+                                                same.getFirst().nanos() + OwnWords.AFTER_NANOS,
+                                                stall.clients.sinceNanos));
+    }
+
+    Stream<Difference> differences(@Nullable Step step) {
+        Stream<Difference> fresh =
+                telling(step).stream()
+                        .map(
+                                same ->
+                                        new Difference(
+                                                same.getLast().node(),
+                                                "",
+                                                same.getLast().text(),
+                                                same.size(),
+                                                same.getFirst().nanos() / 1e9));
+        Stream<Difference> stopped =
+                Multisets.copyHighestCountFirst(usual).elementSet().stream()
+                        .filter(template -> usual.count(template) >= Standstill.REPEATS_MIN)
+                        .flatMap(
+                                template ->
+                                        lines.column(template).values().stream()
+                                                .map(List::getLast)
+                                                .max(Comparator.comparingLong(Printed::nanos))
+                                                .stream())
+                        .filter(last -> last.nanos() <= stall.fromNanos)
+                        .limit(1)
+                        .map(
+                                last ->
+                                        new Difference(
+                                                last.node(),
+                                                "",
+                                                last.text(),
+                                                0,
+                                                last.nanos() / 1e9));
+        return Stream.concat(fresh, stopped);
+    }
+}

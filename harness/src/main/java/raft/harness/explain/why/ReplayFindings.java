@@ -1,0 +1,284 @@
+package raft.harness.explain.why;
+
+import com.google.common.collect.Streams;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.cluster.FileChange;
+import raft.harness.cluster.Intervention;
+import raft.harness.explain.why.Diagnosis.Pointer;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * What virtual time adds to a step: the changes of files that a fault has hit, and the results of
+ * experiments.
+ */
+final class ReplayFindings {
+    private static final long MILLI = 1_000_000;
+    private static final int FILES_MAX = 2;
+    private static final int FRAMES_MAX = 3;
+
+    /** Matches a file and a function, with a space between them, that only move bytes. */
+    private static final Pattern TRANSPORT =
+            Pattern.compile(
+                    "(?i)(?:transport|codec|conn|sock)[^/]* | _*(?:send|write|flush|call|encode)$");
+
+    private final Facts facts;
+    private final @Nullable Step step;
+
+    /** Those of one end of one node, oldest first. */
+    private final List<FileChange> changes;
+
+    /**
+     * @param ending the fault after which a node may have forgotten something
+     */
+    ReplayFindings(Facts facts, Failure failure, @Nullable Step step, @Nullable FaultSpan ending) {
+        this.facts = facts;
+        this.step = step;
+        long untilNanos = step == null ? failure.toNanos() : step.nanos();
+        List<FileChange> relevant =
+                facts.fileChanges().stream()
+                        .filter(
+                                change ->
+                                        change.endMicros() * 1000 <= untilNanos + MILLI
+                                                && isRelevant(change, ending))
+                        .toList();
+        FileChange last =
+                relevant.stream()
+                        .max(
+                                Comparator.comparing(this::isOfStep)
+                                        .thenComparingLong(FileChange::endMicros))
+                        .orElse(null);
+        this.changes =
+                relevant.stream()
+                        .filter(
+                                change ->
+                                        last != null
+                                                && change.node().equals(last.node())
+                                                && change.endMicros() == last.endMicros())
+                        .sorted(Comparator.comparingLong(FileChange::number))
+                        .toList();
+    }
+
+    private boolean isOfStep(FileChange change) {
+        return step != null && step.node().equals(change.node());
+    }
+
+    private boolean isRelevant(FileChange change, @Nullable FaultSpan ending) {
+        boolean isUndone = change.fate() == FileChange.Fate.UNDONE;
+        if (needsDataLoss()) {
+            return isUndone;
+        }
+        long nanos = change.endMicros() * 1000;
+        return ending != null
+                && isOfStep(change)
+                && nanos >= ending.askedNanos() - MILLI
+                && nanos <= ending.installedNanos() + MILLI
+                && !(isUndone && needsOnlyKill());
+    }
+
+    private Stream<Experiment> experiments(Experiment.Kind kind) {
+        return facts.experiments().stream().filter(one -> one.kind() == kind);
+    }
+
+    boolean needsDataLoss() {
+        return experiments(Experiment.Kind.WITHOUT_DATA_LOSS).anyMatch(one -> !one.hasFailed());
+    }
+
+    boolean needsOnlyKill() {
+        return experiments(Experiment.Kind.WITHOUT_DATA_LOSS).anyMatch(Experiment::hasFailed);
+    }
+
+    /** Returns the change whose stack would tell most, or null. */
+    private @Nullable FileChange suspect() {
+        return changes.stream()
+                .filter(change -> change.fate() != FileChange.Fate.BEGUN)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns where a replay should take a stack, or null. */
+    Intervention.@Nullable Breakpoint breakpoint(long beginNanos) {
+        FileChange change = suspect();
+        if (change != null) {
+            return new Intervention.Breakpoint(
+                    change.node(), "", change.number(), change.micros() * 1000);
+        }
+        Sent sent = wrongMessage();
+        // The start of a cluster is over before it takes an intervention.
+        if (sent == null || sent.nanos() <= MILLI) {
+            return null;
+        }
+        // The lab stamps a message a little late, so only one that is alone can be found again.
+        long earlierNanos =
+                facts.messages().stream()
+                        .takeWhile(other -> !other.equals(sent))
+                        .filter(other -> other.isOn(sent.from(), sent.to()))
+                        .mapToLong(Sent::nanos)
+                        .reduce(sent.nanos() - MILLI, Math::max);
+        return earlierNanos >= sent.nanos()
+                ? null
+                : new Intervention.Breakpoint(
+                        sent.from(), sent.to(), beginNanos + earlierNanos + 1_000, earlierNanos);
+    }
+
+    private @Nullable Sent wrongMessage() {
+        return step == null
+                ? null
+                : step.messages().reversed().stream()
+                        .filter(sent -> sent.from().equals(step.node()))
+                        .findFirst()
+                        .orElse(null);
+    }
+
+    /** Names the files and their changes, or returns "". */
+    String files() {
+        FileChange first = suspect();
+        if (first == null) {
+            return "";
+        }
+        if (first.fate() == FileChange.Fate.PREVENTED) {
+            return "%s ended before it could %s %s.%s"
+                    .formatted(
+                            first.node(),
+                            first.verb(),
+                            file(first),
+                            changes.getFirst().equals(first)
+                                    ? ""
+                                    : " Its previous change was to %s %s."
+                                            .formatted(
+                                                    changes.getFirst().verb(),
+                                                    file(changes.getFirst())));
+        }
+        List<String> undone =
+                changes.stream()
+                        .filter(change -> change.fate() == FileChange.Fate.UNDONE)
+                        .map(this::undone)
+                        .toList();
+        return "At the power loss, %s had not synced %s%s."
+                .formatted(
+                        first.node(),
+                        Words.list(undone.stream().limit(FILES_MAX).toList()),
+                        undone.size() > FILES_MAX ? ", among others" : "");
+    }
+
+    private String file(FileChange change) {
+        Project project = facts.project();
+        return Words.harmless(
+                project == null ? change.path() : change.path().replace(project.root() + "/", ""));
+    }
+
+    private String undone(FileChange change) {
+        return (change.verb().equals("write")
+                        ? "its writes to %s since %s"
+                        : "its rename of %s at %s")
+                .formatted(file(change), Words.time(change.micros() * 1000));
+    }
+
+    /**
+     * Returns the frames in the user's source at which the step's message was sent, above its
+     * transport.
+     */
+    List<Pointer> stackOfSend(Pointers source) {
+        Sent sent = wrongMessage();
+        return sent == null
+                ? List.of()
+                : source.all(frames(Experiment.Kind.STACK_AT_SEND, sent.from(), source)).stream()
+                        .dropWhile(
+                                place ->
+                                        TRANSPORT
+                                                .matcher(place.file() + " " + place.function())
+                                                .find())
+                        .toList();
+    }
+
+    /** Returns the places that made the change which {@link #files} names first. */
+    List<Pointer> placesOfChange(Pointers source) {
+        FileChange change = suspect();
+        if (change == null) {
+            return List.of();
+        }
+        String deed =
+                change.fate() == FileChange.Fate.UNDONE
+                        ? "made the " + change.verb() + " that was lost"
+                        : "was about to " + change.verb() + " that file";
+        return Streams.mapWithIndex(
+                        source
+                                .of(frames(Experiment.Kind.STACK_AT_CHANGE, change.node(), source))
+                                .stream(),
+                        (place, index) -> index == 0 ? place.because(deed) : place)
+                .toList();
+    }
+
+    private List<Frames.Frame> frames(Experiment.Kind kind, String node, Pointers source) {
+        return experiments(kind)
+                .filter(one -> one.subject().equals(node))
+                .findFirst()
+                .map(one -> Stacks.ofWriter(one.stacks(), source))
+                .orElse(List.of());
+    }
+
+    /** Says what the experiments have shown, one sentence each. */
+    List<String> sentences(@Nullable Pointers source) {
+        List<String> all = new ArrayList<>();
+        experiments(Experiment.Kind.WITHOUT_DATA_LOSS)
+                .forEach(
+                        one ->
+                                all.add(
+                                        "With a plain kill in place of each power loss, the run "
+                                                + (one.hasFailed() ? "fails too." : "passes.")));
+        List<String> needed = faults(false);
+        if (!needed.isEmpty()) {
+            all.add(
+                    "The run passes without "
+                            + (needed.size() > 1 ? "any one of " : "")
+                            + Words.list(needed)
+                            + ".");
+        }
+        List<String> needless = faults(true);
+        if (!needless.isEmpty()) {
+            all.add(
+                    "It still fails without "
+                            + (needless.size() > 1 ? "any one of " : "")
+                            + Words.list(needless)
+                            + ".");
+        }
+        List<Pointer> stack = source == null ? List.of() : stackOfSend(source);
+        Sent sent = wrongMessage();
+        if (sent != null && !stack.isEmpty()) {
+            all.add(
+                    "%s sent its %s from %s."
+                            .formatted(
+                                    sent.from(),
+                                    Words.harmless(sent.label()),
+                                    Diagnosis.Stack.chain(
+                                            stack.stream().limit(FRAMES_MAX).toList())));
+        }
+        return all;
+    }
+
+    private List<String> faults(boolean hasFailed) {
+        return facts.faults().stream()
+                .filter(
+                        fault ->
+                                experiments(Experiment.Kind.WITHOUT_FAULT)
+                                        .anyMatch(
+                                                one ->
+                                                        one.subject().equals(fault.name())
+                                                                && one.hasFailed() == hasFailed))
+                .map(
+                        fault ->
+                                String.format(
+                                        Locale.ROOT,
+                                        "%s (%.1f s)",
+                                        fault.kind(),
+                                        fault.askedNanos() / 1e9))
+                .toList();
+    }
+}

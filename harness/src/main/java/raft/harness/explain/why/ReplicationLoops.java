@@ -1,0 +1,278 @@
+package raft.harness.explain.why;
+
+import com.google.common.collect.Streams;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.cluster.Gist.Kind;
+import raft.harness.explain.why.Diagnosis.Behaviour;
+import raft.harness.judge.Rules;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Decides which end is to blame if a leader and a follower repeat an exchange without progress. */
+final class ReplicationLoops {
+    /** So many of its last exchanges show how a loop has settled. */
+    private static final int EXCHANGES_MAX = 2_000;
+
+    private final Evidence evidence;
+    private final Standstill stall;
+    private final String leader;
+    private final long term;
+
+    /**
+     * @param led the leader's usual message
+     */
+    ReplicationLoops(Evidence evidence, Standstill stall, Sent led) {
+        this.evidence = evidence;
+        this.stall = stall;
+        this.leader = led.from();
+        this.term = stall.ledTerm(leader);
+    }
+
+    Stream<Step> suspects() {
+        return Streams.concat(
+                ignoredTerm(),
+                stall.loops(sent -> sent.is(Kind.SNAPSHOT) && sent.from().equals(leader))
+                        .flatMap(this::ofSnapshots),
+                stall.loops(sent -> isRejection(sent) && sent.to().equals(leader))
+                        .flatMap(this::ofRejections),
+                stall.loops(
+                                sent ->
+                                        sent.is(Kind.APPEND)
+                                                && sent.carriesData()
+                                                && sent.from().equals(leader))
+                        .flatMap(this::ofEntries));
+    }
+
+    private static boolean isRejection(Sent sent) {
+        return sent.is(Kind.APPEND_ANSWER) && sent.isNo();
+    }
+
+    /** A node in a higher term is right to reject or ignore the leader. */
+    private Stream<Step> ignoredTerm() {
+        return evidence.messages().stream()
+                .filter(
+                        sent ->
+                                sent.to().equals(leader)
+                                        && sent.hasArrived()
+                                        && stall.isAmongPresent(sent))
+                .filter(
+                        sent ->
+                                term != Sent.NONE
+                                        && sent.term() > term
+                                        && !sent.is(Kind.PRE_VOTE)
+                                        && !sent.isUnknown())
+                .limit(1)
+                .flatMap(this::ignored);
+    }
+
+    private Stream<Step> ignored(Sent news) {
+        List<Sent> later =
+                evidence.messages().stream()
+                        .filter(
+                                sent ->
+                                        sent.isOn(leader, news.from())
+                                                && sent.is(Kind.APPEND)
+                                                && sent.term() == term
+                                                && sent.nanos() > news.arrivedNanos())
+                        .toList();
+        if (later.size() < Standstill.REPEATS_MIN) {
+            return Stream.empty();
+        }
+        String words =
+                "%s sent %d more appends of term %d, although %s had shown it term %d. A leader must step down when it sees a higher term."
+                        .formatted(leader, later.size(), term, news.from(), news.term());
+        return blame(
+                leader,
+                words,
+                List.of(news, later.getLast()),
+                Concern.APPEND_ANSWER,
+                Concern.KEPT_ROLE,
+                Concern.ADOPT_TERM);
+    }
+
+    private Stream<Step> ofSnapshots(Flow flow) {
+        Sent last = flow.last();
+        // The parts of one large snapshot differ.
+        long count =
+                flow.all().stream().filter(sent -> sent.content().equals(last.content())).count();
+        if (count < Standstill.REPEATS_MIN) {
+            return Stream.empty();
+        }
+        String follower = last.to();
+        String words =
+                "%s sent the same snapshot to %s %d times".formatted(leader, follower, count);
+        Flow rejections =
+                stall.loops(sent -> sent.isOn(follower, leader) && isRejection(sent))
+                        .findFirst()
+                        .orElse(null);
+        if (rejections != null) {
+            return blame(
+                    follower,
+                    "%s, and %s rejected %d appends."
+                            .formatted(words, follower, rejections.all().size()),
+                    List.of(last, rejections.last()),
+                    Concern.INSTALL_SNAPSHOT,
+                    Concern.MATCH_CHECK);
+        }
+        return new OutputContrast(evidence, stall).complainsAt(follower, flow.all())
+                ? blame(
+                        follower,
+                        words + ", and " + follower + " keeps printing an error when it comes.",
+                        List.of(last),
+                        Concern.INSTALL_SNAPSHOT)
+                : blame(
+                        leader,
+                        words + ".",
+                        List.of(last),
+                        Concern.SNAPSHOT_ANSWER,
+                        Concern.INSTALL_SNAPSHOT);
+    }
+
+    private Stream<Step> ofRejections(Flow flow) {
+        String follower = flow.last().from();
+        List<Exchanges.Exchange> rejected =
+                flow.all().reversed().stream()
+                        .limit(
+                                Math.clamp(
+                                        flow.all().size() / 2,
+                                        4 * Standstill.REPEATS_MIN,
+                                        EXCHANGES_MAX))
+                        .flatMap(this::withRequest)
+                        .toList()
+                        .reversed();
+        long lowest =
+                rejected.stream().mapToLong(one -> one.request().index()).min().orElse(Sent.NONE);
+        List<Exchanges.Exchange> deepest =
+                rejected.stream().filter(one -> one.request().index() == lowest).toList();
+        if (deepest.size() < Standstill.REPEATS_MIN || lowest == Sent.NONE) {
+            return Stream.empty();
+        }
+        Sent answer = deepest.getLast().answer();
+        List<Sent> shown = deepest.getLast().both();
+        String words =
+                "%s rejected %d appends of %s".formatted(follower, flow.all().size(), leader);
+        Sent accepted = lastAcceptance(follower, lowest);
+        FaultSpan ending =
+                accepted == null
+                        ? null
+                        : evidence.facts().ending(follower, accepted.nanos(), answer.nanos());
+        if (accepted != null && ending != null) {
+            String lost =
+                    "%s. It keeps rejecting those behind index %d, which it had acknowledged before a restart."
+                            .formatted(words, lowest);
+            return Stream.of(
+                    stall.step(
+                                    follower,
+                                    Rules.PERSISTENT_STATE,
+                                    Behaviour.REFUSES,
+                                    lost,
+                                    ending.isPowerLoss() ? Concern.UNSYNCED : Concern.LOAD,
+                                    Concern.SAVE)
+                            .shownBy(List.of(accepted, shown.getFirst(), answer))
+                            .after(ending));
+        }
+        if (2 * deepest.size() <= rejected.size()) {
+            return blame(
+                    follower,
+                    "%s, which go back to index %d again and again.".formatted(words, lowest),
+                    shown,
+                    Concern.MATCH_CHECK,
+                    Concern.APPEND_ANSWER);
+        }
+        if (answer.next() == Sent.NONE ? answer.index() >= lowest : answer.next() > lowest) {
+            return blame(
+                    follower,
+                    "%s. It keeps rejecting those behind index %d, and the lab read no earlier index in its answers."
+                            .formatted(words, lowest),
+                    shown,
+                    Concern.MATCH_CHECK,
+                    Concern.APPEND_ANSWER);
+        }
+        boolean hasHint = answer.next() != Sent.NONE || answer.index() != Sent.NONE;
+        return blame(
+                leader,
+                "%s, but %s keeps sending them behind index %d.%s"
+                        .formatted(
+                                words,
+                                leader,
+                                lowest,
+                                hasHint
+                                        ? ""
+                                        : " If the answers have a hint, that may be wrong"
+                                                + " instead."),
+                shown,
+                Concern.APPEND_ANSWER,
+                Concern.MATCH_CHECK);
+    }
+
+    /** A leader is right not to go back behind what a follower has acknowledged in its term. */
+    private @Nullable Sent lastAcceptance(String follower, long index) {
+        return evidence.messages().accepted().reversed().stream()
+                .filter(
+                        one ->
+                                one.request().isOn(leader, follower)
+                                        && one.request().term() == term
+                                        && one.request().end() >= Math.max(1, index))
+                .map(Exchanges.Exchange::answer)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Leaves out the rejection of an older term, which says nothing about the logs. */
+    private Stream<Exchanges.Exchange> withRequest(Sent answer) {
+        Sent paired = evidence.messages().requestOf(answer);
+        Sent request =
+                paired != null
+                        ? paired
+                        : evidence.messages()
+                                .lastSent(
+                                        leader,
+                                        answer.nanos(),
+                                        sent ->
+                                                sent.is(Kind.APPEND)
+                                                        && sent.to().equals(answer.from())
+                                                        && sent.arrivedNanos() <= answer.nanos());
+        return request == null || answer.term() > request.term()
+                ? Stream.empty()
+                : Stream.of(new Exchanges.Exchange(request, answer));
+    }
+
+    private Stream<Step> ofEntries(Flow flow) {
+        Sent last = flow.last();
+        List<Sent> answers =
+                stall.all(
+                        sent ->
+                                sent.isOn(last.to(), leader)
+                                        && evidence.messages().mayAnswerData(sent));
+        long count = flow.all().stream().filter(sent -> sent.index() == last.index()).count();
+        if (last.index() == Sent.NONE
+                || 2 * count < flow.all().size()
+                || answers.size() < Standstill.REPEATS_MIN
+                || !answers.stream().allMatch(Sent::isYes)) {
+            return Stream.empty();
+        }
+        String words =
+                "%s sent the entries from index %d on to %s %d times, although %3$s keeps answering with a success."
+                        .formatted(leader, last.index() + 1, last.to(), count);
+        return blame(
+                leader,
+                words,
+                List.of(last, answers.getLast()),
+                Concern.APPEND_ANSWER,
+                Concern.SEND_APPEND);
+    }
+
+    private Stream<Step> blame(String node, String words, List<Sent> shown, Concern... concerns) {
+        return Stream.of(
+                stall.step(
+                                node,
+                                Rules.LIVENESS_OF_REPLICATION,
+                                node.equals(leader) ? Behaviour.REPEATS : Behaviour.REFUSES,
+                                words,
+                                concerns)
+                        .shownBy(shown));
+    }
+}

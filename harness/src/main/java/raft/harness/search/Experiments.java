@@ -1,0 +1,153 @@
+package raft.harness.search;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.checker.history.HistoryEvent;
+import raft.harness.cluster.Intervention;
+import raft.harness.explain.report.Explained;
+import raft.harness.explain.report.FaultFile;
+import raft.harness.explain.report.ReportPage;
+import raft.harness.explain.report.Results;
+import raft.harness.explain.why.Experiment;
+import raft.harness.faults.ActiveFault;
+import raft.harness.faults.FaultEffect;
+import raft.harness.judge.Outcome;
+import raft.harness.support.files.FileFormat;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Replays a finding in virtual time with one {@link Intervention} at a time, and saves the results
+ * with its run. A replay counts only if it equals that run up to its intervention.
+ */
+final class Experiments {
+    /** Of a longer plan, only the last faults are tried. */
+    private static final int FAULTS_MAX = 8;
+
+    private static final int DUMP_BYTES_MAX = 4 << 20;
+
+    private final Finding finding;
+    private final RunResult original;
+    private final RunPool pool;
+    private final SearchListener listener;
+    private final Deadline end;
+
+    Experiments(Finding finding, RunPool pool, SearchListener listener, Duration time) {
+        this.finding = finding;
+        this.original = finding.run();
+        this.pool = pool;
+        this.listener = listener;
+        this.end = Deadline.after(time);
+    }
+
+    /** Runs those that tell most first, until the time is up. */
+    void run() throws IOException, InterruptedException {
+        List<Results.FaultResult> faults =
+                finding.faults().stream()
+                        .filter(fault -> !fault.injected().equals("skipped"))
+                        .toList();
+        Map<String, FaultEffect> effects = FaultFile.read(original.folder());
+        for (Results.FaultResult fault : faults) {
+            FaultEffect effect = effects.get(name(fault));
+            if (effect != null && effect.sort() == FaultEffect.Sort.POWER_LOSS) {
+                keepOutcome(
+                        Experiment.Kind.WITHOUT_DATA_LOSS,
+                        "",
+                        replay(new Intervention.WithoutDataLoss(), fault.askedMillis()));
+                break;
+            }
+        }
+        takeStack();
+        for (Results.FaultResult fault : PlanParts.last(faults, FAULTS_MAX).reversed()) {
+            keepOutcome(
+                    Experiment.Kind.WITHOUT_FAULT,
+                    name(fault),
+                    replay(new Intervention.WithoutFault(fault.id()), fault.askedMillis()));
+        }
+        ReportPage.write(original.folder());
+    }
+
+    private static String name(Results.FaultResult fault) {
+        return ActiveFault.name(fault.kind(), fault.id());
+    }
+
+    /** A replay with another violation, or without a verdict, says nothing. */
+    private void keepOutcome(Experiment.Kind kind, String subject, @Nullable RunResult replay)
+            throws IOException {
+        if (replay == null) {
+            return;
+        }
+        boolean hasFailed = finding.signature().isAmong(replay.results().signatures());
+        if (hasFailed
+                || (replay.outcome() != Outcome.VIOLATION
+                        && replay.isComplete()
+                        && replay.isChecked())) {
+            keep(new Experiment(kind, subject, hasFailed, ""));
+        }
+    }
+
+    private void takeStack() throws IOException, InterruptedException {
+        Explained explained = Explained.of(original.folder());
+        Intervention.Breakpoint breakpoint = explained == null ? null : explained.breakpoint();
+
+        RunResult replay =
+                breakpoint == null ? null : replay(breakpoint, breakpoint.runNanos() / 1_000_000);
+        if (breakpoint == null || replay == null) {
+            return;
+        }
+        Path log = Path.of("nodes", breakpoint.node(), "node.log");
+        long start = Files.mismatch(original.folder().resolve(log), replay.folder().resolve(log));
+        if (start < 0) {
+            return;
+        }
+        try (InputStream output = Files.newInputStream(replay.folder().resolve(log))) {
+            output.skipNBytes(start);
+            String stacks = new String(output.readNBytes(DUMP_BYTES_MAX), StandardCharsets.UTF_8);
+            keep(
+                    new Experiment(
+                            breakpoint.peer().isEmpty()
+                                    ? Experiment.Kind.STACK_AT_CHANGE
+                                    : Experiment.Kind.STACK_AT_SEND,
+                            breakpoint.node(),
+                            false,
+                            stacks));
+        }
+    }
+
+    /** Returns null if the time is up, or if the replay has differed before this moment. */
+    private @Nullable RunResult replay(Intervention intervention, long millis)
+            throws IOException, InterruptedException {
+        if (end.hasPassed() || listener.isStopped()) {
+            return null;
+        }
+        RunResult replay =
+                pool.playToEnd(
+                        Playback.of(original).with(intervention),
+                        Runner.Conditions.ofReplay(finding, false),
+                        end,
+                        "replaying it with one change at a time");
+        return replay != null && before(replay, millis).equals(before(original, millis))
+                ? replay
+                : null;
+    }
+
+    private static List<HistoryEvent> before(RunResult run, long millis) throws IOException {
+        return run.events().stream()
+                .filter(
+                        event ->
+                                event.timeNanos() / 1_000_000 < millis - 1
+                                        && event.process() != HistoryEvent.NEMESIS)
+                .toList();
+    }
+
+    private void keep(Experiment experiment) throws IOException {
+        FileFormat.EXPERIMENT_LINES.append(original.folder().resolve(Experiment.FILE), experiment);
+    }
+}
