@@ -76,7 +76,23 @@
 
   <build>
     <finalName>raft-shell</finalName>
+    <testResources>
+      <testResource><directory>src/test/resources</directory></testResource>
+      <testResource><directory>../testing/claims/resources</directory></testResource>
+    </testResources>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <compileSourceRoots combine.children="append"><root>${project.basedir}/../testing/claims/java</root></compileSourceRoots>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- The launcher ./raft runs this module's jar in raft-shell/target. The jar's manifest lists the libraries in lib/.
            With a wildcard (lib/*), their order would depend on the file system, and Java ignores its class cache (CDS archive) if the order changes. -->
       <plugin>

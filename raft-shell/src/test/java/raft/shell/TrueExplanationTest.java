@@ -1,0 +1,92 @@
+package raft.shell;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import raft.harness.explain.report.Explained;
+import raft.harness.explain.why.Claim;
+import raft.harness.explain.why.Diagnosis;
+import raft.testing.NeedsPrograms;
+import raft.testing.claims.RawRun;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/** Explains failures of a program with sockets, as a user sees them. */
+@Tag("containers") // Like containers, namespaces need the built lab.
+@NeedsPrograms({"python3", "gcc"})
+final class TrueExplanationTest extends ThreadsProject {
+    private static final String TEST = "test --virtual-time --seed 1 ";
+    private static final String READ = "    def read(self, key: str) -> str | None:\n";
+
+    @Test
+    void replaysLeadFromAPowerLossToTheWriteWithoutASync() throws Exception {
+        edit("            os.fsync(self.file.fileno())", "            pass");
+
+        assertThat(
+                        run(
+                                1,
+                                "search --virtual-time --seed 1 --fail-fast --faults"
+                                        + " disk-lost-writes-all"))
+                .contains(
+                        "had not synced its writes to",
+                        "made the write that was lost",
+                        "With a plain kill in place of each power loss, the run passes.",
+                        "The run passes without disk-lost-writes-all");
+    }
+
+    @Test
+    @Tag("nightly")
+    void aReplayTakesTheStackOfAWrongMessage() throws Exception {
+        edit("up_to_date = (", "up_to_date = True or (");
+
+        assertThat(run(1, "search --virtual-time --seed 1 --fail-fast"))
+                .containsPattern("sent its vote from node.py:\\d+ serve\\(\\)");
+    }
+
+    @Test
+    void nodesThatTalkButElectNobodyHaveStalled() throws Exception {
+        edit("up_to_date = (", "up_to_date = False and (");
+
+        assertThat(run(255, TEST + "--startup 10s"))
+                .contains(
+                        "have elected nobody so far",
+                        "the nodes talk but elect nobody",
+                        "refused its vote",
+                        "on_request_vote()")
+                .doesNotContain("with --startup", "that --port");
+    }
+
+    @Test
+    void readsThatWaitForAWriteAreNotBlamedOnThePort() throws Exception {
+        edit(READ, READ + "        while not self.data: time.sleep(0.1)\n");
+
+        assertThat(run(255, TEST + "--startup 3s"))
+                .contains("a write then succeeded, and so did the next read")
+                .doesNotContain("with --startup", "that --port");
+    }
+
+    @Test
+    void aClusterThatRefusesOnlyReadsIsNotSaidToRefuseWrites() throws Exception {
+        edit(READ, READ + "        if self.last_index() > 40: return 'not leader'\n");
+
+        assertThat(run(1, TEST + "--time-limit 5s --faults kill-one --waive fresh-reads"))
+                .contains("accepted a write, but served no read", "read() serves reads");
+
+        Path saved = project.resolve("histories/latest");
+        Diagnosis.WrongStep step = Explained.of(saved).diagnosis().step();
+        RawRun raw = new RawRun(saved);
+        for (Claim.Kind kind :
+                List.of(
+                        Claim.Kind.SILENT,
+                        Claim.Kind.NO_LEADER,
+                        Claim.Kind.NO_WRITE,
+                        Claim.Kind.RESTARTED_WITHOUT)) {
+            assertThat(raw.holds(new Claim(kind, step.node(), "", "1/1", 1, step.seconds())))
+                    .as("the audit accepts a false %s", kind)
+                    .isFalse();
+        }
+    }
+}
