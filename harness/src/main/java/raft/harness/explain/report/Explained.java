@@ -189,9 +189,11 @@ public record Explained(
                         _ -> {});
         List<Sent> sent = List.copyOf(messages.items());
         boolean isProgram = run.parameters().cluster().equals("bin");
+        boolean reportsLog =
+                isProgram && !changes.isEmpty() && lanes.stream().allMatch(NodeLane::reportsState);
         // Logs that a client has sampled are late and have gaps.
         boolean prefersMessages =
-                !isProgram
+                !reportsLog
                         && sent.stream()
                                 .anyMatch(
                                         one -> one.gist() != null && !one.gist().terms().isEmpty());
@@ -227,9 +229,7 @@ public record Explained(
                         run.folder().resolve(Experiment.FILE), Experiment.class),
                 new Facts.Coverage(
                         !messages.startsLate() && lastNanos > failureMicros * 1000 - 1_000_000_000,
-                        isProgram
-                                && !changes.isEmpty()
-                                && lanes.stream().allMatch(NodeLane::reportsState),
+                        reportsLog,
                         !lanes.isEmpty(),
                         roles.keySet().stream()
                                 .anyMatch(

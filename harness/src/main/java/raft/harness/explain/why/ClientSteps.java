@@ -160,6 +160,25 @@ final class ClientSteps {
             return Step.likely(node, nanos, Rules.ANSWERS, dirty, Concern.READ, Concern.APPLY)
                     .about(entry());
         }
+        FaultSpan ending = facts.ending(node, write.end().timeNanos(), nanos);
+        Entry entry = entry();
+        if (ending != null
+                && node.equals(write.node())
+                && writes.finds(write.invocation().f())
+                && (entry == null || logs.rivals(entry).anyMatch(logs::isCommitted))) {
+            String back =
+                    "%s had refused %s, but shows its value after a restart. That may have brought a removed entry back."
+                            .formatted(node, Writes.words(write));
+            return Step.likely(
+                            node,
+                            nanos,
+                            Rules.PERSISTENT_STATE,
+                            back,
+                            Concern.LOAD,
+                            Concern.REFUSE_CLIENT)
+                    .about(entry)
+                    .after(ending);
+        }
         String error = write.end().error();
         String words =
                 "The client recorded that %s refused %s%s."

@@ -57,7 +57,8 @@ enum Concern {
             compares(3, "<lastLogTerm>|<lastLogIndex>"),
             compares(2, "<vote>"),
             line(1, "<voteGranted>"),
-            function(1, "vote")),
+            function(1, "vote"),
+            function(-5, "load|restore|recover")),
     /** Only a new term may clear the vote. */
     CLEAR_VOTE(
             "clears the vote, perhaps in the same term",

@@ -255,7 +255,7 @@ final class ElectionStalls {
     }
 
     private Claim absent(Claim.Kind kind, String node, String peer) {
-        return kind.of(node, peer, stall.fromNanos, stall.endNanos);
+        return stall.claim(kind, node, peer, stall.fromNanos);
     }
 
     private Step fails(String node, Behaviour behaviour, String words, Concern... concerns) {

@@ -9,9 +9,11 @@ import raft.harness.judge.Rules;
 
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -20,6 +22,8 @@ import java.util.stream.Stream;
  * suspects.
  */
 final class LogSteps {
+    private static final int EXCHANGES_MAX = 100;
+
     private final Evidence evidence;
     private final Facts facts;
     private final Exchanges messages;
@@ -100,9 +104,7 @@ final class LogSteps {
                                 event.node(), event.entry(), aliveNanos, event.nanos()));
     }
 
-    /**
-     * After a restart, a leader sends an older entry in the place of a committed one that it had.
-     */
+    /** A node shows an older entry in the place of a committed one that it seemed to have. */
     private @Nullable Step exchanged() {
         Map<Long, Entry> committed = new HashMap<>();
         events(Deed.COMMITS)
@@ -122,27 +124,80 @@ final class LogSteps {
                                                                         append.from(),
                                                                         Deed.SHOWS,
                                                                         entry)));
+        Set<List<Object>> seen = new HashSet<>();
+        // One entry that the node is known to have stored settles the cause for all.
         return Stream.concat(events(Deed.SHOWS), sent)
-                .map(shown -> exchanged(shown, committed.get(shown.entry().index())))
+                .filter(
+                        shown ->
+                                isExchanged(shown, committed.get(shown.entry().index()))
+                                        && seen.add(List.of(shown.node(), shown.entry())))
+                .limit(EXCHANGES_MAX)
+                .map(
+                        shown ->
+                                exchanged(
+                                        shown,
+                                        Objects.requireNonNull(
+                                                committed.get(shown.entry().index()))))
                 .filter(Objects::nonNull)
-                .min(Comparator.comparingLong(Step::nanos))
+                .min(
+                        Comparator.comparing((Step step) -> step.ending() == null)
+                                .thenComparingLong(Step::nanos))
                 .orElse(null);
     }
 
-    private @Nullable Step exchanged(Event shown, @Nullable Entry committed) {
+    private boolean isExchanged(Event shown, @Nullable Entry committed) {
+        return committed != null
+                && shown.entry().term() < committed.term()
+                && logs.has(shown.node(), committed, shown.nanos());
+    }
+
+    private @Nullable Step exchanged(Event shown, Entry committed) {
         String node = shown.node();
-        if (committed == null
-                || shown.entry().term() >= committed.term()
-                || !logs.has(node, committed, shown.nanos())) {
-            return null;
+        Event gain =
+                Objects.requireNonNull(
+                        logs.first(committed, event -> event.gains() && event.node().equals(node)));
+        boolean hasRestarted = facts.restarted(node, gain.nanos(), shown.nanos());
+        if (wasStored(node, committed, shown.nanos())) {
+            String words =
+                    "%s had the committed %s, but one of term %d in its place after a restart."
+                            .formatted(node, committed, shown.entry().term());
+            return hasRestarted ? wronglyRestored(gain, shown, words) : null;
         }
-        Event gain = logs.first(committed, event -> event.gains() && event.node().equals(node));
         String words =
-                "%s had the committed %s, but one of term %d in its place after a restart."
-                        .formatted(node, committed, shown.entry().term());
-        return gain != null && facts.restarted(node, gain.nanos(), shown.nanos())
-                ? wronglyRestored(gain, shown, words)
-                : null;
+                "%s had acknowledged its log up to the committed %s, but now shows one of term %d in that place. %s"
+                        .formatted(
+                                node,
+                                committed,
+                                shown.entry().term(),
+                                hasRestarted
+                                        ? "It has never replaced that entry, or a restart has"
+                                                + " brought it back."
+                                        : "It may never have replaced that entry.");
+        Concern second = hasRestarted ? Concern.LOAD : Concern.MATCH_CHECK;
+        return Step.likely(node, shown.nanos(), Rules.LOG_MATCHING, words, Concern.TRUNCATE, second)
+                .about(committed);
+    }
+
+    /**
+     * An acknowledgement is only a promise. A node has an entry if it sends it, or accepts an
+     * append behind it.
+     */
+    private boolean wasStored(String node, Entry entry, long nanos) {
+        return !facts.changes().isEmpty()
+                || messages.lastSent(
+                                node,
+                                nanos,
+                                sent ->
+                                        sent.is(Kind.APPEND)
+                                                && (entry.equals(sent.named())
+                                                        || sent.entries().contains(entry)))
+                        != null
+                || messages.accepted().stream()
+                        .anyMatch(
+                                one ->
+                                        one.answer().from().equals(node)
+                                                && one.answer().nanos() < nanos
+                                                && entry.equals(one.request().named()));
     }
 
     /**

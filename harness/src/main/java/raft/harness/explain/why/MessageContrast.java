@@ -2,6 +2,7 @@ package raft.harness.explain.why;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.Gist;
 import raft.harness.explain.why.Diagnosis.Difference;
 
 import java.util.Comparator;
@@ -42,6 +43,7 @@ final class MessageContrast {
                                                                                                 .label())))
                         .thenComparing(sent -> !sent.carriesData())
                         .thenComparing(Sent::isUnknown);
+        Sent led = stall.lastOfLeader();
         Map<String, Sent> lastOfType = new TreeMap<>();
         evidence.messages().stream()
                 .filter(
@@ -57,6 +59,12 @@ final class MessageContrast {
                                         last.nanos() <= stall.fromNanos
                                                 && evidence.healthy().isRegular(last.label()))
                         .filter(last -> !last.isHeartbeat())
+                        // What a leader has answered as a follower is rightly over.
+                        .filter(
+                                last ->
+                                        !(last.is(Gist.Kind.APPEND_ANSWER)
+                                                && led != null
+                                                && led.from().equals(last.from())))
                         // Without requests for writes, no entries are due.
                         .filter(last -> !last.carriesData() || !stall.clients.isOfReads)
                         .filter(last -> evidence.checker().confirms(claim(last)))
@@ -70,8 +78,7 @@ final class MessageContrast {
     }
 
     private Claim claim(Sent last) {
-        return Claim.Kind.NO_MESSAGE
-                .of(last.from(), last.to(), last.nanos(), stall.endNanos)
+        return stall.claim(Claim.Kind.NO_MESSAGE, last.from(), last.to(), last.nanos())
                 .about(last.label());
     }
 

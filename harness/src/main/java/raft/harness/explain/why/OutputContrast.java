@@ -112,13 +112,14 @@ final class OutputContrast {
                 MultimapBuilder.treeKeys(Comparator.<Integer>reverseOrder())
                         .arrayListValues()
                         .build();
-        for (List<Printed> same : repeated().toList()) {
+        // Of two equal lines, the rarer one does not come in each round.
+        for (List<Printed> same :
+                repeated().sorted(Comparator.comparingInt(same -> -same.size())).toList()) {
             Printed last = same.getLast();
             int weight =
                     (OwnWords.isAlarming(last.text()) ? 2 : 0)
-                            + (accompanies(same, exchange) ? 3 : 0)
-                            + (isOfStallOnly(last) ? 1 : 0);
-            if (weight > 0) {
+                            + (accompanies(same, exchange) ? 3 : 0);
+            if (weight > 0 || isOfStallOnly(last)) {
                 byWeight.put(
                         weight + (step != null && step.node().equals(last.node()) ? 2 : 0), same);
             }

@@ -31,6 +31,9 @@ final class Pointers {
     /** A line that acts comes before the line that saves. */
     private static final int SAVING_REACH = 6;
 
+    /** In so much source, some function has the necessary clues by chance. */
+    private static final int LARGE_LINES_MIN = 3_000;
+
     private static final int TIES_MAX = 2;
 
     private static final int HELPER_LINES_MAX = 15;
@@ -62,6 +65,7 @@ final class Pointers {
     private final Map<String, Set<String>> names;
     private final List<Path> files;
     private final List<SourceFile> sources;
+    private final boolean isLarge;
     private final Supplier<LiveCode> live;
     private final Supplier<PrintStatements> prints;
     private final Map<Path, SourceFile> parsed = new HashMap<>();
@@ -79,6 +83,8 @@ final class Pointers {
                         .filter(file -> project.mayHoldRaft(file.getValue()))
                         .map(file -> SourceFile.of(file.getKey(), file.getValue()))
                         .toList();
+        this.isLarge =
+                sources.stream().mapToInt(file -> file.lines().size()).sum() >= LARGE_LINES_MIN;
         this.live = Suppliers.memoize(() -> new LiveCode(texts.values()));
         this.prints = Suppliers.memoize(() -> new PrintStatements(texts));
     }
@@ -118,20 +124,38 @@ final class Pointers {
                         > TIES_MAX) {
             return null;
         }
-        return new Guess(
-                pointer(best.file, best.line, concern.words),
-                best.score - bonus(best.file, best.line, List.of()) >= concern.scoreMin + 1);
+        boolean isClear =
+                best.score - bonus(best.file, best.line, List.of()) >= concern.scoreMin + 1;
+        return isLarge && !isClear
+                ? null
+                : new Guess(pointer(best.file, best.line, concern.words), isClear);
     }
 
     private List<Place> candidates(Concern concern, List<Pointer> observed) {
         List<Pattern> patterns = concern.clues.stream().map(clue -> clue.compile(names)).toList();
         List<Place> places = new ArrayList<>();
+        Pattern usual = FunctionNames.usual(concern);
         for (SourceFile file : sources) {
+            if (isLarge && FunctionNames.isTransport(file.path().toString())) {
+                continue;
+            }
+            Map<String, Boolean> hasUsualName = new HashMap<>();
             for (Line line : file.lines()) {
-                if (!line.function().isEmpty()
-                        && line.number() != line.head()
-                        && patterns.getFirst().matcher(line.code()).find()) {
+                if (line.function().isEmpty()
+                        || line.number() == line.head()
+                        || line.code().isEmpty()) {
+                    continue;
+                }
+                boolean isNamed =
+                        isLarge
+                                && hasUsualName.computeIfAbsent(
+                                        line.function(),
+                                        name ->
+                                                usual.matcher(FunctionNames.of(file.path(), name))
+                                                        .matches());
+                if (isNamed || patterns.getFirst().matcher(line.code()).find()) {
                     double score = score(concern, patterns, file, line);
+                    score = isNamed ? Math.max(0, score) + concern.scoreMin + 1 : score;
                     if (score >= concern.scoreMin && live.get().mayRun(file, line)) {
                         places.add(new Place(file, line, score + bonus(file, line, observed)));
                     }
@@ -244,7 +268,7 @@ final class Pointers {
             Line line = place.line;
             String reason = found.isEmpty() ? THREW : "is further up its stack";
             found.add(pointer(file, line, reason));
-            if (!isInHelper(file, line)) {
+            if (length(file, line) > HELPER_LINES_MAX) {
                 return Stream.of(found.getFirst(), found.getLast()).distinct().toList();
             }
         }
@@ -297,11 +321,11 @@ final class Pointers {
         return parsed.computeIfAbsent(path, one -> SourceFile.of(one, Project.text(one)));
     }
 
-    private static boolean isInHelper(SourceFile file, Line line) {
+    /** Counts the lines of code in a line's function. */
+    private static long length(SourceFile file, Line line) {
         return file.lines().stream()
-                        .filter(other -> other.head() == line.head() && !other.code().isEmpty())
-                        .count()
-                <= HELPER_LINES_MAX;
+                .filter(other -> other.head() == line.head() && !other.code().isEmpty())
+                .count();
     }
 
     private Pointer pointer(SourceFile file, Line line, String reason) {

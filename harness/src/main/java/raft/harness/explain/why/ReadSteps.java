@@ -129,8 +129,14 @@ final class ReadSteps {
                         : logs.first(
                                 entry,
                                 event -> event.deed() == Deed.COMMITS && event.node().equals(node));
+        // A request that is older than the leadership has waited, or has come from another node.
+        Role role = facts.role(node, nanos);
+        long ledNanos =
+                role != null && role.isLeader() && !role.sampled()
+                        ? role.micros() * 1000 + 1_000_000
+                        : 0;
         return commit != null
-                && commit.nanos() < answer.invocation().timeNanos()
+                && commit.nanos() < Math.max(answer.invocation().timeNanos(), ledNanos)
                 && !facts.restarted(node, commit.nanos(), nanos);
     }
 
@@ -142,8 +148,8 @@ final class ReadSteps {
         String words =
                 "%s had committed the write as %s, but its answer lacks the effect."
                         .formatted(node, entry);
-        Event gain = logs.first(entry, event -> event.node().equals(node));
-        FaultSpan ending = gain == null ? null : facts.ending(node, gain.nanos(), nanos);
+        long bornNanos = logs.of(entry).getFirst().nanos();
+        FaultSpan ending = facts.ending(node, bornNanos, nanos);
         // A mistake in applying would mostly show without a restart.
         if (ending != null) {
             return Step.likely(
@@ -151,7 +157,7 @@ final class ReadSteps {
                             nanos,
                             Rules.PERSISTENT_STATE,
                             words
-                                    + " It has restarted since it got the entry. So it has restored"
+                                    + " It has restarted since that write. So it has restored"
                                     + " a wrong log or snapshot, or applies wrongly.",
                             Concern.LOAD,
                             Concern.APPLY)

@@ -24,10 +24,8 @@ final class ReplayFindings {
     private static final int FILES_MAX = 2;
     private static final int FRAMES_MAX = 3;
 
-    /** Matches a file and a function, with a space between them, that only move bytes. */
-    private static final Pattern TRANSPORT =
-            Pattern.compile(
-                    "(?i)(?:transport|codec|conn|sock)[^/]* | _*(?:send|write|flush|call|encode)$");
+    /** These functions only move bytes. */
+    private static final Pattern SENDER = Pattern.compile("(?i)_*(?:send|write|flush|call|encode)");
 
     private final Facts facts;
     private final @Nullable Step step;
@@ -192,9 +190,8 @@ final class ReplayFindings {
                 : source.all(frames(Experiment.Kind.STACK_AT_SEND, sent.from(), source)).stream()
                         .dropWhile(
                                 place ->
-                                        TRANSPORT
-                                                .matcher(place.file() + " " + place.function())
-                                                .find())
+                                        FunctionNames.isTransport(place.file())
+                                                || SENDER.matcher(place.function()).matches())
                         .toList();
     }
 

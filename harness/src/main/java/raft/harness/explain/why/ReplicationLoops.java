@@ -170,7 +170,7 @@ final class ReplicationLoops {
                                     Behaviour.REFUSES,
                                     lost,
                                     ending.isPowerLoss() ? Concern.UNSYNCED : Concern.LOAD,
-                                    Concern.SAVE)
+                                    Concern.TAKE_ENTRIES)
                             .shownBy(List.of(accepted, shown.getFirst(), answer))
                             .after(ending));
         }

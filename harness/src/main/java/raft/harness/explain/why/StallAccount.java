@@ -44,6 +44,14 @@ record StallAccount(
             situation = stall.clients.words(led == null ? "" : led.from());
             claims.add(stall.clients.claim());
         }
+        if (stall.endNanos < stall.failureNanos - Inquiry.JUDGES_LAG_NANOS) {
+            situation =
+                    (situation
+                                    + " The record of messages ends at "
+                                    + Words.time(stall.endNanos)
+                                    + ", and so do the counts.")
+                            .strip();
+        }
         boolean isSilent = step != null && step.behaviour() == Diagnosis.Behaviour.SILENT;
         if (step == null
                 || source == null
@@ -57,8 +65,12 @@ record StallAccount(
                                 Stacks.blockers(stacks).stream(),
                                 Stacks.stuck(dump, isSilent, source).stream())
                         .toList();
-        // The threads of a node that still talks are mostly just waiting for work.
-        boolean showsStacks = isSilent || stacks.stream().anyMatch(Diagnosis.Stack::awaitsLock);
+        // The threads of a node that still talks, or that nobody asks, are mostly just waiting for
+        // work.
+        boolean showsStacks =
+                !blocked.isEmpty()
+                        || (isSilent && !stall.recent.isEmpty())
+                        || stacks.stream().anyMatch(Diagnosis.Stack::awaitsLock);
         return new StallAccount(
                 (situation + (isSilent ? withoutStacks(evidence.facts(), stall) : "")).strip(),
                 differences,

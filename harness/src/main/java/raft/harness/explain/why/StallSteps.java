@@ -140,7 +140,7 @@ final class StallSteps {
                                         : Rules.LIVENESS_OF_REPLICATION,
                                 Behaviour.SILENT,
                                 words,
-                                unanswered.size() < Standstill.REPEATS_MIN
+                                stall.recent.stream().noneMatch(sent -> sent.to().equals(node))
                                         ? new Concern[] {Concern.START_ELECTION}
                                         : new Concern[0])
                         .shownBy(unanswered.stream().limit(1).toList())
@@ -148,11 +148,11 @@ final class StallSteps {
                                 silent.stream()
                                         .map(
                                                 one ->
-                                                        Claim.Kind.SILENT.of(
+                                                        stall.claim(
+                                                                Claim.Kind.SILENT,
                                                                 one,
                                                                 "",
-                                                                lastSentNanos(one),
-                                                                stall.endNanos))
+                                                                lastSentNanos(one)))
                                         .toArray(Claim[]::new)));
     }
 

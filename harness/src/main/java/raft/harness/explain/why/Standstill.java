@@ -29,7 +29,10 @@ final class Standstill {
     /** The second half begins here. By then, the nodes have had time to recover. */
     final long fromNanos;
 
+    /** The end of the stall, or of the recorded messages. */
     final long endNanos;
+
+    final long failureNanos;
 
     /** The members that are not being removed. */
     final List<String> present;
@@ -46,8 +49,9 @@ final class Standstill {
 
     Standstill(Evidence evidence, long failureNanos) {
         this.evidence = evidence;
+        this.failureNanos = failureNanos;
         this.facts = evidence.facts();
-        this.clients = new ClientOutage(facts, calmSince(failureNanos), failureNanos);
+        this.clients = new ClientOutage(facts, calmSince(), failureNanos);
         // A tight loop fills the record. What follows is no silence.
         long keptNanos =
                 facts.coverage().isFull() && !facts.messages().isEmpty()
@@ -87,7 +91,7 @@ final class Standstill {
                         .toList();
     }
 
-    private long calmSince(long failureNanos) {
+    private long calmSince() {
         return facts.faults().stream()
                 .flatMapToLong(
                         fault ->
@@ -156,6 +160,11 @@ final class Standstill {
                                 endNanos,
                                 sent -> sent.is(Kind.APPEND) || sent.is(Kind.SNAPSHOT));
         return last == null ? Sent.NONE : last.term();
+    }
+
+    /** Returns a claim that holds from a moment to the end of the stall. */
+    Claim claim(Claim.Kind kind, String node, String peer, long sinceNanos) {
+        return kind.of(node, peer, sinceNanos, failureNanos);
     }
 
     Step step(String node, Rule rule, Behaviour behaviour, String words, Concern... concerns) {

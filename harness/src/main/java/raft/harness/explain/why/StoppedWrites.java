@@ -120,8 +120,8 @@ final class StoppedWrites {
                         stall.step(leader, Rules.LIVENESS, Behaviour.REPEATS, words)
                                 .shownBy(List.of(led))
                                 .claiming(
-                                        Claim.Kind.NO_CANDIDACY.of(
-                                                "", "", stall.fromNanos, stall.endNanos)))
+                                        stall.claim(
+                                                Claim.Kind.NO_CANDIDACY, "", "", stall.fromNanos)))
                 : Stream.empty();
     }
 
@@ -184,8 +184,11 @@ final class StoppedWrites {
                                         : Concern.MATCH_CHECK)
                         .shownBy(List.of(data.getLast()))
                         .claiming(
-                                Claim.Kind.NO_ACKNOWLEDGEMENT.of(
-                                        follower, leader, sinceNanos, stall.endNanos)));
+                                stall.claim(
+                                        Claim.Kind.NO_ACKNOWLEDGEMENT,
+                                        follower,
+                                        leader,
+                                        sinceNanos)));
     }
 
     private @Nullable Sent lastAnswer(String follower) {
@@ -220,11 +223,18 @@ final class StoppedWrites {
                                     follower,
                                     Words.time(sinceNanos));
             accounts.add(
-                    stops(leader, words, data.is(Kind.SNAPSHOT) ? handler : Concern.SEND_APPEND)
+                    stops(
+                                    leader,
+                                    words,
+                                    data.is(Kind.SNAPSHOT) ? handler : Concern.SEND_APPEND,
+                                    Concern.APPEND_ANSWER)
                             .shownBy(List.of(data))
                             .claiming(
-                                    Claim.Kind.NO_ACKNOWLEDGEMENT.of(
-                                            follower, leader, sinceNanos - 1, stall.endNanos)));
+                                    stall.claim(
+                                            Claim.Kind.NO_ACKNOWLEDGEMENT,
+                                            follower,
+                                            leader,
+                                            sinceNanos - 1)));
         }
         Sent answer = lastAnswer(follower);
         long known = reachedIndex("");
@@ -240,8 +250,11 @@ final class StoppedWrites {
                 .map(
                         step ->
                                 step.claiming(
-                                        Claim.Kind.NO_ENTRIES.of(
-                                                leader, follower, sinceNanos, stall.endNanos)));
+                                        stall.claim(
+                                                Claim.Kind.NO_ENTRIES,
+                                                leader,
+                                                follower,
+                                                sinceNanos)));
     }
 
     /** Returns how far the leader's appends to a node have gone; for "", to any node. */
@@ -279,11 +292,11 @@ final class StoppedWrites {
                                 followers.stream()
                                         .map(
                                                 node ->
-                                                        Claim.Kind.NO_ENTRIES.of(
+                                                        stall.claim(
+                                                                Claim.Kind.NO_ENTRIES,
                                                                 leader,
                                                                 node,
-                                                                sinceNanos,
-                                                                stall.endNanos))
+                                                                sinceNanos))
                                         .toArray(Claim[]::new)));
     }
 

@@ -67,4 +67,15 @@ final class LiveCodeTest {
         write("raft.go", GO.formatted("A") + GO.formatted("B") + GO.formatted("C"));
         assertThat(guess("./node")).isEmpty();
     }
+
+    @Test
+    void inALibraryTheNameOfAHandlerCounts() throws IOException {
+        String handler = "func RequestVote(r Request) {\n\treply(r, state.Allows(r))\n}\n";
+        write("net_transport.go", handler);
+        write("raft.go", GO.formatted("Print") + handler);
+        assertThat(guess("./node")).isEqualTo("raft.go:2 Print()");
+
+        write("more.go", "// The leader.\n".repeat(3_000));
+        assertThat(guess("./node")).isEqualTo("raft.go:7 RequestVote()");
+    }
 }

@@ -88,4 +88,18 @@ final class RestartStepsTest {
         assertThat(run.explain(Rules.STATE_MACHINE_SAFETY, "n3").step().words())
                 .startsWith("After a restart, n2 has entry 7 of term 1.");
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRestartIsBlamedOnlyForAnEntryThatWasStored(boolean isStored) {
+        run.send("n1", "n2", Kind.APPEND, "'term': 2, 'index': 4, 'indexTerm': 1, 'terms': [2]");
+        run.answer(Kind.APPEND_ANSWER, true);
+        run.send("n1", "n2", Kind.APPEND, "'term': 2, 'index': 5, 'indexTerm': 2, 'commit': 5");
+        run.answer(Kind.APPEND_ANSWER, isStored);
+        run.cutPower("n2");
+        run.send("n2", "n3", Kind.APPEND, "'term': 3, 'index': 5, 'indexTerm': 1");
+
+        assertThat(run.explain(Rules.LEADER_COMPLETENESS, "n2").step().rule())
+                .isEqualTo((isStored ? Rules.PERSISTENT_STATE : Rules.LOG_MATCHING).name());
+    }
 }
