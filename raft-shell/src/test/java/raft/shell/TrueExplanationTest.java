@@ -72,7 +72,12 @@ final class TrueExplanationTest extends ThreadsProject {
     void aClusterThatRefusesOnlyReadsIsNotSaidToRefuseWrites() throws Exception {
         edit(READ, READ + "        if self.last_index() > 40: return 'not leader'\n");
 
-        assertThat(run(1, TEST + "--time-limit 5s --faults kill-one --waive fresh-reads"))
+        assertThat(
+                        run(
+                                1,
+                                TEST
+                                        + "--no-self-test --time-limit 5s --faults kill-one --waive"
+                                        + " fresh-reads"))
                 .contains("accepted a write, but served no read", "read() serves reads");
 
         Path saved = project.resolve("histories/latest");

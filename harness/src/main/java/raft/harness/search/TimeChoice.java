@@ -1,7 +1,5 @@
 package raft.harness.search;
 
-import com.google.common.collect.Iterables;
-
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.FaultKind;
@@ -161,7 +159,7 @@ final class TimeChoice {
 
     private static String failure(RunResult run) {
         return "a run in virtual time had an error: "
-                + Iterables.getFirst(run.results().reasons(), "").lines().findFirst().orElse("");
+                + run.results().reasons().stream().flatMap(String::lines).findFirst().orElse("");
     }
 
     /**

@@ -79,6 +79,7 @@ final class ClientSteps {
                 reads::readBeforeReplay,
                 this::earlyAcknowledgement,
                 () -> new AppendSteps(evidence, nanos).ofFollower(node),
+                reads::writeInSnapshot,
                 reads::unappliedWrite,
                 reads::localAnswer);
     }

@@ -23,6 +23,13 @@ enum Concern {
             line(2, "candidate"),
             line(2, "<requestVote>|requestvote|voterequest"),
             line(1, "timeout|timer|deadline")),
+    ELECTION_TIMER(
+            "decides when to start an election",
+            7,
+            line(3, "time(?:out|r)|deadline|elapsed"),
+            line(4, "(?:start|begin)election\\(|becomecandidate\\(|" + Clue.NEXT_TERM),
+            line(1, "\\bif\\b.*(?:time|deadline|elapsed)"),
+            function(1, "tick|timer")),
     BECOME_CANDIDATE(
             "becomes a candidate",
             6,
@@ -236,6 +243,7 @@ enum Concern {
             "refuses a client",
             6,
             line(4, "not ?(?:the )?leader|wrongleader|lost ?leader"),
+            line(2, "inflight"),
             line(3, "waiting|waiters?|pending|wait\\w*\\(|futures?\\b|callbacks?\\b"),
             line(2, "applied|follower"),
             function(-2, "read|get")),

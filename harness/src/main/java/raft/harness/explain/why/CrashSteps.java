@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /** Finds the last step of a node that crashed, or an earlier one that may have caused the crash. */
 final class CrashSteps {
     private static final Pattern BAD_INDEX =
-            Pattern.compile("(?i)out ?of ?(?:range|bounds)|IndexError");
+            Pattern.compile("(?i)out ?of ?(?:range|bound)|IndexError");
 
     private final Evidence evidence;
     private final Exchanges messages;
@@ -57,13 +57,24 @@ final class CrashSteps {
                         && messages.lastSent(
                                         node, nanos, sent -> sent.nanos() > ending.healAskedNanos())
                                 == null;
-        Sent last = isStarting ? null : messages.lastReceived(node, nanos, this::isRecent);
+        Sent last =
+                isStarting
+                        ? null
+                        : messages.lastReceived(
+                                node,
+                                nanos,
+                                sent ->
+                                        isRecent(sent)
+                                                && (ending == null
+                                                        || sent.arrivedNanos()
+                                                                > ending.healAskedNanos()));
         return Step.likely(
                         node,
                         nanos,
                         crash.rule(),
                         crash.claim(),
-                        indexSources().toArray(Concern[]::new))
+                        (ending != null && last == null ? List.of(Concern.LOAD) : indexSources())
+                                .toArray(Concern[]::new))
                 .proven()
                 .shownBy(Stream.ofNullable(last).toList())
                 .after(ending);

@@ -141,7 +141,10 @@ public record Diagnosis(
 
         /** Says all that in one line. */
         public String line() {
-            String when = count == 0 ? "stopped at " + time(seconds) : "new, " + count + " times";
+            String when =
+                    count == 0
+                            ? "stopped at " + time(seconds)
+                            : count == 1 ? "new at " + time(seconds) : "new, " + count + " times";
             return when + ": " + node + (peer.isEmpty() ? " | " : " → " + peer + " ") + words;
         }
     }

@@ -199,7 +199,7 @@ final class ElectionStalls {
                                 answers.size(),
                                 answers.getLast().is(Kind.PRE_VOTE) ? "pre-votes" : "votes");
         return Stream.of(
-                fails(voter, Behaviour.REFUSES, words, Concern.START_ELECTION, Concern.GRANT_VOTE)
+                fails(voter, Behaviour.REFUSES, words, Concern.ELECTION_TIMER, Concern.GRANT_VOTE)
                         .shownBy(List.of(answers.getLast()))
                         .claiming(absent(Claim.Kind.NO_CANDIDACY, voter, "")));
     }
@@ -250,7 +250,12 @@ final class ElectionStalls {
                 .stream()
                 .map(
                         last ->
-                                fails(last.from(), Behaviour.STOPS, words, Concern.START_ELECTION)
+                                fails(
+                                                last.from(),
+                                                Behaviour.STOPS,
+                                                words,
+                                                Concern.ELECTION_TIMER,
+                                                Concern.START_ELECTION)
                                         .claiming(claims));
     }
 

@@ -31,7 +31,11 @@ final class FunctionNames {
         return Pattern.compile(
                 switch (concern) {
                     case START_ELECTION, BECOME_CANDIDATE ->
-                            "(?:start|begin|tick|leader)election(?:task)?|electionstart|electself|campaign|(?:become|to)candidate";
+                            "(?:start|begin|leader)election(?:task)?|electionstart|electself|campaign|(?:become|to)candidate";
+                    case ELECTION_TIMER ->
+                            "runfollower|followerloop|tickelection|heartbeattask|\\w*election(?:timer|timeout)(?:task)?";
+                    case LOAD ->
+                            "(?:load|restore|recover|replay)(?:from)?(?:state|snapshot|log|wal)";
                     case HANDLE_VOTE, GRANT_VOTE -> HANDLES + "?" + VOTE + REQUEST;
                     case COMPARE_LOGS -> HANDLES + "?" + VOTE + REQUEST + "|\\w*uptodate";
                     case COUNT_VOTES ->

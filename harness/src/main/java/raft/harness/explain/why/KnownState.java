@@ -32,7 +32,11 @@ final class KnownState {
         // Reports have whole milliseconds, so those of the step itself may look earlier.
         long nanos = began - 1_000_000;
         Role role = facts.role(node, nanos);
-        if (role == null || role.term() == 0 || role.role().isEmpty() || role.sampled()) {
+        if (began < step.nanos() - Inquiry.JUDGES_LAG_NANOS
+                || role == null
+                || role.term() == 0
+                || role.role().isEmpty()
+                || role.sampled()) {
             return "";
         }
         // The lab does not see every change of role, but the messages may show that it has missed

@@ -1,5 +1,7 @@
 package raft.harness.explain.why;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.Streams;
 
@@ -8,9 +10,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.explain.why.Diagnosis.Pointer;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Ranks the places in the source. What was observed comes first: stacks, exceptions, and the
@@ -83,7 +83,7 @@ final class Leads {
                                                 one.words(),
                                                 "has the words that "
                                                         + one.node()
-                                                        + " keeps printing"))
+                                                        + " has printed"))
                         .toList();
         List<Pointer> changed = replays.placesOfChange(source);
         // The place of a crash is often only where a wrong value was used.
@@ -92,33 +92,40 @@ final class Leads {
                         && printed.isEmpty()
                         && changed.isEmpty());
         List<Pointer> guessed =
-                blocked.isEmpty() && !(replays.needsDataLoss() && !changed.isEmpty())
+                blocked.isEmpty() && !(replays.blamesMissingSync() && !changed.isEmpty())
                         ? guesses(printed, isObserved ? 1 : 2)
                         : List.of();
         List<List<Pointer>> ranked =
                 List.of(
-                        replays.needsDataLoss() ? changed : List.of(),
+                        replays.blamesMissingSync() ? changed : List.of(),
                         blocked,
                         stepPrecedes(exceptions) ? List.of() : thrown,
                         printed.stream()
-                                .filter(place -> OwnWords.isAlarming(place.text()))
+                                .filter(place -> OwnWords.isAlarming(place.text()) && !isOmission())
                                 .toList(),
                         guessed,
                         changed,
                         thrown,
                         printed);
-        Set<List<Object>> functions = new HashSet<>();
-        return ranked.stream()
-                .flatMap(List::stream)
-                .filter(
-                        place ->
-                                functions.add(
-                                        List.of(
-                                                place.file(),
-                                                place.function(),
-                                                place.line() / SAME_PLACE_LINES)))
-                .limit(POINTERS_MAX)
-                .toList();
+        List<Pointer> best = new ArrayList<>();
+        for (Pointer place : Iterables.concat(ranked)) {
+            if (best.size() < POINTERS_MAX
+                    && best.stream().noneMatch(other -> isSame(place, other))) {
+                best.add(place);
+            }
+        }
+        return best;
+    }
+
+    private static boolean isSame(Pointer one, Pointer other) {
+        return one.file().equals(other.file())
+                && one.function().equals(other.function())
+                && Math.abs(one.line() - other.line()) < SAME_PLACE_LINES;
+    }
+
+    /** Code that does not run prints nothing, so a printed line only shows a consequence. */
+    private boolean isOmission() {
+        return step != null && step.concerns().contains(Concern.ELECTION_TIMER);
     }
 
     private List<Pointer> guesses(List<Pointer> printed, int countMax) {
@@ -126,6 +133,11 @@ final class Leads {
             return List.of();
         }
         RangeSet<Long> moments = OwnWords.momentsOf(step.node(), step.messages());
+        FaultSpan ending = step.ending();
+        if (ending != null && ending.healedNanos() > 0) {
+            moments.add(
+                    Range.closed(ending.askedNanos(), ending.healedNanos() + OwnWords.STAMP_NANOS));
+        }
         List<Pointer> senders = replays.stackOfSend(source);
         List<Pointer> observed =
                 Streams.concat(
@@ -147,10 +159,10 @@ final class Leads {
             places.add(senders.getFirst().because("sent this message"));
         }
         for (Concern concern :
-                replays.needsDataLoss() ? List.of(Concern.UNSYNCED) : step.concerns()) {
+                replays.blamesMissingSync() ? List.of(Concern.UNSYNCED) : step.concerns()) {
             boolean isPossible =
                     (!usesLibrary || OF_SERVERS.contains(concern))
-                            && !(concern == Concern.UNSYNCED && replays.needsOnlyKill());
+                            && !(concern == Concern.UNSYNCED && replays.excludesMissingSync());
             Pointers.Guess guess =
                     isPossible && places.size() < countMax ? source.of(concern, observed) : null;
             if (guess != null

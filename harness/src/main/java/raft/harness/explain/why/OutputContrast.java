@@ -56,11 +56,11 @@ final class OutputContrast {
 
     /** Returns each new line with its repetitions during the stall. */
     private Stream<List<Printed>> repeated() {
-        return lines.cellSet().stream()
-                .filter(cell -> !usual.contains(cell.getColumnKey()))
+        return lines.values().stream()
+                .filter(all -> !usual.contains(OwnWords.template(all.getLast().text())))
                 .map(
-                        cell ->
-                                cell.getValue().stream()
+                        all ->
+                                all.stream()
                                         .filter(line -> line.nanos() > stall.clients.sinceNanos)
                                         .toList())
                 .filter(
@@ -124,10 +124,32 @@ final class OutputContrast {
                         weight + (step != null && step.node().equals(last.node()) ? 2 : 0), same);
             }
         }
+        if (byWeight.isEmpty() && step != null) {
+            return lastComplaint(step.node());
+        }
         Set<String> templates = new HashSet<>();
         return byWeight.values().stream()
                 .filter(same -> templates.add(OwnWords.template(same.getLast().text())))
                 .limit(NEW_MAX)
+                .toList();
+    }
+
+    /** A node that gives up often says so only once, after the last write. */
+    private List<List<Printed>> lastComplaint(String node) {
+        long writtenNanos =
+                evidence.facts().writeNanos(0, stall.clients.sinceNanos).max().orElse(0);
+        return lines.row(node).values().stream()
+                .filter(
+                        same ->
+                                same.getFirst().nanos() > writtenNanos
+                                        && !usual.contains(
+                                                OwnWords.template(same.getLast().text())))
+                .filter(
+                        same ->
+                                OwnWords.isAlarming(same.getLast().text())
+                                        && !OwnWords.isOfNetwork(same.getLast().text()))
+                .max(Comparator.comparingLong(same -> same.getLast().nanos()))
+                .stream()
                 .toList();
     }
 

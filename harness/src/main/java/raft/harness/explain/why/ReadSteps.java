@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.WrongAnswer;
 import raft.checker.WrongAnswer.Call;
+import raft.checker.history.HistoryEvent;
 import raft.harness.cluster.Gist.Kind;
 import raft.harness.explain.why.Logs.Deed;
 import raft.harness.explain.why.Logs.Event;
@@ -106,11 +107,37 @@ final class ReadSteps {
                                                         <= answer.invocation().timeNanos());
 
         boolean lacksEntry = entry != null && !logs.has(node, entry, nanos);
-        return hasCommitted || lacksEntry || logs.events().findAny().isEmpty() || knewOfCommit()
+        return hasCommitted
+                        || lacksEntry
+                        || logs.events().findAny().isEmpty()
+                        || knewOfCommit()
+                        || staysWrong()
                 ? null
                 : read(
                         "%s got the read before it had shown the commit of any entry of its term %d. Until then, a leader may lag behind."
                                 .formatted(node, role.term()));
+    }
+
+    /**
+     * Returns whether the node still lacked old writes after it had served a new one. Then it did
+     * not just lag.
+     */
+    private boolean staysWrong() {
+        long servedNanos =
+                facts.successes(nanos, Long.MAX_VALUE)
+                        .filter(event -> node.equals(event.node()) && !Facts.isRead(event))
+                        .mapToLong(HistoryEvent::timeNanos)
+                        .findFirst()
+                        .orElse(Long.MAX_VALUE);
+        return facts.wrongAnswers().stream()
+                .anyMatch(
+                        other ->
+                                other.first().node().equals(node)
+                                        && other.first().invocation().timeNanos() > servedNanos
+                                        && other.write() != null
+                                        && other.write().end().timeNanos() < nanos
+                                        && !facts.restarted(
+                                                node, nanos, other.first().end().timeNanos()));
     }
 
     private List<Sent> lastConfirmation() {
@@ -140,14 +167,45 @@ final class ReadSteps {
                 && !facts.restarted(node, commit.nanos(), nanos);
     }
 
-    @Nullable Step unappliedWrite() {
-
-        if (entry == null || !knewOfCommit()) {
+    /** The node lacks a write that a snapshot should have brought. */
+    @Nullable Step writeInSnapshot() {
+        Call write = wrong == null ? null : wrong.write();
+        Sent snapshot =
+                evidence.messages().lastReceived(node, nanos, sent -> sent.is(Kind.SNAPSHOT));
+        Role role = facts.role(node, nanos);
+        if (write == null
+                || snapshot == null
+                || snapshot.nanos() < write.end().timeNanos()
+                || facts.restarted(node, snapshot.arrivedNanos(), nanos)
+                || (isStaleRead() && (role == null || !role.isLeader()))) {
             return null;
         }
         String words =
-                "%s had committed the write as %s, but its answer lacks the effect."
-                        .formatted(node, entry);
+                "%s got a snapshot of %s after that write, but its answer lacks the effect."
+                        .formatted(node, snapshot.from());
+        return Step.likely(
+                        node,
+                        nanos,
+                        Rules.SNAPSHOT,
+                        words,
+                        Concern.INSTALL_SNAPSHOT,
+                        Concern.SNAPSHOT)
+                .shownBy(List.of(snapshot))
+                .about(entry);
+    }
+
+    @Nullable Step unappliedWrite() {
+
+        if (entry == null || !(knewOfCommit() || staysWrong())) {
+            return null;
+        }
+        String words =
+                knewOfCommit()
+                        ? "%s had committed the write as %s, but its answer lacks the effect."
+                                .formatted(node, entry)
+                        : node
+                                + " lacks that write, and still lacked old writes after it had"
+                                + " served a new one.";
         long bornNanos = logs.of(entry).getFirst().nanos();
         FaultSpan ending = facts.ending(node, bornNanos, nanos);
         // A mistake in applying would mostly show without a restart.

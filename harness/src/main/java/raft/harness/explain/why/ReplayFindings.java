@@ -1,7 +1,5 @@
 package raft.harness.explain.why;
 
-import com.google.common.collect.Streams;
-
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.FileChange;
@@ -48,11 +46,7 @@ final class ReplayFindings {
                                                 && isRelevant(change, ending))
                         .toList();
         FileChange last =
-                relevant.stream()
-                        .max(
-                                Comparator.comparing(this::isOfStep)
-                                        .thenComparingLong(FileChange::endMicros))
-                        .orElse(null);
+                relevant.stream().max(Comparator.comparingLong(FileChange::endMicros)).orElse(null);
         this.changes =
                 relevant.stream()
                         .filter(
@@ -70,8 +64,9 @@ final class ReplayFindings {
 
     private boolean isRelevant(FileChange change, @Nullable FaultSpan ending) {
         boolean isUndone = change.fate() == FileChange.Fate.UNDONE;
+        // What another node loses may only set the scene.
         if (needsDataLoss()) {
-            return isUndone;
+            return isUndone && (step == null || isOfStep(change));
         }
         long nanos = change.endMicros() * 1000;
         return ending != null
@@ -85,11 +80,23 @@ final class ReplayFindings {
         return facts.experiments().stream().filter(one -> one.kind() == kind);
     }
 
-    boolean needsDataLoss() {
+    /**
+     * Returns whether the failure needs the loss of data, and the node in question has lost some.
+     */
+    boolean blamesMissingSync() {
+        return needsDataLoss() && !changes.isEmpty();
+    }
+
+    /** In virtual time, the lab knows each loss. */
+    boolean excludesMissingSync() {
+        return needsOnlyKill() || (needsDataLoss() && changes.isEmpty());
+    }
+
+    private boolean needsDataLoss() {
         return experiments(Experiment.Kind.WITHOUT_DATA_LOSS).anyMatch(one -> !one.hasFailed());
     }
 
-    boolean needsOnlyKill() {
+    private boolean needsOnlyKill() {
         return experiments(Experiment.Kind.WITHOUT_DATA_LOSS).anyMatch(Experiment::hasFailed);
     }
 
@@ -205,11 +212,11 @@ final class ReplayFindings {
                 change.fate() == FileChange.Fate.UNDONE
                         ? "made the " + change.verb() + " that was lost"
                         : "was about to " + change.verb() + " that file";
-        return Streams.mapWithIndex(
-                        source
-                                .of(frames(Experiment.Kind.STACK_AT_CHANGE, change.node(), source))
-                                .stream(),
-                        (place, index) -> index == 0 ? place.because(deed) : place)
+        List<Pointer> places =
+                source.of(frames(Experiment.Kind.STACK_AT_CHANGE, change.node(), source));
+        return Stream.concat(
+                        places.stream().limit(1).map(place -> place.because(deed)),
+                        places.stream().skip(1))
                 .toList();
     }
 

@@ -10,6 +10,7 @@ import raft.harness.cluster.Outcomes;
 import raft.harness.explain.why.Diagnosis.Behaviour;
 import raft.harness.judge.Rules;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
@@ -117,6 +118,7 @@ final class StallSteps {
         }
         String node = silent.getFirst();
         List<Sent> unanswered = unanswered(node);
+        FaultSpan ending = evidence.facts().ending(node, lastSentNanos(node), stall.endNanos);
         String words =
                 "%s has sent no byte to another node since %s%s.%s"
                         .formatted(
@@ -140,9 +142,8 @@ final class StallSteps {
                                         : Rules.LIVENESS_OF_REPLICATION,
                                 Behaviour.SILENT,
                                 words,
-                                stall.recent.stream().noneMatch(sent -> sent.to().equals(node))
-                                        ? new Concern[] {Concern.START_ELECTION}
-                                        : new Concern[0])
+                                ofSilence(node, ending))
+                        .after(ending)
                         .shownBy(unanswered.stream().limit(1).toList())
                         .claiming(
                                 silent.stream()
@@ -154,6 +155,18 @@ final class StallSteps {
                                                                 "",
                                                                 lastSentNanos(one)))
                                         .toArray(Claim[]::new)));
+    }
+
+    /**
+     * @param ending a restart since the node's last byte, or null
+     */
+    private Concern[] ofSilence(String node, @Nullable FaultSpan ending) {
+        List<Concern> concerns =
+                new ArrayList<>(ending == null ? List.of() : List.of(Concern.LOAD));
+        if (stall.recent.stream().noneMatch(sent -> sent.to().equals(node))) {
+            concerns.addAll(List.of(Concern.ELECTION_TIMER, Concern.START_ELECTION));
+        }
+        return concerns.toArray(Concern[]::new);
     }
 
     private long lastSentNanos(String node) {

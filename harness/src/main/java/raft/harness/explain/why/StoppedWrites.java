@@ -243,7 +243,7 @@ final class StoppedWrites {
                     "%s has entries up to index %d, but has sent none to %s since %s."
                             .formatted(leader, known, follower, Words.time(sinceNanos));
             accounts.add(
-                    stops(leader, words, handler, Concern.SEND_APPEND)
+                    stops(leader, words, Concern.SEND_APPEND, handler)
                             .shownBy(Stream.of(data, answer).filter(Objects::nonNull).toList()));
         }
         return accounts.stream()
@@ -291,11 +291,11 @@ final class StoppedWrites {
                         .claiming(
                                 followers.stream()
                                         .map(
-                                                node ->
+                                                peer ->
                                                         stall.claim(
                                                                 Claim.Kind.NO_ENTRIES,
                                                                 leader,
-                                                                node,
+                                                                peer,
                                                                 sinceNanos))
                                         .toArray(Claim[]::new)));
     }

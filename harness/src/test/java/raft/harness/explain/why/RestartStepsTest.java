@@ -102,4 +102,11 @@ final class RestartStepsTest {
         assertThat(run.explain(Rules.LEADER_COMPLETENESS, "n2").step().rule())
                 .isEqualTo((isStored ? Rules.PERSISTENT_STATE : Rules.LOG_MATCHING).name());
     }
+
+    @Test
+    void whatAnotherNodeHasLostIsNoSuspect() {
+        run.experiments.add(new Experiment(Experiment.Kind.WITHOUT_DATA_LOSS, "", false, ""));
+
+        assertThat(loseEntry("n2", "n3").situation()).doesNotContain("wal");
+    }
 }

@@ -179,4 +179,15 @@ final class StallAccountTest {
         assertThat(told.step().node()).isEqualTo("n2");
         assertThat(told.step().rule()).isEqualTo(Rules.PERSISTENT_STATE.name());
     }
+
+    @Test
+    void aNodeThatGivesUpAfterARestartIsQuoted() {
+        run.cutPower("n1");
+        run.print("n1", "warning: no known peers");
+        Diagnosis told = stall(() -> {});
+
+        assertThat(told.situation()).contains("cut the power of n1");
+        assertThat(told.differences().getFirst().line())
+                .isEqualTo("new at 0.163 s: n1 | warning: no known peers");
+    }
 }
