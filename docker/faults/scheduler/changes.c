@@ -9,11 +9,11 @@ static const struct {
   /* The argument with the file's name, or -1 if the call has a descriptor. */
   int name;
 } verbs[] = {
-    {SYS_write, "write", -1},   {SYS_writev, "write", -1},    {SYS_pwrite64, "write", -1},     {SYS_pwritev, "write", -1},
-    {SYS_fsync, "sync", -1},    {SYS_fdatasync, "sync", -1},  {SYS_ftruncate, "truncate", -1}, {SYS_truncate, "truncate", 0},
-    {SYS_open, "open", 0},      {SYS_openat, "open", 1},      {SYS_creat, "open", 0},          {SYS_rename, "rename", 0},
+    {SYS_write, "write", -1},    {SYS_writev, "write", -1},    {SYS_pwrite64, "write", -1},     {SYS_pwritev, "write", -1},
+    {SYS_fsync, "sync", -1},     {SYS_fdatasync, "sync", -1},  {SYS_ftruncate, "truncate", -1}, {SYS_truncate, "truncate", 0},
+    {SYS_open, "open", 0},       {SYS_openat, "open", 1},      {SYS_creat, "open", 0},          {SYS_rename, "rename", 0},
     {SYS_renameat, "rename", 1}, {SYS_renameat2, "rename", 1}, {SYS_unlink, "delete", 0},       {SYS_unlinkat, "delete", 1},
-    {SYS_rmdir, "delete", 0},   {SYS_mkdir, "create", 0},     {SYS_mkdirat, "create", 1},      {SYS_fallocate, "extend", -1},
+    {SYS_rmdir, "delete", 0},    {SYS_mkdir, "create", 0},     {SYS_mkdirat, "create", 1},      {SYS_fallocate, "extend", -1},
 };
 
 static void name_file(struct change *change, int descriptor) {

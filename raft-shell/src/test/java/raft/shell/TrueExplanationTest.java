@@ -11,6 +11,7 @@ import raft.harness.explain.why.Diagnosis;
 import raft.testing.NeedsPrograms;
 import raft.testing.claims.RawRun;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -71,13 +72,14 @@ final class TrueExplanationTest extends ThreadsProject {
     @Test
     void aClusterThatRefusesOnlyReadsIsNotSaidToRefuseWrites() throws Exception {
         edit(READ, READ + "        if self.last_index() > 40: return 'not leader'\n");
+        Files.writeString(
+                project.resolve("plan.json"),
+                """
+                {"schema": 9, "storm": true, "electionMillis": 500, "faults": [
+                  {"id": 1, "kind": "kill-one", "startMillis": 5000, "endMillis": 5001}]}
+                """);
 
-        assertThat(
-                        run(
-                                1,
-                                TEST
-                                        + "--no-self-test --time-limit 5s --faults kill-one --waive"
-                                        + " fresh-reads"))
+        assertThat(run(1, TEST + "--no-self-test --plan plan.json"))
                 .contains("accepted a write, but served no read", "read() serves reads");
 
         Path saved = project.resolve("histories/latest");

@@ -15,10 +15,12 @@ final class LiveCodeTest {
     private static final String GO =
             "func %s(a Args) {\n\tif a.LastLogTerm >= mine {\n\t\tvotedFor = a.From\n\t}\n}\n";
     private static final String PYTHON =
-            "def vote(m):\n"
-                    + "    if m.last_log_term >= mine:\n"
-                    + "        voted_for = m.sender\n"
-                    + "serve(vote)\n";
+            """
+            def vote(m):
+                if m.last_log_term >= mine:
+                    voted_for = m.sender
+            serve(vote)
+            """;
 
     @TempDir private Path folder;
 
