@@ -80,7 +80,7 @@ final class TrueExplanationTest extends ThreadsProject {
                 """);
 
         assertThat(run(1, TEST + "--no-self-test --plan plan.json"))
-                .contains("accepted a write, but served no read", "read() serves reads");
+                .contains("accepted a write, but served no read", "read() probably serves reads");
 
         Path saved = project.resolve("histories/latest");
         Diagnosis.WrongStep step = Explained.of(saved).diagnosis().step();

@@ -213,7 +213,8 @@ enum Concern {
             line(3, "<commit>(?: *=(?!=)|\\(|\\.set)|apply\\(|setcommit"),
             compares(1, "<term>"),
             function(2, "commit|advance"),
-            line(-3, "votes")),
+            line(-2, "votes"),
+            line(-5, "votes").in(Scope.SAME_LINE)),
     /** Elections and commits may share this helper. */
     MAJORITY(
             "computes the majority",
@@ -234,7 +235,7 @@ enum Concern {
             6,
             line(
                     4,
-                    "waiting|waiters?|pending|results\\b|futures?\\b|callbacks?\\b|notif(?:y|ier)ch"),
+                    "waiting|waiters?|\\bpending(?!conf|snap|read)|results\\b|futures?\\b|callbacks?\\b|notif(?:y|ier)ch"),
             line(2, "applied|<commit>"),
             line(2, "result|reply|respon|answer|complete|resolve|<-"),
             function(2, "apply|commit"),

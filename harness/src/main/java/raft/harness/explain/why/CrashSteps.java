@@ -86,10 +86,13 @@ final class CrashSteps {
 
     /** A bad index is often set long before its use. Returns the code that has set indexes last. */
     private List<Concern> indexSources() {
+        boolean hasSnapshot =
+                messages.lastReceived(node, nanos, sent -> sent.is(Kind.SNAPSHOT) && isRecent(sent))
+                        != null;
         if (exception == null
                 || !BAD_INDEX.matcher(exception.words()).find()
                 || !messages.areUnderstood()) {
-            return List.of();
+            return hasSnapshot ? List.of(Concern.INSTALL_SNAPSHOT) : List.of();
         }
         List<Concern> concerns = new ArrayList<>();
         Sent accepted =
@@ -97,8 +100,7 @@ final class CrashSteps {
         if (evidence.facts().restarted(node, accepted == null ? 0 : accepted.nanos(), nanos)) {
             concerns.add(Concern.LOAD);
         }
-        if (messages.lastReceived(node, nanos, sent -> sent.is(Kind.SNAPSHOT) && isRecent(sent))
-                != null) {
+        if (hasSnapshot) {
             concerns.add(Concern.INSTALL_SNAPSHOT);
         }
         Sent last = messages.lastSent(node, nanos, _ -> true);

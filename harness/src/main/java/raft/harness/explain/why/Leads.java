@@ -85,11 +85,13 @@ final class Leads {
                                                         + one.node()
                                                         + " has printed"))
                         .toList();
+        List<Pointer> errors =
+                printed.stream().filter(place -> OwnWords.isAlarming(place.text())).toList();
         List<Pointer> changed = replays.placesOfChange(source);
         // The place of a crash is often only where a wrong value was used.
         boolean isObserved =
                 !((thrown.isEmpty() || failure.isOfProcess())
-                        && printed.isEmpty()
+                        && errors.isEmpty()
                         && changed.isEmpty());
         List<Pointer> guessed =
                 blocked.isEmpty() && !(replays.blamesMissingSync() && !changed.isEmpty())
@@ -100,13 +102,11 @@ final class Leads {
                         replays.blamesMissingSync() ? changed : List.of(),
                         blocked,
                         stepPrecedes(exceptions) ? List.of() : thrown,
-                        printed.stream()
-                                .filter(place -> OwnWords.isAlarming(place.text()) && !isOmission())
-                                .toList(),
+                        isOmission() ? List.of() : errors,
                         guessed,
                         changed,
                         thrown,
-                        printed);
+                        errors);
         List<Pointer> best = new ArrayList<>();
         for (Pointer place : Iterables.concat(ranked)) {
             if (best.size() < POINTERS_MAX
@@ -168,7 +168,7 @@ final class Leads {
             if (guess != null
                     && (guess.isClear()
                             || ((places.isEmpty() || failure.isOfProcess()) && !usesLibrary))) {
-                places.add(guess.place());
+                places.add(guess.place().because("probably " + guess.place().reason()));
             }
         }
         return places;

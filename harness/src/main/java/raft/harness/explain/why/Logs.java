@@ -222,6 +222,10 @@ final class Logs {
         return events.stream();
     }
 
+    Stream<Event> events(Deed deed, long untilNanos) {
+        return events().filter(event -> event.deed == deed && event.nanos < untilNanos);
+    }
+
     /** Returns all entries, in the order in which they appeared. */
     Stream<Entry> entries() {
         return byEntry.keySet().stream();

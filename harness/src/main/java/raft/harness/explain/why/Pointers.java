@@ -155,7 +155,9 @@ final class Pointers {
                                                         .matches());
                 if (isNamed || patterns.getFirst().matcher(line.code()).find()) {
                     double score = score(concern, patterns, file, line);
-                    score = isNamed ? Math.max(0, score) + concern.scoreMin + 1 : score;
+                    boolean isSeen =
+                            isLarge && score >= concern.scoreMin && isAmong(file, line, observed);
+                    score = isNamed || isSeen ? Math.max(0, score) + concern.scoreMin + 1 : score;
                     if (score >= concern.scoreMin && live.get().mayRun(file, line)) {
                         places.add(new Place(file, line, score + bonus(file, line, observed)));
                     }

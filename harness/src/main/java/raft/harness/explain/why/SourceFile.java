@@ -34,6 +34,10 @@ record SourceFile(Path path, List<Line> lines) {
                     "(?:if|else|for|while|switch|catch|try|do|return|new|throw|await|case|synchronized(?="
                         + " *\\()|using|lock|assert)\\b.*");
 
+    /** A label or a directive stands at the margin, but ends no function. */
+    private static final Pattern UNINDENTED =
+            Pattern.compile("(?!try|else|except|finally)\\w+:|#.*");
+
     private static final Pattern ARGUMENT = Pattern.compile("([(,] *\\w+)=(?!=)");
     private static final Pattern ARGUMENT_AT_START = Pattern.compile("((?:^|[(,] *)\\w+)=(?!=)");
 
@@ -41,7 +45,7 @@ record SourceFile(Path path, List<Line> lines) {
             Pattern.compile("^(?:#(?!\\w)|//|/\\*|\\*(?: |$|/)|-- ).*| (?:# |// (?![\\d(])).*");
     private static final Pattern MESSAGE =
             Pattern.compile(
-                    "(?:[\\w.]*\\.)?(?:\\w*print\\w*|\\w*debug\\w*|info\\w*|warn\\w*|trace|dbg|console\\.log)!?\\((?!.*file:"
+                    "(?:[\\w.]*\\.)?(?:\\w*print\\w*|\\w*debug\\w*|info\\w*|warn\\w*|log\\w*\\.error\\w*|trace|dbg|console\\.log)!?\\((?!.*file:"
                         + " (?!sys)).*");
 
     /** The text of a message may have a line of its own. */
@@ -73,6 +77,7 @@ record SourceFile(Path path, List<Line> lines) {
             inText ^= quoteCount % 2 == 1;
             int indent = whole.length() - whole.stripLeading().length();
             while (!code.isEmpty()
+                    && !(indent == 0 && UNINDENTED.matcher(code).matches())
                     && "{)}".indexOf(code.charAt(0)) < 0
                     && !open.isEmpty()
                     && open.getLast().indent >= indent) {

@@ -63,6 +63,7 @@ final class StoppedWrites {
                 accepted.put(one.answer().from(), one);
             }
         }
+        stall.loops(Sent::isNo).forEach(flow -> accepted.remove(flow.last().from()));
         // After a change of members, only all nodes are sure to be a majority.
         int others = evidence.facts().nodes().size() - 1;
         if (accepted.isEmpty()
@@ -137,15 +138,31 @@ final class StoppedWrites {
                 "%s raised its commit index from %d to %d, but no %s succeeded meanwhile."
                         .formatted(
                                 leader, before, after, stall.clients.isOfReads ? "read" : "write");
-        return Stream.of(
-                stall.step(
+        Sent snapshot =
+                messages.lastReceived(leader, stall.endNanos, sent -> sent.is(Kind.SNAPSHOT));
+        Step step =
+                snapshot != null
+                                && evidence.facts()
+                                        .successes(snapshot.arrivedNanos(), stall.endNanos)
+                                        .noneMatch(event -> leader.equals(event.node()))
+                        ? stall.step(
+                                        leader,
+                                        Rules.LIVENESS,
+                                        Behaviour.STOPS,
+                                        words
+                                                + " It has served no request since it got a"
+                                                + " snapshot.",
+                                        Concern.INSTALL_SNAPSHOT,
+                                        Concern.APPLY)
+                                .shownBy(List.of(snapshot))
+                        : stall.step(
                                 leader,
                                 Rules.LIVENESS,
                                 Behaviour.STOPS,
                                 words,
                                 Concern.ANSWER_CLIENT,
-                                Concern.APPLY)
-                        .claiming(stall.clients.claim()));
+                                Concern.APPLY);
+        return Stream.of(step.claiming(stall.clients.claim()));
     }
 
     private Stream<Step> unansweredEntries(String follower) {

@@ -80,4 +80,10 @@ final class LiveCodeTest {
         write("more.go", "// The leader.\n".repeat(3_000));
         assertThat(guess("./node")).isEqualTo("raft.go:7 RequestVote()");
     }
+
+    @Test
+    void aLabelEndsNoFunction() throws IOException {
+        write("raft.go", GO.formatted("Vote").replaceFirst("\n", "\nSTART:\n"));
+        assertThat(guess("./node")).isEqualTo("raft.go:3 Vote()");
+    }
 }

@@ -109,4 +109,13 @@ final class RestartStepsTest {
 
         assertThat(loseEntry("n2", "n3").situation()).doesNotContain("wal");
     }
+
+    @Test
+    void aCandidateAnswersForTheLastEntryThatItNames() {
+        run.send("n2", "n3", Kind.VOTE_REQUEST, "'term': 8, 'index': 5, 'indexTerm': 7");
+        run.send("n2", "n3", Kind.APPEND, "'term': 8, 'index': 5, 'indexTerm': 2");
+
+        assertThat(run.explain(Rules.LEADER_COMPLETENESS, "n2").step().words())
+                .endsWith("entry 5 of term 7, but its first append shows term 2 there.");
+    }
 }
