@@ -1,5 +1,7 @@
 package raft.harness.clients.program;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.Value;
 import raft.harness.clients.program.ClientPool.Problem;
@@ -18,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -75,6 +78,9 @@ final class ClientProbes {
      * instead of the node's usual one.
      */
     private final Map<String, String> refusing = new ConcurrentHashMap<>();
+
+    /** The write that shows this failure changes those of the other nodes, so it comes first. */
+    private volatile @Nullable UnservedException ofReadsOnly;
 
     private volatile boolean isRunning;
 
@@ -204,7 +210,7 @@ final class ClientProbes {
             refusing.forEach((node, words) -> problems.put(node, new IOException(words)));
         }
         if (!problems.isEmpty()) {
-            throw problems.values().iterator().next();
+            throw Objects.requireNonNullElse(ofReadsOnly, problems.values().iterator().next());
         }
     }
 
@@ -322,16 +328,20 @@ final class ClientProbes {
     private UnservedException givenUp(
             String node, Probe probe, String error, boolean timedOut, long waitedNanos) {
         String failure = failure(node, probe, error);
-        if (probe.kind().equals("read") && takesWrite(node)) {
-            boolean readsNow = ask(node, probe, PROBE_NANOS).type() == HistoryEvent.Type.OK;
-            return new UnservedException(
-                    failure,
-                    readsNow
-                            ? "a write then succeeded, and so did the next read; check whether"
-                                    + " reads wait for a first write or fail for a missing key"
-                            : "a write succeeded, so only reads fail; check how the node and the"
-                                    + " client read",
-                    UnservedException.Obstacle.OTHER);
+        if (probe.kind().equals("read") && succeeds(node, "write")) {
+            boolean readsNow = succeeds(node, "read");
+            var found =
+                    new UnservedException(
+                            failure,
+                            readsNow
+                                    ? "a write then succeeded, and so did the next read; check"
+                                            + " whether reads wait for a first write or fail for a"
+                                            + " missing key"
+                                    : "a write succeeded, so only reads fail; check how the node"
+                                            + " and the client read",
+                            UnservedException.Obstacle.OTHER);
+            ofReadsOnly = found;
+            return found;
         }
         boolean mayLackLeader =
                 timedOut || waitedNanos > WAITED_NANOS || Ending.REFUSED.isIn(error);
@@ -344,14 +354,14 @@ final class ClientProbes {
     }
 
     /** After a refusal, the next attempt asks another node. */
-    private boolean takesWrite(String node) {
-        Probe write =
+    private boolean succeeds(String node, String kind) {
+        Probe chosen =
                 probes(node).stream()
-                        .filter(probe -> probe.kind().equals("write") && mayHave(probe.f()))
+                        .filter(probe -> probe.kind().equals(kind) && mayHave(probe.f()))
                         .findFirst()
                         .orElse(null);
-        for (int i = 0; write != null && i < pool.names().size(); i++) {
-            Completion.Operation answer = ask(node, write, PROBE_NANOS);
+        for (int i = 0; chosen != null && i < pool.names().size(); i++) {
+            Completion.Operation answer = ask(node, chosen, PROBE_NANOS);
             if (!Ending.REFUSED.isIn(answer.error())) {
                 return answer.type() == HistoryEvent.Type.OK;
             }
