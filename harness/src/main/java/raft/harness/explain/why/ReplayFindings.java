@@ -64,8 +64,8 @@ final class ReplayFindings {
 
     private boolean isRelevant(FileChange change, @Nullable FaultSpan ending) {
         boolean isUndone = change.fate() == FileChange.Fate.UNDONE;
-        // What another node loses may only set the scene.
-        if (needsDataLoss()) {
+        // What another node loses may only set the scene. So may a loss long before a stall.
+        if (needsDataLoss() && (step == null || step.behaviour() == null || ending != null)) {
             return isUndone && (step == null || isOfStep(change));
         }
         long nanos = change.endMicros() * 1000;

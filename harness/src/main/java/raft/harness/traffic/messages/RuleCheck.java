@@ -343,6 +343,10 @@ final class RuleCheck {
         if (rpc.kind != Kind.APPEND && rpc.term != Rpc.NONE && reign != null) {
             receiver.matching.mayHaveUpTo(rpc.mentionsSnapshot ? Rpc.NONE : reign.highest);
         }
+        if (rpc.kind == Kind.SNAPSHOT && reign != null) {
+            // A faulty leader's snapshot may hold uncommitted entries. Its follower is innocent.
+            receiver.matching.mayHaveUpTo(reign.highest);
+        }
         if (rpc.term != Rpc.NONE && rpc.request == null) {
             receiver.from(rpc.from).arrived(rpc);
         }
