@@ -3,7 +3,6 @@ package raft.checker.history;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.BiConsumer;
 
@@ -89,8 +88,7 @@ final class Edn {
      * order the file lists their entries.
      */
     private static Value inOneOrder(List<Value> values) {
-        return new Value.Seq(
-                values.stream().sorted(Comparator.comparing(Value::toString)).toList());
+        return new Value.Seq(values.stream().sorted(ValueOrder::compare).toList());
     }
 
     private static List<Value> map(Cursor in) throws HistoryFormatException {

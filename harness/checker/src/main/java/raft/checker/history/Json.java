@@ -3,7 +3,6 @@ package raft.checker.history;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -82,7 +81,9 @@ final class Json {
             pairs.add(Value.of(Value.of(name), value(in)));
         }
         in.leave();
-        pairs.sort(Comparator.comparing(pair -> ((Value.Seq) pair).values().getFirst().toString()));
+        pairs.sort(
+                (one, other) ->
+                        ValueOrder.compare(elements(one).getFirst(), elements(other).getFirst()));
         return new Value.Seq(pairs);
     }
 
