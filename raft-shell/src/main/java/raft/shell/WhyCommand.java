@@ -33,9 +33,11 @@ import raft.harness.virtual.sim.Showed;
 import raft.shell.command.Candidates;
 import raft.shell.command.Consent;
 import raft.shell.command.DurationOption;
+import raft.shell.command.ExitStatus;
 import raft.shell.history.Histories;
 import raft.shell.history.HistoryCheck;
 import raft.shell.history.MeaningOptions;
+import raft.shell.history.StandardInput;
 import raft.shell.live.UsageException;
 import raft.shell.view.ExplanationView;
 import raft.shell.view.TextLines;
@@ -74,8 +76,8 @@ public final class WhyCommand implements Callable<Integer> {
             paramLabel = "RUN",
             arity = "0..1",
             description =
-                    "a recorded run or search, a history file, or a file from 'sim shrink' or"
-                            + " 'save' (default: the newest violation)")
+                    "a recorded run or search, a history file or folder, or a file from 'sim"
+                            + " shrink' or 'save' (default: the newest violation)")
     private @Nullable String run;
 
     @Option(
@@ -135,6 +137,11 @@ public final class WhyCommand implements Callable<Integer> {
                     "--bin and --bug need an existing file from 'sim shrink' or 'save'; a recorded"
                             + " run names its own nodes");
         }
+        if ("-".equals(run)) {
+            try (var input = StandardInput.copy()) {
+                return explain(input.file().toString());
+            }
+        }
         String name = run;
         Path search =
                 run == null
@@ -187,6 +194,38 @@ public final class WhyCommand implements Callable<Integer> {
                 histories.out().println();
             }
         }
+        List<Path> inFolder = run == null ? List.of() : histories.inFolder(name);
+        return inFolder.size() > 1 ? explainFirst(inFolder) : explain(name);
+    }
+
+    /** Explains the first violation among the histories of a folder. */
+    private int explainFirst(List<Path> files) throws IOException {
+        int status = ExitStatus.VALID;
+        int validCount = 0;
+        for (Path file : files) {
+            try {
+                Outcome outcome = check(file).outcome();
+                if (outcome == Outcome.VIOLATION) {
+                    histories.err().println("The first violation is in " + file + ".");
+                    return explain(
+                            (file.endsWith(SavedRun.HISTORY) ? file.resolveSibling("") : file)
+                                    .toString());
+                }
+                validCount += outcome == Outcome.VALID ? 1 : 0;
+                status = ExitStatus.worse(status, outcome.exitStatus());
+            } catch (UsageException e) {
+                histories.err().println("raft: " + e.getMessage());
+                status = ExitStatus.worse(status, ExitStatus.USAGE);
+            }
+        }
+        nothing(
+                validCount == files.size() ? Outcome.VALID : Outcome.UNKNOWN,
+                "%d of %d histories are valid, and no violation was found; 'check' lists them"
+                        .formatted(validCount, files.size()));
+        return status;
+    }
+
+    private int explain(String name) throws IOException {
         Path found = histories.find(name);
         SavedRun files = new SavedRun(Files.isDirectory(found) ? found : found.resolveSibling("-"));
         if (!Files.exists(files.history()) && hasReasons(files)) {
@@ -225,7 +264,7 @@ public final class WhyCommand implements Callable<Integer> {
             Explained explained = Objects.requireNonNull(Explained.of(files, history, header, why));
             why = explained.example();
             if (save != null && why != null) {
-                keep(why, explained.diagnosis(), files, header, save);
+                keep(why, explained.diagnosis(), files, why.standingAlone(header, history), save);
             } else if (save != null) {
                 histories
                         .err()
@@ -234,8 +273,12 @@ public final class WhyCommand implements Callable<Integer> {
                                         + " other");
             }
             if (histories.json()) {
-                printJson(explained, files);
+                printJson(explained, files, Isolation.promiseOf(header.model()));
             } else {
+                if (why != null
+                        && (checked != null || files.parameters().cluster().equals("import"))) {
+                    say("The history is not " + Isolation.promiseOf(header.model()) + ".");
+                }
                 print(explained, files, checked == null ? List.of() : checked.notes());
                 printRepeat(files);
             }
@@ -338,16 +381,19 @@ public final class WhyCommand implements Callable<Integer> {
     }
 
     private int nothing(HistoryCheck.Result checked) {
+        String remarks =
+                checked.remarks().isEmpty() ? "" : ".\n" + String.join("\n", checked.remarks());
         Verdict verdict = checked.verdict();
         return verdict instanceof Verdict.Unknown unknown
-                ? nothing(checked.outcome(), unknown.reason())
+                ? nothing(checked.outcome(), unknown.reason() + remarks)
                 : nothing(
                         Outcome.VALID,
                         "all "
                                 + verdict.operationCount()
                                 + " operations are "
-                                + Isolation.promiseOf(checked.model())
-                                + ", so there is nothing to explain");
+                                + checked.promise()
+                                + ", so there is nothing to explain"
+                                + remarks);
     }
 
     private int nothing(Outcome outcome, String words) {
@@ -362,7 +408,7 @@ public final class WhyCommand implements Callable<Integer> {
         return outcome.exitStatus();
     }
 
-    private void printJson(Explained explained, SavedRun files) throws IOException {
+    private void printJson(Explained explained, SavedRun files, String promise) throws IOException {
         List<Failure> failures = explained.failures();
         Counterexample why = explained.example();
         Map<String, Object> object = new LinkedHashMap<>();
@@ -374,6 +420,9 @@ public final class WhyCommand implements Callable<Integer> {
         boolean isOfSeed = digest != null && files.parameters().fromSearch();
         object.put("rules", isOfSeed ? names : failures.stream().map(Failure::rule).toList());
         object.put("ruleNames", names);
+        if (why != null) {
+            object.put("promise", promise);
+        }
         object.put("repeat", RepeatCommand.of(files));
         if (digest != null) {
             object.put("digest", digest);
@@ -463,22 +512,18 @@ public final class WhyCommand implements Callable<Integer> {
     }
 
     private static void keep(
-            Counterexample why,
-            Diagnosis diagnosis,
-            SavedRun files,
-            HistoryHeader header,
-            String prefix)
+            Counterexample why, Diagnosis diagnosis, SavedRun files, History proof, String prefix)
             throws IOException {
         Path file = Path.of(prefix + ".jsonl");
         Path folder = file.toAbsolutePath().getParent();
         if (folder != null) {
             Files.createDirectories(folder);
         }
-        HistoryWriter.write(file, new History(header, why.standingAlone()));
+        HistoryWriter.write(file, proof);
         StringBuilder words = new StringBuilder();
         words.append("# ").append(Path.of(prefix).getFileName()).append("\n\n");
         words.append(why.summary()).append("\n\n## Its events\n\n```\n");
-        why.events().forEach(event -> words.append(EventLine.of(event)).append('\n'));
+        EventLine.all(why.events()).forEach(line -> words.append(line).append('\n'));
         words.append("```\n\n## What the cluster was doing\n\n");
         words.append(diagnosis.situation()).append(diagnosis.situation().isEmpty() ? "" : "\n\n");
         diagnosis.surroundings().forEach(line -> words.append("* ").append(line).append('\n'));

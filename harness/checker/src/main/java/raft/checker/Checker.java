@@ -2,6 +2,7 @@ package raft.checker;
 
 import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
+import raft.checker.model.Invariant;
 import raft.checker.model.Isolation;
 import raft.checker.model.Model;
 
@@ -22,7 +23,8 @@ import java.util.List;
  * GeneralSearch}. The tests compare all these algorithms with each other and with brute force.
  *
  * <p>With a model of {@link Isolation}, the operations are transactions, and {@link
- * raft.checker.txn.TransactionChecker} decides.
+ * raft.checker.txn.TransactionChecker} decides. A model of {@link Invariant} has a check of its
+ * own, which finds no linearization.
  */
 public final class Checker {
     private Checker() {}
@@ -42,6 +44,9 @@ public final class Checker {
 
     /** Checks a history and reports to {@code progress} from time to time, from any thread. */
     public static Verdict check(History history, Model model, Budget budget, Progress progress) {
+        if (Invariant.of(model) != null) {
+            return StreamChecker.check(history, model, budget, progress).verdict();
+        }
         var meter = new Meter(budget, progress);
         Isolation level = Isolation.of(model);
         if (level != null) {
@@ -57,7 +62,7 @@ public final class Checker {
      * explanation without events. Use this to check many histories and explain few.
      */
     public static Verdict verdict(History history, Model model, Budget budget) {
-        if (Isolation.of(model) != null) {
+        if (Isolation.of(model) != null || Invariant.of(model) != null) {
             return check(history, model, budget);
         }
         var meter = new Meter(budget, Progress.NONE);
@@ -71,6 +76,9 @@ public final class Checker {
      * memory than {@link #check}.
      */
     public static Linearization linearize(History history, Model model, Budget budget) {
+        if (Invariant.of(model) != null) {
+            return new Linearization(check(history, model, budget), List.of());
+        }
         var meter = new Meter(budget, Progress.NONE);
         Isolation level = Isolation.of(model);
         if (level != null) {

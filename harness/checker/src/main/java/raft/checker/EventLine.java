@@ -1,8 +1,10 @@
 package raft.checker;
 
+import raft.checker.history.FailedWrites;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.Value;
 
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -12,15 +14,23 @@ import java.util.Locale;
 public final class EventLine {
     private EventLine() {}
 
+    /** Returns a line for each of some events of one history, with times if it has any. */
+    public static List<String> all(List<HistoryEvent> events) {
+        boolean withTime = HistoryEvent.haveTimes(events);
+        return events.stream().map(event -> of(event, withTime)).toList();
+    }
+
     /** Returns one line without a line break. */
-    public static String of(HistoryEvent event) {
+    public static String of(HistoryEvent event, boolean withTime) {
         boolean asksNothing =
                 event.type() == HistoryEvent.Type.INVOKE && event.value() instanceof Value.Nil;
         return String.format(
                         Locale.ROOT,
-                        "%8d %12.3f ms  process %-5d %-6s %-8s %s %s%s",
+                        "%8d%s  process %-5d %-6s %-8s %s %s%s%s",
                         event.index(),
-                        event.timeNanos() / 1e6,
+                        withTime
+                                ? String.format(Locale.ROOT, " %12.3f ms", event.timeNanos() / 1e6)
+                                : "",
                         event.process(),
                         event.type().name().toLowerCase(Locale.ROOT),
                         Value.shortened(event.f()),
@@ -30,7 +40,8 @@ public final class EventLine {
                                 ? "  (not recorded)"
                                 : event.node() == null
                                         ? ""
-                                        : "  at " + Value.shortened(event.node()))
+                                        : "  at " + Value.shortened(event.node()),
+                        event.isImplied() ? "" : FailedWrites.error(event))
                 .stripTrailing();
     }
 }

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.Outcome.Impossible;
 import raft.checker.collect.IntList;
+import raft.checker.history.FailedWrites;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.Value;
 import raft.checker.model.Model;
@@ -80,6 +81,9 @@ final class Explainer {
 
     private final boolean certain;
     private int steps;
+
+    /** Whether {@link #cut} had the time to find the first impossible completion. */
+    private boolean isShortestPrefix;
 
     /** What the whole history shows about the answer that is explained, if that is known. */
     private @Nullable WrongAnswer known;
@@ -160,9 +164,10 @@ final class Explainer {
         Impossible plain = said.culprits().length > 0 ? said : impossible;
         Part small = built(least, false);
         Check.Walk walk = searched(small);
-        Verdict.DeadEnd deadEnd = deadEnd(small, walk);
+        Verdict.DeadEnd deadEnd = deadEnd(least, small, walk);
         if (large && plain.culprits().length > 0) {
-            return new Explained(few(plain, new BitSet(), deadEnd), impossible);
+            return new Explained(
+                    withFailedWrite(few(plain, new BitSet(), deadEnd), plain), impossible);
         }
         Outcome sub = impossible.culprits().length > 0 ? impossible : walk.outcome();
         if (large) {
@@ -171,14 +176,23 @@ final class Explainer {
         int stuck = stuckOperation(least.end(), deadEnd);
         String words =
                 mistake(said, stuck, deadEnd) + "\n" + words(least.end(), said, small, deadEnd);
-        return new Explained(
+        var why =
                 new Verdict.Explanation(
                         words,
                         listed(small),
                         involved(said, small, deadEnd),
                         deadEnd,
-                        wrongAnswer(said, stuck)),
-                sub);
+                        wrongAnswer(said, stuck));
+        return new Explained(withFailedWrite(why, said), sub);
+    }
+
+    /** A part has no failed operations, but one may be the source of the wrong answer. */
+    private Verdict.Explanation withFailedWrite(Verdict.Explanation why, Impossible found) {
+        WrongAnswer.Call failed =
+                found.reason() == null
+                        ? null
+                        : Mistake.failedWrite(events, part, found.reason(), found.culprits()[0]);
+        return failed == null ? why : why.showing(failed.invocation(), failed.end());
     }
 
     /**
@@ -233,7 +247,7 @@ final class Explainer {
             return Mistake.of(events, part, found.reason(), found.culprits());
         }
         List<String> possible =
-                deadEnd == null || deadEnd.possibleCount() > STATES_NAMED
+                deadEnd == null || deadEnd.isShortened() || deadEnd.possibleCount() > STATES_NAMED
                         ? List.of()
                         : deadEnd.possible().stream().map(Verdict.Possible::state).toList();
         return Mistake.of(events, part, stuck, possible);
@@ -273,7 +287,10 @@ final class Explainer {
         for (int culprit : found.culprits()) {
             if (culprit >= 0 && !least.in().get(culprit)) {
                 Impossible other = judged(least);
-                return other == null ? found : inWhole(other, least);
+                // The write of a value may be in the part of the history that was cut off.
+                return other == null || other.reason() == Contradiction.WAS_NEVER_WRITTEN
+                        ? found
+                        : inWhole(other, least);
             }
         }
         return found;
@@ -302,7 +319,25 @@ final class Explainer {
         return check.generally(small, quick.gauge(), true);
     }
 
-    private Verdict.@Nullable DeadEnd deadEnd(Part small, Check.Walk walk) {
+    /**
+     * Returns where the search of a sub-history got stuck. Dropped writes change the states, so a
+     * short history is searched again with all its operations.
+     */
+    private Verdict.@Nullable DeadEnd deadEnd(Sub least, Part small, Check.Walk walk) {
+        BitSet all = new BitSet();
+        all.set(0, part.operationCount());
+        Sub prefix = withoutLater(new Sub(all, least.end()));
+        BitSet dropped = prefix.without(least.in()).in();
+        Verdict.DeadEnd ofSub = deadEnd(small, walk, !dropped.stream().allMatch(this::pure));
+        if (ofSub == null || dropped.isEmpty() || prefix.in().cardinality() > SHOWN_MOST) {
+            return ofSub;
+        }
+        Part whole = built(prefix, false);
+        Verdict.DeadEnd ofWhole = deadEnd(whole, searched(whole), false);
+        return ofWhole != null && ofWhole.at().equals(ofSub.at()) ? ofWhole : ofSub;
+    }
+
+    private Verdict.@Nullable DeadEnd deadEnd(Part small, Check.Walk walk, boolean isShortened) {
         // An echo has no state to show.
         if (!(walk.outcome() instanceof Impossible stuck) || model.equals(Models.ECHO)) {
             return null;
@@ -318,7 +353,8 @@ final class Explainer {
         return new Verdict.DeadEnd(
                 events.get(Check.eventOf(small, stuck.atEvent())),
                 possible,
-                walk.search().possibleCount());
+                walk.search().possibleCount(),
+                isShortened);
     }
 
     private List<Verdict.Involved> involved(
@@ -370,6 +406,7 @@ final class Explainer {
         } catch (Meter.Spent e) {
             // Time is over. Use the shortest prefix that is known to be impossible.
         }
+        isShortestPrefix = low >= high;
         return withoutLater(new Sub(all, high));
     }
 
@@ -764,7 +801,7 @@ final class Explainer {
                                 ? stuck(small, deadEnd)
                                 : "There is no order of these operations that explains their"
                                         + " answers.";
-        if (said.reason() == null) {
+        if (said.reason() == null && isShortestPrefix) {
             HistoryEvent end = events.get(Check.eventOf(part, cutAt));
             words += " Everything before event " + end.index() + " can be explained.";
         }
@@ -777,31 +814,25 @@ final class Explainer {
                 : "Key " + Value.shown(part.name()) + ": " + words;
     }
 
-    private String neverWritten(Part where, int reader) {
-        int end = where.completions()[reader];
-        WrongAnswer.Call failed =
-                end < 0
-                        ? null
-                        : Mistake.failedWrite(
-                                events,
-                                events.get(where.invocations()[reader]),
-                                events.get(end).value());
-        return whole(where, reader)
-                + (failed == null
-                        ? ", but nobody ever wrote " + wanted(where, reader) + "."
-                        : ", but the "
-                                + failed.invocation().f()
-                                + " of this value by process "
-                                + failed.invocation().process()
-                                + " (event "
-                                + failed.invocation().index()
-                                + ") is recorded as failed.");
-    }
-
     /** Describes a contradiction; {@code c} are its culprits. */
     private String contradiction(Part where, Contradiction reason, int[] c) {
+        WrongAnswer.Call failed = Mistake.failedWrite(events, where, reason, c[0]);
+        if (failed != null) {
+            HistoryEvent write = failed.invocation();
+            return "%s, but the %s of %s by process %s (event %s) is recorded as failed%s."
+                    .formatted(
+                            whole(where, c[0]),
+                            write.f(),
+                            reason == Contradiction.WAS_NEVER_ADDED
+                                    ? Value.shown(write.value())
+                                    : "this value",
+                            write.process(),
+                            write.index(),
+                            FailedWrites.error(failed.end()));
+        }
         return switch (reason) {
-            case WAS_NEVER_WRITTEN -> neverWritten(where, c[0]);
+            case WAS_NEVER_WRITTEN ->
+                    whole(where, c[0]) + ", but nobody ever wrote " + wanted(where, c[0]) + ".";
             case WAS_NEVER_ADDED -> neverAdded(where, c[0]);
             case HOLDS_IT_TOO_OFTEN -> tooOften(where, c[0], Arrays.copyOfRange(c, 1, c.length));
             case IS_NO_SUM ->
@@ -872,9 +903,9 @@ final class Explainer {
                     whole(where, c[0])
                             + " and so did "
                             + name(where, c[1])
-                            + ", but the register held "
+                            + ", but both can have found "
                             + wanted(where, c[0])
-                            + " only once.";
+                            + " only after the same write.";
             case COULD_ONLY_COME_FROM_ITSELF ->
                     whole(where, c[0])
                             + ", but the value it expected, "
@@ -916,17 +947,7 @@ final class Explainer {
     }
 
     private String neverAdded(Part where, int read) {
-        Set<Value> added = new HashSet<>();
-        int ends = where.completions()[read];
-        for (int i = 0; i < where.operationCount(); i++) {
-            if (where.invocations()[i] < ends && !pureIn(where, i)) {
-                added.add(events.get(where.invocations()[i]).value());
-            }
-        }
-        List<Value> missing = new ArrayList<>();
-        if (events.get(ends).value() instanceof Value.Seq(List<Value> elements)) {
-            elements.stream().filter(e -> !added.contains(e)).forEach(missing::add);
-        }
+        Set<Value> missing = Mistake.unadded(events, where, read);
         int more = missing.size() - LISTED_MOST;
         return whole(where, read)
                 + ", but nobody had begun to add "
@@ -1024,11 +1045,11 @@ final class Explainer {
                         + between(where, overwriter, reader)
                         + " earlier";
         return producer < 0
-                ? so + ", and nobody ever wrote " + value + ", the initial value, again."
+                ? so + ", and nobody had written " + value + ", the initial value, again by then."
                 : so
                         + ", and "
                         + value
-                        + " was not written again: "
+                        + " was not written again by then: "
                         + name(where, producer)
                         + " wrote it last, and had ended before "
                         + name(where, overwriter)
@@ -1044,7 +1065,7 @@ final class Explainer {
                         + between(where, c[2], c[3])
                         + " earlier";
         if (c[0] < 0) {
-            return so + ", and no client wrote the initial value again.";
+            return so + ", and no client had written the initial value again by then.";
         }
         if (c[1] == c[2]) {
             return so
@@ -1052,8 +1073,8 @@ final class Explainer {
                     + events.get(where.invocations()[c[2]]).f()
                     + " began, "
                     + name(where, c[0])
-                    + " had already ended. Each value was written only once, so a replaced value"
-                    + " cannot come back.";
+                    + " had already ended. No other write can have brought the replaced value"
+                    + " back.";
         }
         return so
                 + ", and "
@@ -1062,8 +1083,8 @@ final class Explainer {
                 + between(where, c[0], c[1])
                 + " before "
                 + name(where, c[1])
-                + " began. So a replaced value must have come back, but each value was written"
-                + " only once.";
+                + " began. So a replaced value must have come back, but no other write can have"
+                + " brought it.";
     }
 
     private String stuck(Part small, Verdict.DeadEnd deadEnd) {
@@ -1073,7 +1094,11 @@ final class Explainer {
             operation = end >= 0 && events.get(end).equals(deadEnd.at()) ? i : operation;
         }
         var out = new StringBuilder(whole(small, operation));
-        if (deadEnd.possibleCount() > STATES_NAMED) {
+        if (deadEnd.isShortened()) {
+            out.append(", but no order of the operations up to its end (event ")
+                    .append(deadEnd.at().index())
+                    .append(") gives that answer");
+        } else if (deadEnd.possibleCount() > STATES_NAMED) {
             out.append(", but none of the ").append(deadEnd.possibleCount());
             out.append(register ? " values" : " states").append(" that were possible before");
             out.append(" its end (event ").append(deadEnd.at().index());

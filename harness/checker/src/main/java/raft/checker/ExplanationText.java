@@ -32,15 +32,13 @@ public final class ExplanationText {
         if (!events.isEmpty()) {
             lines.add("");
             lines.add("The operations that matter:");
-            for (HistoryEvent event : events.subList(0, Math.min(EVENTS_SHOWN, events.size()))) {
-                lines.add(EventLine.of(event));
-            }
+            lines.addAll(EventLine.all(events.subList(0, Math.min(EVENTS_SHOWN, events.size()))));
             if (events.size() > EVENTS_SHOWN) {
                 lines.add("… and " + (events.size() - EVENTS_SHOWN) + " more events");
             }
         }
         Verdict.DeadEnd end = explanation.deadEnd();
-        if (end != null) {
+        if (end != null && !end.isShortened()) {
             lines.add("");
             lines.add(
                     "Before event "

@@ -7,8 +7,10 @@ import raft.checker.history.Value;
 
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Names the mistake behind a violation in one sentence without event numbers, for example "Stale
@@ -84,7 +86,7 @@ final class Mistake {
             case HAD_BEEN_OVERWRITTEN -> stale(0, 2);
             case STAND_APART -> stale(3, 2);
             case WAS_NEVER_WRITTEN, WAS_NEVER_ADDED, WAS_NEVER_ENQUEUED ->
-                    failedWrite(events, call(0), answer(0)) == null
+                    failedWrite(events, part, reason, culprits[0]) == null
                             ? kind("Invented value")
                                     + did(0)
                                     + (reason == Contradiction.WAS_NEVER_ADDED
@@ -94,7 +96,11 @@ final class Mistake {
                                                     : ", which was never written.")
                             : kind("Failed write")
                                     + did(0)
-                                    + ", but the write of that value is recorded as failed.";
+                                    + ", but the write of "
+                                    + (reason == Contradiction.WAS_NEVER_ADDED
+                                            ? "one element"
+                                            : "that value")
+                                    + " is recorded as failed.";
             case WAS_WRITTEN_ONLY_LATER ->
                     kind("Value from the future") + did(0) + " before it was written.";
             case BOTH_TOOK_THE_SAME_VALUE ->
@@ -195,33 +201,60 @@ final class Mistake {
     }
 
     /**
-     * Returns a failed attempt to write {@code value}, or null if there is none.
+     * Returns a failed attempt to write what an operation has found, or null if there is none.
      *
-     * @param reader the operation that saw {@code value}; only writes to its key count
+     * @param reason why the answer of {@code reader} is wrong
      */
     static WrongAnswer.@Nullable Call failedWrite(
-            List<HistoryEvent> events, HistoryEvent reader, Value value) {
+            List<HistoryEvent> events, Part part, Contradiction reason, int reader) {
+        if (reader < 0 || part.crashed(reader)) {
+            return null;
+        }
+        int end = part.completions()[reader];
+        var read = new WrongAnswer.Call(events.get(part.invocations()[reader]), events.get(end));
+        Set<Value> unwritten =
+                switch (reason) {
+                    case WAS_NEVER_WRITTEN, WAS_NEVER_ENQUEUED -> Set.of(read.found());
+                    case WAS_NEVER_ADDED -> unadded(events, part, reader);
+                    default -> Set.of();
+                };
         Map<Long, HistoryEvent> open = new HashMap<>();
-        for (HistoryEvent event : events) {
-            if (event.type() == HistoryEvent.Type.INVOKE) {
-                open.put(event.process(), event);
-                continue;
-            }
+        for (int i = 0; !unwritten.isEmpty() && i < events.size(); i++) {
+            HistoryEvent event = events.get(i);
             HistoryEvent call = open.remove(event.process());
-            if (call != null
+            if (event.type() == HistoryEvent.Type.INVOKE && i < end) {
+                open.put(event.process(), event);
+            } else if (call != null
                     && event.type() == HistoryEvent.Type.FAIL
-                    && call.key().equals(reader.key())
+                    && call.key().equals(read.invocation().key())
                     && !isRead(call)
-                    && written(call).equals(value)) {
+                    && unwritten.contains(written(call))) {
                 return new WrongAnswer.Call(call, event);
             }
         }
         return null;
     }
 
+    /** Returns the elements of a read that no operation of the part had begun to add. */
+    static Set<Value> unadded(List<HistoryEvent> events, Part part, int read) {
+        int end = part.completions()[read];
+        Set<Value> elements = new LinkedHashSet<>();
+        if (events.get(end).value() instanceof Value.Seq(List<Value> returned)) {
+            elements.addAll(returned);
+        }
+        for (int invocation : part.invocations()) {
+            if (invocation < end && !isRead(events.get(invocation))) {
+                elements.remove(events.get(invocation).value());
+            }
+        }
+        return elements;
+    }
+
     /** Returns the value that a write or cas tried to write. */
     static Value written(HistoryEvent call) {
-        return call.value() instanceof Value.Seq(var pair) && !pair.isEmpty()
+        return call.f().equals("cas")
+                        && call.value() instanceof Value.Seq(var pair)
+                        && !pair.isEmpty()
                 ? pair.getLast()
                 : call.value();
     }

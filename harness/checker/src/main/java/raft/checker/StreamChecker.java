@@ -3,14 +3,17 @@ package raft.checker;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.EventSink;
+import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.Value;
+import raft.checker.model.Invariant;
 import raft.checker.model.Isolation;
 import raft.checker.model.Model;
 
 import java.io.IOException;
 import java.io.Serial;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,7 +34,7 @@ import java.util.function.LongConsumer;
  * was too narrow, another reading uses a wider one. A violation is explained from the events of the
  * affected {@link Part} (for example, one key), if they fit in memory.
  *
- * <p>Transactions need only the first reading.
+ * <p>Transactions and each {@link Invariant} need only the first reading.
  */
 public final class StreamChecker {
     private static final int NARROWEST = 64;
@@ -78,6 +81,7 @@ public final class StreamChecker {
     private final Set<Long> neverEnding = new HashSet<>();
     private @Nullable Model model;
     private @Nullable TransactionCheck transactions;
+    private @Nullable InvariantCheck invariant;
     private long operationCount;
 
     private StreamChecker(Source source, Function<HistoryHeader, Model> models, Meter meter) {
@@ -91,8 +95,11 @@ public final class StreamChecker {
      * A verdict, and the model that it was checked with.
      *
      * @param model the model's name
+     * @param remarks sentences that qualify a valid verdict
+     * @param lacksEvidence whether the verdict is unknown because the history has nothing to judge
      */
-    public record Result(Verdict verdict, String model) {}
+    public record Result(
+            Verdict verdict, String model, List<String> remarks, boolean lacksEvidence) {}
 
     /**
      * Reads and checks a history. The budget includes the time for reading.
@@ -110,18 +117,39 @@ public final class StreamChecker {
         return check(source, models, new Meter(budget, progress));
     }
 
+    /** As for a {@link Source}, but the history is in memory. */
+    public static Result check(
+            History history, Model model, Budget budget, Checker.Progress progress) {
+        Source source =
+                (sink, watch) -> {
+                    sink.header(history.header());
+                    history.events().forEach(sink::event);
+                };
+        try {
+            return check(source, header -> model, budget, progress);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     static Result check(Source source, Function<HistoryHeader, Model> models, Meter meter)
             throws IOException {
         var checker = new StreamChecker(source, models, meter);
         Verdict verdict;
         try {
+            checker.scan();
+            if (checker.invariant != null) {
+                return checker.invariant.finish(checker.operationCount);
+            }
             verdict = checker.run();
         } catch (Meter.Spent e) {
             verdict = checker.unknown("while reading the history");
         } catch (OutOfMemoryError e) {
+            checker.invariant = null;
             verdict = checker.unknown("because the heap is too small");
         }
-        return new Result(verdict, checker.model == null ? "" : checker.model.name());
+        return new Result(
+                verdict, checker.model == null ? "" : checker.model.name(), List.of(), false);
     }
 
     private Verdict unknown(String where) {
@@ -131,7 +159,6 @@ public final class StreamChecker {
     }
 
     private Verdict run() throws IOException {
-        scan();
         if (transactions != null) {
             return transactions.finish(false).verdict();
         }
@@ -177,6 +204,10 @@ public final class StreamChecker {
                         model = models.apply(header);
                         Isolation level = Isolation.of(model);
                         transactions = level == null ? null : new TransactionCheck(level, meter);
+                        invariant =
+                                Invariant.of(model) == null
+                                        ? null
+                                        : new InvariantCheck(model, meter);
                     }
 
                     @Override
@@ -192,6 +223,9 @@ public final class StreamChecker {
                                 Preparation.requireKnown(event, chosen());
                             } else {
                                 open.remove(event.process());
+                            }
+                            if (invariant != null) {
+                                invariant.add(event);
                             }
                         }
                         place++;

@@ -2,6 +2,7 @@ package raft.checker;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.checker.history.FailedWrites;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.TxnStep;
 
@@ -12,6 +13,7 @@ import java.util.List;
  * {@link Verdict.Valid} says nothing about its store.
  */
 public final class Successes {
+    private final FailedWrites failedWrites = new FailedWrites();
     private long invokedCount;
     private long failedCount;
     private long okCount;
@@ -28,6 +30,9 @@ public final class Successes {
     public void add(HistoryEvent event) {
         if (event.process() == HistoryEvent.NEMESIS) {
             return;
+        }
+        if (!Mistake.isRead(event)) {
+            failedWrites.add(event);
         }
         switch (event.type()) {
             case INVOKE -> {
@@ -67,5 +72,9 @@ public final class Successes {
     /** Returns whether an operation succeeded that is not a read. */
     public boolean includeAChange() {
         return changeSucceeded;
+    }
+
+    public FailedWrites failedWrites() {
+        return failedWrites;
     }
 }

@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.history.HistoryEvent;
 import raft.checker.model.Isolation;
 import raft.checker.txn.Anomaly;
-import raft.checker.txn.Limits;
 import raft.checker.txn.TransactionChecker;
 
 import java.util.Comparator;
@@ -15,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Runs a {@link TransactionChecker} within a budget, and turns what it finds into a verdict. */
-final class TransactionCheck implements Limits {
+final class TransactionCheck {
 
     private final Meter meter;
     private final Meter.Gauge gauge;
@@ -24,19 +23,7 @@ final class TransactionCheck implements Limits {
     TransactionCheck(Isolation level, Meter meter) {
         this.meter = meter;
         gauge = meter.gauge();
-        checker = new TransactionChecker(level, this);
-    }
-
-    @Override
-    public void step() {
-        gauge.check();
-    }
-
-    @Override
-    public void holds(long bytes) {
-        if (!gauge.holds(bytes)) {
-            throw new Meter.Spent();
-        }
+        checker = new TransactionChecker(level, new MeteredLimits(gauge));
     }
 
     /** Checks a history that is in memory. */

@@ -5,6 +5,8 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.history.HistoryEvent;
 import raft.checker.txn.Anomaly;
 
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /** The result of a check. Every verdict says how many client operations it covers. */
@@ -12,12 +14,12 @@ public sealed interface Verdict {
     long operationCount();
 
     /**
-     * The history is linearizable, or its transactions keep their level of isolation. That is also
-     * true if no operation succeeded.
+     * The history keeps the promise of its model, usually linearizability. That is also true if no
+     * operation succeeded.
      */
     record Valid(long operationCount) implements Verdict {}
 
-    /** The history is not linearizable, or its transactions break their level of isolation. */
+    /** The history breaks the promise of its model. */
     record Violation(long operationCount, Explanation explanation) implements Verdict {}
 
     /**
@@ -76,6 +78,39 @@ public sealed interface Verdict {
             this(summary, events, operations, deadEnd, wrongAnswer, null);
         }
 
+        /**
+         * Returns this explanation with one more accused operation, unless it shows that already.
+         */
+        public Explanation showing(HistoryEvent invocation, @Nullable HistoryEvent completion) {
+            if (events.contains(invocation)) {
+                return this;
+            }
+            boolean isAnswered = completion != null && completion.type() != HistoryEvent.Type.INFO;
+            String words =
+                    "the %s by process %s (event %s)"
+                            .formatted(invocation.f(), invocation.process(), invocation.index());
+            List<HistoryEvent> moreEvents = new ArrayList<>(events);
+            moreEvents.addAll(
+                    completion == null ? List.of(invocation) : List.of(invocation, completion));
+            moreEvents.sort(Comparator.comparingLong(HistoryEvent::index));
+            List<Involved> more = new ArrayList<>(operations);
+            more.add(new Involved(invocation, isAnswered ? completion : null, words, true));
+            more.sort(Comparator.comparingLong(one -> one.invocation().index()));
+            return new Explanation(summary, moreEvents, more, deadEnd, wrongAnswer, anomaly);
+        }
+
+        /** Returns this explanation with more sentences in the first line of its summary. */
+        public Explanation addingToHeadline(String sentences) {
+            int end = (summary + "\n").indexOf('\n');
+            return new Explanation(
+                    summary.substring(0, end) + " " + sentences + summary.substring(end),
+                    events,
+                    operations,
+                    deadEnd,
+                    wrongAnswer,
+                    anomaly);
+        }
+
         /** Returns this explanation with more sentences at the end of its summary. */
         public Explanation adding(String sentences) {
             return new Explanation(
@@ -110,10 +145,17 @@ public sealed interface Verdict {
      * @param possible some of the states that were possible at that moment, each with one order of
      *     operations that leads there
      * @param possibleCount how many states were possible
+     * @param isShortened whether the states are those of a sub-history that lacks some writes. The
+     *     whole history may have had others
      */
-    record DeadEnd(HistoryEvent at, List<Possible> possible, int possibleCount) {
+    record DeadEnd(
+            HistoryEvent at, List<Possible> possible, int possibleCount, boolean isShortened) {
         public DeadEnd {
             possible = List.copyOf(possible);
+        }
+
+        public DeadEnd(HistoryEvent at, List<Possible> possible, int possibleCount) {
+            this(at, possible, possibleCount, false);
         }
     }
 

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -213,9 +214,12 @@ public final class WrongAnswers {
                                 ? Contradiction.WAS_WRITTEN_ONLY_LATER
                                 : Contradiction.WAS_NEVER_WRITTEN,
                         finder);
-        WrongAnswer.Call first = call(finder, finder);
+
         WrongAnswer.Call failed =
-                comesLater ? null : Mistake.failedWrite(events, first.invocation(), first.found());
+                comesLater
+                        ? null
+                        : Mistake.failedWrite(
+                                events, part, Contradiction.WAS_NEVER_WRITTEN, finder);
         WrongAnswer.Kind kind =
                 failed == null ? WrongAnswer.Kind.INVENTED_VALUE : WrongAnswer.Kind.FAILED_WRITE;
         return found(kind, group, failed, -1, contradiction);
@@ -289,7 +293,11 @@ public final class WrongAnswers {
                         .distinct()
                         .sorted()
                         .mapToObj(events::get)
-                        .toList();
+                        .collect(Collectors.toCollection(ArrayList::new));
+        if (kind == WrongAnswer.Kind.FAILED_WRITE && write != null) {
+            proof.addAll(List.of(write.invocation(), write.end()));
+            proof.sort(Comparator.comparingLong(HistoryEvent::index));
+        }
         Contradiction reason = Objects.requireNonNull(contradiction.reason());
         WrongAnswer answer =
                 new WrongAnswer(

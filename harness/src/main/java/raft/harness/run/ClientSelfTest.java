@@ -62,8 +62,7 @@ final class ClientSelfTest {
 
         private String line(HistoryEvent event) {
             String raw = rawAnswers.get(event.index());
-            return EventLine.of(event)
-                    + (event.error() == null ? "" : "  " + event.error())
+            return EventLine.of(event, true)
                     + (raw == null ? "" : "  answer: " + RawAnswers.shown(raw));
         }
     }

@@ -159,12 +159,11 @@ public final class RunResults {
                 run.folder.toString(),
                 run.tested,
                 explanation == null ? null : explanation.summary(),
-                explanation == null
-                        ? null
-                        : explanation.events().stream().map(EventLine::of).toList(),
+                explanation == null ? null : EventLine.all(explanation.events()),
                 Results.eventsOf(explanation),
                 Results.wrongAnswer(explanation),
                 Results.isolation(run.model),
+                null,
                 Results.AnomalyResult.of(explanation),
                 reasons(),
                 brokenRules(),

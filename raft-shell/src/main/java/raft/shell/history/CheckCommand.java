@@ -42,7 +42,6 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -63,18 +62,20 @@ import java.util.stream.Stream;
 @Command(
         name = "check",
         mixinStandardHelpOptions = true,
-        header = "Check recorded histories for linearizability or isolation",
+        header = "Check recorded histories for linearizability or another promise",
         description =
-                "Check recorded histories for linearizability. Default: the latest run; inside the"
+                "Check recorded histories against a model. Default: the latest run; inside the"
                         + " shell, its running cluster.",
         footer = {
             "Reads JSON Lines and the files of Jepsen, Porcupine and etcd's tests, also gzipped.",
             "Examples:",
             "  ./raft check --model cas-register *.edn",
+            "  ./raft check --model eventual-counter store/g-counter/latest",
             "  ./raft check --model snapshot-isolation transactions.edn",
             "  ./raft check --model my.pkg.MyModel --model-path my-models.jar history.jsonl"
         })
 public final class CheckCommand implements Callable<Integer>, InSession {
+    private static final int WIDTH = 80;
     private static final String NOT_READABLE = "not readable";
     private static final String CHECKER_ERROR = "with a checker error";
 
@@ -98,8 +99,8 @@ public final class CheckCommand implements Callable<Integer>, InSession {
             paramLabel = "MODEL",
             completionCandidates = Candidates.ModelNames.class,
             description =
-                    "the data type: register, queue, … or your Java class (default: from the"
-                            + " history)")
+                    "the data type: register, queue, set-full, bank, … or your Java class (default:"
+                            + " from the history)")
     private @Nullable String modelName;
 
     @Option(
@@ -159,7 +160,7 @@ public final class CheckCommand implements Callable<Integer>, InSession {
             histories.add(latest());
         }
         for (String name : names) {
-            histories.addAll(HistoryFiles.in(found(name), skipped::add));
+            histories.addAll(HistoryFiles.in(HistoryFiles.find(name, runs()), skipped::add));
         }
         if (!skipped.isEmpty()) {
             spec.commandLine()
@@ -231,20 +232,6 @@ public final class CheckCommand implements Callable<Integer>, InSession {
         return new RunList(Home.histories(session));
     }
 
-    /** Resolves a name as a file or folder, or else as the name of a run. */
-    private Path found(String name) {
-        Path path = Path.of(name);
-        if (name.equals("-") || Files.exists(path)) {
-            return path;
-        }
-        try {
-            return runs().find(name);
-        } catch (IOException e) {
-            // The error is reported later, together with the results of the other histories.
-            return path;
-        }
-    }
-
     /** Returns a line such as "12 histories: 10 valid, 1 violation, 1 not readable". */
     private String summary() {
         return counts.values().stream().mapToInt(n -> n).sum()
@@ -280,18 +267,11 @@ public final class CheckCommand implements Callable<Integer>, InSession {
         return checkFile(given, given, meaning, budget, out);
     }
 
-    /** Copies standard input to a file, because a long history is read more than once. */
     private int checkStandardInput(Meaning meaning, Budget budget, PrintWriter out) {
         Path name = Path.of("-");
         PrintWriter err = spec.commandLine().getErr();
-        try {
-            Path kept = Files.createTempFile("raft-check-", ".history");
-            try {
-                Files.copy(System.in, kept, StandardCopyOption.REPLACE_EXISTING);
-                return checkFile(kept, name, meaning, budget, out);
-            } finally {
-                Files.deleteIfExists(kept);
-            }
+        try (var input = StandardInput.copy()) {
+            return checkFile(input.file(), name, meaning, budget, out);
         } catch (IOException e) {
             return failed(out, err, name, "standard input cannot be read: " + e, ExitStatus.USAGE);
         }
@@ -362,7 +342,7 @@ public final class CheckCommand implements Callable<Integer>, InSession {
                         result.verdict().operationCount(),
                         result.model(),
                         result.seconds());
-        out.println(head.formatted(label(result.outcome())));
+        out.println(head.formatted(label(result.outcome())) + result.promiseClause());
         switch (result.verdict()) {
             case Verdict.Valid ignored -> {}
             case Verdict.Unknown unknown -> out.println("  " + unknown.reason());
@@ -372,11 +352,10 @@ public final class CheckCommand implements Callable<Integer>, InSession {
                 }
             }
         }
+        result.remarkLines(WIDTH).forEach(out::println);
         if (!result.order().isEmpty()) {
             out.println("  an order of the operations that explains all answers:");
-            for (HistoryEvent event : result.order()) {
-                out.println("    " + EventLine.of(event));
-            }
+            EventLine.all(result.order()).forEach(line -> out.println("    " + line));
         }
     }
 
@@ -385,6 +364,7 @@ public final class CheckCommand implements Callable<Integer>, InSession {
         Map<String, Object> object = new LinkedHashMap<>();
         object.put("file", file.toString());
         object.put("model", result.model());
+        object.put("promise", result.promise());
         object.put("operations", result.verdict().operationCount());
         object.put("seconds", result.seconds());
         object.put("verdict", result.outcome().label());
@@ -407,6 +387,9 @@ public final class CheckCommand implements Callable<Integer>, InSession {
         if (!result.order().isEmpty()) {
             object.put("linearization", lines(result.order()));
         }
+        if (!result.remarks().isEmpty()) {
+            object.put("remarks", result.remarks());
+        }
         if (!warnings.isEmpty()) {
             object.put("warnings", warnings);
         }
@@ -416,6 +399,7 @@ public final class CheckCommand implements Callable<Integer>, InSession {
     private static Map<String, Object> deadEnd(Verdict.DeadEnd end) {
         Map<String, Object> object = new LinkedHashMap<>();
         object.put("event", end.at().index());
+        object.put("shortened", end.isShortened());
         object.put("possibleCount", end.possibleCount());
         object.put(
                 "possible",

@@ -165,7 +165,7 @@ final class DiffCommand implements Callable<Integer> {
     private void show(PrintWriter out, String mark, HistoryIndex history, int from) {
         List<String> lines = new ArrayList<>();
         for (int i = from; i < Math.min(from + 3, history.size()); i++) {
-            lines.add(mark + " " + EventLine.of(history.event(i)));
+            lines.add(mark + " " + EventLine.of(history.event(i), history.hasTimes()));
         }
         if (lines.isEmpty()) {
             lines.add(mark + " (ends here)");

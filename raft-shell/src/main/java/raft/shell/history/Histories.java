@@ -104,8 +104,8 @@ public final class Histories implements InSession {
     }
 
     /**
-     * Returns the folder of the run that {@code word} names. If {@code word} names a history file,
-     * returns that file.
+     * Returns the folder of the run that {@code word} names. If {@code word} names a history file
+     * or another folder with one, returns that file.
      *
      * <p>In a shell with a cluster, "latest" is the shell's own run, not a newer run of another
      * process.
@@ -118,13 +118,35 @@ public final class Histories implements InSession {
             return up.folder();
         }
         try {
-            Path found = runs().find(word);
+            List<Path> inFolder = inFolder(word);
+            Path found = inFolder.size() == 1 ? inFolder.getFirst() : runs().find(word);
             if (Files.isDirectory(found)) {
                 new SavedRun(found).requireKnownFormat();
             }
             return found;
         } catch (IOException e) {
             throw usage(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Returns the histories in the folder that a word names; none if it names a run of the lab. */
+    public List<Path> inFolder(String word) throws IOException {
+        Path path = Path.of(word);
+        if (!Files.isDirectory(path)
+                || SavedRun.isOne(path)
+                || runs().findSearch(word) != null
+                || (HistoryFiles.ofRun(path) == null && namesRun(word))) {
+            return List.of();
+        }
+        return HistoryFiles.in(path).stream().filter(Files::isRegularFile).toList();
+    }
+
+    private boolean namesRun(String word) {
+        try {
+            runs().find(word);
+            return true;
+        } catch (IOException e) {
+            return false;
         }
     }
 

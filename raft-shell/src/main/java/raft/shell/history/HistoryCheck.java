@@ -14,13 +14,14 @@ import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryFile;
 import raft.checker.history.HistoryFormat;
 import raft.checker.history.HistoryHeader;
-import raft.checker.history.OtherTransactions;
 import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
+import raft.checker.model.Invariant;
 import raft.checker.model.Isolation;
 import raft.checker.model.Model;
 import raft.checker.model.Models;
 import raft.harness.judge.Outcome;
+import raft.shell.view.TextLines;
 
 import java.io.IOException;
 import java.io.Serial;
@@ -61,6 +62,7 @@ public final class HistoryCheck {
     private final long startNanos = System.nanoTime();
     private boolean tooLarge;
     private boolean transactions;
+    private boolean invariant;
     private boolean streaming;
     private Meaning meant;
     private long seed;
@@ -88,7 +90,8 @@ public final class HistoryCheck {
      * @param meaning the meaning that was asked for, with the model and initial value that were
      *     used
      * @param seed the seed in the history's header; 0 if there is none
-     * @param notes the assumptions behind a violation; its explanation ends with them too
+     * @param notes the assumptions behind a violation; its explanation has them too. For another
+     *     verdict: what it does not cover, and what weaker models say
      */
     public record Result(
             Verdict verdict,
@@ -99,6 +102,36 @@ public final class HistoryCheck {
             Meaning meaning,
             long seed,
             List<String> notes) {
+        /** Returns what a valid history is, for example "linearizable". */
+        public String promise() {
+            return Isolation.promiseOf(meaning.reading().ownModel() ? "" : model);
+        }
+
+        /** Returns the end of a verdict's line, for example ": not linearizable". */
+        String promiseClause() {
+            return switch (verdict) {
+                case Verdict.Valid _ -> ": " + promise();
+                case Verdict.Violation _ -> ": not " + promise();
+                case Verdict.Unknown _ -> model.isEmpty() ? "" : ": not shown to be " + promise();
+            };
+        }
+
+        /** Returns the notes that no explanation has. */
+        public List<String> remarks() {
+            return verdict instanceof Verdict.Violation ? List.of() : notes;
+        }
+
+        List<String> remarkLines(int width) {
+            return remarks().stream()
+                    .flatMap(remark -> TextLines.wrap("  ", remark, width).stream())
+                    .toList();
+        }
+
+        /** Returns the name of the model if it is an {@link Invariant}, or else null. */
+        @Nullable String invariant() {
+            return Invariant.named(model) == null ? null : model;
+        }
+
         Result with(Verdict other, double otherSeconds, List<String> otherNotes) {
             return new Result(
                     other,
@@ -171,10 +204,9 @@ public final class HistoryCheck {
                 List.of());
     }
 
-    /** Checks the same file with another model, without warnings or progress. */
-    Verdict again(Model model, Budget other) throws IOException {
-        return new HistoryCheck(
-                        file, name, asked.with(model), other, _ -> {}, Checker.Progress.NONE)
+    /** Checks the same file with another meaning, without warnings or progress. */
+    Verdict again(Meaning meaning, Budget other) throws IOException {
+        return new HistoryCheck(file, name, meaning, other, _ -> {}, Checker.Progress.NONE)
                 .judged(false)
                 .verdict();
     }
@@ -205,11 +237,12 @@ public final class HistoryCheck {
         HistoryFormat format = HistoryFormat.detect(file);
         // The events may use half of the heap. The checker needs the other half.
         long fits = Runtime.getRuntime().maxMemory() / 2;
-        if (linearization) {
+        peek(format);
+        if (linearization && !invariant) {
             return inMemory(format, fits, true);
         }
-        if (hasTransactions(format)) {
-            // The checker keeps transactions in a small form of its own, so their events need no
+        if (transactions || invariant || isLevelAsked()) {
+            // These checks keep operations in a small form of their own, so the events need no
             // memory.
             return streamed();
         }
@@ -227,17 +260,28 @@ public final class HistoryCheck {
         return tooLarge ? streamed : again;
     }
 
-    private boolean hasTransactions(HistoryFormat format) throws IOException {
-        if (asked.reading().ownModel()) {
-            return false;
+    /** Finds out from the first events whether the check needs only one pass. */
+    private void peek(HistoryFormat format) throws IOException {
+        if (asked.reading().ownModel() || format == HistoryFormat.OPERATIONS_JSON) {
+            return;
         }
         try (var source = new HistoryFile(file, format, asked.reading())) {
-            transactions =
-                    source.beginsWithTransactions(unpacked -> watch(unpacked, Long.MAX_VALUE));
+            HistoryFile.Beginning beginning =
+                    source.beginning(unpacked -> watch(unpacked, Long.MAX_VALUE));
+            transactions = beginning.hasTransactions();
+            invariant =
+                    Invariant.named(
+                                    asked.model() == null
+                                            ? beginning.model()
+                                            : asked.model().name())
+                            != null;
         } catch (Stopped e) {
-            return false;
+            // The next reading reports that the time is up.
         }
-        return transactions || (asked.model() != null && Isolation.of(asked.model()) != null);
+    }
+
+    private boolean isLevelAsked() {
+        return asked.model() != null && Isolation.of(asked.model()) != null;
     }
 
     /**
@@ -262,6 +306,9 @@ public final class HistoryCheck {
         successes = Successes.of(history.events());
         Model model = model(history.header(), named -> narrowest(named, history));
         Budget rest = new Budget(left(), budget.memoryBytes());
+        if (Invariant.of(model) != null) {
+            return result(StreamChecker.check(history, model, rest, progress));
+        }
         if (linearization) {
             Checker.Linearization found = Checker.linearize(history, model, rest);
             return result(found.verdict(), found.order());
@@ -284,6 +331,20 @@ public final class HistoryCheck {
                 meant,
                 seed,
                 List.of());
+    }
+
+    private Result result(StreamChecker.Result checked) {
+        return new Result(
+                checked.verdict(),
+                checked.lacksEvidence()
+                        ? Outcome.INSUFFICIENT_EVIDENCE
+                        : outcomeOf(checked.verdict()),
+                checked.model(),
+                seconds(),
+                List.of(),
+                meant,
+                seed,
+                checked.remarks());
     }
 
     private static Outcome outcomeOf(Verdict verdict) {
@@ -347,9 +408,6 @@ public final class HistoryCheck {
                         || Models.functions(model).containsAll(functions))) {
             return model;
         }
-        if (functions.contains("transfer")) {
-            throw new IllegalArgumentException(OtherTransactions.BANK.refusal());
-        }
         throw new IllegalArgumentException(
                 guess == null
                         ? "the history does not name its model; choose one with --model: "
@@ -381,7 +439,13 @@ public final class HistoryCheck {
         try (var source = new HistoryFile(file, HistoryFormat.detect(file), asked.reading())) {
             StreamChecker.Result result =
                     StreamChecker.check(
-                            (sink, watch) -> source.stream(observed(sink), watch),
+                            (sink, watch) -> {
+                                if (invariant) {
+                                    source.streamOnce(observed(sink), watch);
+                                } else {
+                                    source.stream(observed(sink), watch);
+                                }
+                            },
                             header -> {
                                 guess = source.guess();
                                 return model(
@@ -396,7 +460,7 @@ public final class HistoryCheck {
                             progress);
             // Transactions are guessed at their beginning, and the reader has seen more since.
             guess = source.guess();
-            return result(result.verdict(), List.of());
+            return result(result);
         }
     }
 

@@ -1,6 +1,9 @@
 package raft.shell.history;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.checker.history.EtcdReport;
+import raft.harness.explain.report.RunList;
 import raft.harness.explain.report.SavedRun;
 
 import java.io.IOException;
@@ -8,6 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -42,16 +48,9 @@ public final class HistoryFiles {
         List<Path> found = new ArrayList<>();
         try (Stream<Path> inside = Files.list(given)) {
             List<Path> all = inside.sorted().toList();
-            for (String name : OF_A_RUN) {
-                for (Path one : all) {
-                    if (one.getFileName().toString().equalsIgnoreCase(name)) {
-                        return List.of(one);
-                    }
-                }
-            }
-            List<Path> clients = EtcdReport.files(given);
-            if (!clients.isEmpty()) {
-                return List.of(clients.getFirst());
+            Path ofRun = ofRun(given);
+            if (ofRun != null) {
+                return List.of(ofRun);
             }
             for (Path one : all) {
                 if (!Files.isDirectory(one)) {
@@ -69,5 +68,36 @@ public final class HistoryFiles {
         }
         found.removeIf(Files::isDirectory);
         return found.isEmpty() ? List.of(given) : found;
+    }
+
+    /** Returns the history of a folder that is one run of the lab or another tool, or else null. */
+    static @Nullable Path ofRun(Path folder) throws IOException {
+        Map<String, Path> files = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        try (Stream<Path> inside = Files.list(folder)) {
+            inside.sorted().forEach(file -> files.putIfAbsent(file.getFileName().toString(), file));
+        }
+        List<String> names = new ArrayList<>(OF_A_RUN);
+        if (files.containsKey("results.edn")) {
+            // People leave the large history.edn out of their repositories.
+            names.addAll(List.of("history.txt", "jepsen.log"));
+        }
+        return Stream.concat(
+                        names.stream().map(files::get).filter(Objects::nonNull),
+                        EtcdReport.files(folder).stream())
+                .findFirst()
+                .orElse(null);
+    }
+
+    /**
+     * Resolves a name as a file or folder, or else as the name of a run. If it is none of them, the
+     * path does not exist.
+     */
+    static Path find(String name, RunList runs) {
+        Path path = Path.of(name);
+        try {
+            return name.equals("-") || Files.exists(path) ? path : runs.find(name);
+        } catch (IOException e) {
+            return path;
+        }
     }
 }

@@ -25,6 +25,7 @@ import raft.harness.support.files.ShellWords;
 import raft.shell.command.Candidates;
 import raft.shell.command.DurationOption;
 import raft.shell.command.ExitStatus;
+import raft.shell.live.UsageException;
 import raft.shell.view.TextLines;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -48,12 +49,15 @@ import java.util.concurrent.Callable;
         header = "Check another tool's history and save it as a run",
         description = {
             "Check another tool's history and save it as a run.",
-            "Reads the same files as 'check'."
+            "Reads the same files and folders as 'check'. Each history becomes a run."
         },
         footer = {"Example: raft history import jepsen/history.edn --model register"})
 final class ImportCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "FILE", description = "the history")
-    private Path file = Path.of("");
+    @Parameters(
+            paramLabel = "FILE|DIR|-",
+            arity = "1..*",
+            description = "history files, folders, or - for standard input")
+    private List<String> names = List.of();
 
     @Option(
             names = "--model",
@@ -86,9 +90,51 @@ final class ImportCommand implements Callable<Integer> {
         if (!name.matches("[A-Za-z0-9][A-Za-z0-9_.-]{0,60}")) {
             throw histories.usage("--name must be a plain folder name, got '" + name + "'");
         }
-        if (!Files.isRegularFile(file)) {
-            throw histories.usage(file + " does not exist or is not a file");
+        List<Path> files =
+                names.stream()
+                        .flatMap(
+                                given ->
+                                        HistoryFiles.in(HistoryFiles.find(given, histories.runs()))
+                                                .stream())
+                        .toList();
+        if (files.size() == 1) {
+            return importOne(files.getFirst());
         }
+        int status = ExitStatus.VALID;
+        for (Path file : files) {
+            if (!histories.json()) {
+                histories.out().println(file + ":");
+            }
+            try {
+                status = ExitStatus.worse(status, importOne(file));
+            } catch (UsageException e) {
+                histories.err().println("raft: " + e.getMessage());
+                status = ExitStatus.worse(status, ExitStatus.USAGE);
+            }
+        }
+        return status;
+    }
+
+    private int importOne(Path given) throws IOException {
+        if (given.toString().equals("-")) {
+            try (var input = StandardInput.copy()) {
+                return importFile(input.file(), given);
+            }
+        }
+        if (!Files.isRegularFile(given)) {
+            throw new UsageException(
+                    given
+                            + (Files.isDirectory(given)
+                                    ? ": this folder contains no history"
+                                    : " does not exist or is not a file"));
+        }
+        return importFile(given, given);
+    }
+
+    /**
+     * @param given what the user called the file
+     */
+    private int importFile(Path file, Path given) throws IOException {
         HistoryCheck.Result checked = histories.check(file, meaningOptions, model, timeout);
         if (checked.model().isEmpty() && checked.verdict() instanceof Verdict.Unknown unknown) {
             histories
@@ -101,7 +147,7 @@ final class ImportCommand implements Callable<Integer> {
         }
         String modelName = checked.model();
         List<String> words =
-                new ArrayList<>(List.of(ShellWords.LAB, "history", "import", file.toString()));
+                new ArrayList<>(List.of(ShellWords.LAB, "history", "import", given.toString()));
         words.addAll(List.of("--model", modelName, "--name", name));
         words.addAll(meaningOptions.words());
         String command = ShellWords.line(words);
@@ -114,7 +160,13 @@ final class ImportCommand implements Callable<Integer> {
             source.copyTo(folder.historyFile(), read -> header(read, checked), warning -> {});
         }
         try (HistoryIndex index = HistoryIndex.open(folder.historyFile())) {
-            folder.save(SavedRun.TEST, FileFormat.TEST, parameters(index.header(), command));
+            folder.save(
+                    SavedRun.TEST,
+                    FileFormat.TEST,
+                    parameters(
+                            index.header(),
+                            file.equals(given) ? file.toAbsolutePath() : given,
+                            command));
             results = results(checked, index, folder, command);
         }
         folder.save(SavedRun.RESULTS, FileFormat.RESULTS, results);
@@ -128,8 +180,10 @@ final class ImportCommand implements Callable<Integer> {
                                     + ": "
                                     + results.operations()
                                     + " operations, "
-                                    + modelName);
+                                    + modelName
+                                    + checked.promiseClause());
             results.reasons().forEach(reason -> histories.out().println("  " + reason));
+            checked.remarkLines(histories.width()).forEach(histories.out()::println);
             if (results.explanation() != null) {
                 TextLines.wrap("", results.explanation(), histories.width() - 2)
                         .forEach(line -> histories.out().println("  " + line));
@@ -151,7 +205,7 @@ final class ImportCommand implements Callable<Integer> {
                         read.seed()));
     }
 
-    private Map<String, Object> parameters(HistoryHeader header, String command) {
+    private Map<String, Object> parameters(HistoryHeader header, Path origin, String command) {
         Map<String, Object> parameters = new LinkedHashMap<>();
         parameters.put("run", header.run());
         parameters.put("cluster", "import");
@@ -160,7 +214,7 @@ final class ImportCommand implements Callable<Integer> {
         parameters.put("workload", header.workload());
         parameters.put("faults", List.of());
         parameters.put("seed", header.seed());
-        parameters.put("importedFrom", file.toAbsolutePath().toString());
+        parameters.put("importedFrom", origin.toString());
         parameters.put("repeat", command);
         return parameters;
     }
@@ -192,19 +246,20 @@ final class ImportCommand implements Callable<Integer> {
         return new Results(
                 outcome.label(),
                 statistics.operations(),
-                statistics.seconds(),
+                index.hasTimes() ? statistics.seconds() : 0,
                 -1,
                 folder.path().toString(),
                 null,
                 why == null ? null : why.summary(),
-                why == null ? null : why.events().stream().map(EventLine::of).toList(),
+                why == null ? null : EventLine.all(why.events()),
                 Results.eventsOf(why),
                 Results.wrongAnswer(why),
                 Results.isolation(checked.model()),
+                checked.invariant(),
                 Results.AnomalyResult.of(why),
                 verdict instanceof Verdict.Unknown unknown ? List.of(unknown.reason()) : List.of(),
                 List.of(),
-                outcome.label(),
+                checked.invariant() == null ? outcome.label() : "not-checked",
                 checked.seconds(),
                 List.of(),
                 counts,

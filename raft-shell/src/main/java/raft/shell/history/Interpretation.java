@@ -6,6 +6,8 @@ import raft.checker.Verdict;
 import raft.checker.history.Assumption;
 import raft.checker.history.Guess;
 import raft.checker.history.HistoryFormat;
+import raft.checker.history.Value;
+import raft.checker.model.Invariant;
 import raft.checker.model.Model;
 import raft.checker.model.Models;
 import raft.harness.judge.Outcome;
@@ -14,6 +16,7 @@ import raft.shell.history.HistoryCheck.Result;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -94,16 +97,35 @@ public final class Interpretation {
             Result lenient = check(asked.with(Assumption.ERRORS_UNKNOWN)).run(false);
             result = lenient.outcome() == Outcome.INSUFFICIENT_EVIDENCE ? lenient : result;
         }
+        boolean mayBeBank = guess != null && Invariant.BANK.label().equals(guess.rival());
+        if (mayBeBank && asked.model() == null && !(asked.initial() instanceof Value.Seq)) {
+            // As a register that nobody writes, such a history could only be refused.
+            warnings.accept(
+                    name
+                            + ": the history has only reads of maps to numbers, so it is taken for"
+                            + " a bank");
+            check = check(asked.with(Invariant.BANK.model()));
+            result = check.run(false);
+        }
         Verdict verdict = result.verdict();
-        if (guess != null && asked.model() == null) {
+        if (guess != null && asked.model() == null && !mayBeBank) {
             verdict = unlessGuessed(result, guess);
         }
-        List<String> notes = List.of();
-        if (verdict instanceof Verdict.Violation violation) {
-            notes =
-                    new Notes(check, result, violation.explanation(), asked, format, left())
-                            .sentences();
-            verdict = noted(violation, notes);
+        List<String> notes = new ArrayList<>(result.notes());
+        WeakerModels weaker = WeakerModels.of(check, result, format, this::left);
+        notes.addAll(weaker.failed());
+        if (verdict instanceof Verdict.Violation(long count, Verdict.Explanation found)) {
+            var assumptions = new Notes(check, result, found, asked, format, left());
+            notes.addAll(assumptions.sentences());
+            Verdict.Explanation why = assumptions.explanation();
+            why = notes.isEmpty() ? why : why.adding(String.join(" ", notes));
+            why =
+                    weaker.passed().isEmpty()
+                            ? why
+                            : why.addingToHeadline(String.join(" ", weaker.passed()));
+            verdict = new Verdict.Violation(count, why);
+        } else {
+            notes.addAll(0, weaker.passed());
         }
         if (verdict instanceof Verdict.Valid && check.successes().areOnlyReads()) {
             warnings.accept(
@@ -156,14 +178,5 @@ public final class Interpretation {
 
     private static String word(Result result) {
         return isViolation(result) ? "a violation" : "valid";
-    }
-
-    private static Verdict noted(Verdict.Violation violation, List<String> sentences) {
-        if (sentences.isEmpty()) {
-            return violation;
-        }
-        return new Verdict.Violation(
-                violation.operationCount(),
-                violation.explanation().adding(String.join(" ", sentences)));
     }
 }

@@ -9,6 +9,7 @@ import picocli.CommandLine.TypeConversionException;
 import raft.checker.history.Assumption;
 import raft.checker.history.Reading;
 import raft.checker.history.Value;
+import raft.checker.model.Invariant;
 import raft.checker.model.Model;
 import raft.checker.model.Models;
 import raft.shell.live.UsageException;
@@ -24,7 +25,9 @@ public final class MeaningOptions {
     @Option(
             names = "--initial",
             paramLabel = "VALUE",
-            description = "the value with which every register starts (default: nil)")
+            description =
+                    "the value with which every register starts (default: nil), or the total of a"
+                            + " bank")
     private @Nullable String initial;
 
     @Option(
@@ -72,7 +75,10 @@ public final class MeaningOptions {
             return new Meaning(
                     model,
                     initial == null ? null : Value.parse(initial),
-                    new Reading(Set.copyOf(assumptions), ownModel));
+                    new Reading(
+                            Set.copyOf(assumptions),
+                            ownModel,
+                            Invariant.ETCD.model().equals(model)));
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }

@@ -5,9 +5,14 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.Budget;
 import raft.checker.InitialValues;
 import raft.checker.Verdict;
+import raft.checker.history.Assumption;
+import raft.checker.history.FailedWrites;
 import raft.checker.history.Guess;
+import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryFormat;
+import raft.checker.history.HistoryFormatException;
 import raft.checker.history.Value;
+import raft.checker.model.Invariant;
 import raft.checker.model.Isolation;
 import raft.checker.model.Model;
 import raft.checker.model.Models;
@@ -42,6 +47,9 @@ final class Notes {
     private final long memoryBytes;
     private final long endNanos;
 
+    /** The events of a failed write, if the history is valid once timeouts may have happened. */
+    private final List<HistoryEvent> timeout;
+
     /**
      * @param check the check that had this result, which is the violation {@code why}
      * @param asked what the user said about the file
@@ -52,7 +60,8 @@ final class Notes {
             Verdict.Explanation why,
             Meaning asked,
             HistoryFormat format,
-            Budget budget) {
+            Budget budget)
+            throws IOException {
         this.check = check;
         this.result = result;
         this.why = why;
@@ -63,12 +72,63 @@ final class Notes {
         endNanos =
                 System.nanoTime()
                         + (budget.time().compareTo(TRYING) < 0 ? budget.time() : TRYING).toNanos();
+        timeout = decisiveTimeout();
+    }
+
+    private List<HistoryEvent> decisiveTimeout() throws IOException {
+        HistoryEvent answer = why.wrongAnswer();
+        List<HistoryEvent> write =
+                answer == null || !format.isJepsen()
+                        ? List.of()
+                        : check.successes().failedWrites().timeoutBefore(answer);
+        try {
+            return !write.isEmpty()
+                            && check.again(
+                                            result.meaning().with(Assumption.TIMEOUTS_UNKNOWN),
+                                            left())
+                                    instanceof Verdict.Valid
+                    ? write
+                    : List.of();
+        } catch (HistoryFormatException e) {
+            return List.of(); // A drain must not have an unknown outcome.
+        }
+    }
+
+    /** Returns the explanation, with the operations that the notes are about. */
+    Verdict.Explanation explanation() {
+        return timeout.isEmpty() || showsFailedWrite()
+                ? why
+                : why.showing(timeout.getFirst(), timeout.getLast());
+    }
+
+    private boolean showsFailedWrite() {
+        return why.events().stream()
+                .anyMatch(event -> event.type() == HistoryEvent.Type.FAIL && !event.refusedCas());
+    }
+
+    private @Nullable String failedWrite() {
+        if (timeout.isEmpty()) {
+            return showsFailedWrite() ? FailedWrites.ADVICE : null;
+        }
+        HistoryEvent write = timeout.getFirst();
+        String cause =
+                showsFailedWrite()
+                        ? FailedWrites.ADVICE
+                        : "The %s by process %s (event %s) is recorded as :fail%s, but a timeout must be recorded as :info."
+                                .formatted(
+                                        write.f(),
+                                        write.process(),
+                                        write.index(),
+                                        FailedWrites.error(timeout.getLast()));
+        return cause + " With --assume timeouts-unknown, the history is valid.";
     }
 
     /** Returns the notes, each of one or two sentences. */
     List<String> sentences() throws IOException {
         List<@Nullable String> notes = new ArrayList<>();
-        notes.add(initialValue());
+        String failedWrite = failedWrite();
+        // Another initial value would only hide a failed write that took effect.
+        notes.add(failedWrite == null ? initialValue() : failedWrite);
         Guess guess = check.guess();
         if (guess != null) {
             notes.add(excerpt(guess));
@@ -100,12 +160,15 @@ final class Notes {
                                 ShellWords.quoted(Value.shown(other)));
     }
 
-    /** No earlier operation can explain a wrong echo, or any anomaly but an unknown element. */
+    /**
+     * No earlier operation can explain a wrong echo, a duplicate ID, or any anomaly but an unknown
+     * element.
+     */
     private @Nullable String excerpt(Guess guess) {
         Anomaly anomaly = why.anomaly();
         boolean mayExplain =
                 anomaly == null
-                        ? !model.equals(Models.ECHO)
+                        ? !List.of(Models.ECHO, Invariant.UNIQUE_IDS.model()).contains(model)
                         : anomaly.kind() == Anomaly.Kind.UNKNOWN_ELEMENT;
         // A log has no indexes that would show where it begins.
         if (format == HistoryFormat.JEPSEN_LOG && anomaly != null && mayExplain) {
@@ -146,7 +209,8 @@ final class Notes {
         Anomaly anomaly = why.anomaly();
         try {
             return (anomaly == null || !anomaly.breaks(level))
-                    && !(check.again(level.model(), left()) instanceof Verdict.Violation);
+                    && !(check.again(asked.with(level.model()), left())
+                            instanceof Verdict.Violation);
         } catch (IllegalArgumentException e) {
             // The model list-append accepts an element that is appended twice, but no level does.
             return false;
@@ -165,19 +229,13 @@ final class Notes {
     }
 
     private @Nullable String weakerCheckers() {
-        String demand =
-                switch (model.shape()) {
-                    case COUNTER, GROW_ONLY_SET ->
-                            "Maelstrom and Jepsen demand less of counters and sets, often only that"
-                                    + " the final reads have every acknowledged add";
-                    case FIFO_QUEUE, UNORDERED_QUEUE ->
-                            "Jepsen demands less of queues, often only that each acknowledged"
-                                    + " element comes out in the end";
-                    default -> null;
-                };
-        return demand != null && format.isJepsen()
-                ? "The store is assumed to be linearizable, and this history is not. %s, so the test may have passed there."
-                        .formatted(demand)
+        boolean isQueue =
+                model.shape() == Model.Shape.FIFO_QUEUE
+                        || model.shape() == Model.Shape.UNORDERED_QUEUE;
+        return isQueue && format.isJepsen()
+                ? "The store is assumed to be linearizable, and this history is not. Jepsen demands"
+                        + " less of queues, often only that each acknowledged element comes out in"
+                        + " the end, so the test may have passed there."
                 : null;
     }
 

@@ -199,7 +199,9 @@ final class ShowCommand implements Callable<Integer> {
             int partner = history.partner(number);
             HistoryEvent ended = partner < 0 ? null : history.event(partner);
             if (!histories.json()) {
-                out.println(ListCommand.cut(operation(event, ended), histories.width()));
+                out.println(
+                        ListCommand.cut(
+                                operation(event, ended, history.hasTimes()), histories.width()));
                 return;
             }
             out.println(
@@ -211,18 +213,18 @@ final class ShowCommand implements Callable<Integer> {
         } else if (histories.json()) {
             out.println(HistoryWriter.line(event));
         } else {
-            out.println(ListCommand.cut(event(event), histories.width()));
+            out.println(ListCommand.cut(event(event, history.hasTimes()), histories.width()));
         }
     }
 
     /** Formats an event more compactly than {@code EventLine}, so that its error text fits. */
-    private static String event(HistoryEvent event) {
+    private static String event(HistoryEvent event, boolean withTime) {
         boolean faults = event.process() == HistoryEvent.NEMESIS;
         return String.format(
                         Locale.ROOT,
-                        "%7d %10.3f s %7s %-6s %-7s%s%s%s%s",
+                        "%7d%s %7s %-6s %-7s%s%s%s%s",
                         event.index(),
-                        event.timeNanos() / 1e9,
+                        time(event, withTime),
                         faults ? "nemesis" : Long.toString(event.process()),
                         event.type().name().toLowerCase(Locale.ROOT),
                         event.f(),
@@ -238,16 +240,17 @@ final class ShowCommand implements Callable<Integer> {
                 .stripTrailing();
     }
 
-    private static String operation(HistoryEvent asked, @Nullable HistoryEvent ended) {
+    private static String operation(
+            HistoryEvent asked, @Nullable HistoryEvent ended, boolean withTime) {
         String outcome = ended == null ? "open" : ended.type().name().toLowerCase(Locale.ROOT);
         HistoryEvent learnt = ended != null && ended.type() == HistoryEvent.Type.OK ? ended : null;
         Value value = (learnt == null ? asked : learnt).value();
         return String.format(
                         Locale.ROOT,
-                        "%7d %10.3f s %9s %7d %-6s %-7s%s%s%s%s",
+                        "%7d%s %9s %7d %-6s %-7s%s%s%s%s",
                         asked.index(),
-                        asked.timeNanos() / 1e9,
-                        ended == null
+                        time(asked, withTime),
+                        ended == null || !withTime
                                 ? "-"
                                 : String.format(
                                         Locale.ROOT,
@@ -263,5 +266,9 @@ final class ShowCommand implements Callable<Integer> {
                         ended == null || ended.node() == null ? "" : " at " + ended.node(),
                         ended == null || ended.error() == null ? "" : " (" + ended.error() + ")")
                 .stripTrailing();
+    }
+
+    private static String time(HistoryEvent event, boolean isKnown) {
+        return isKnown ? String.format(Locale.ROOT, " %10.3f s", event.timeNanos() / 1e9) : "";
     }
 }

@@ -43,13 +43,12 @@ final class StatisticsView {
         int width = histories.width();
         out.printf(
                 Locale.ROOT,
-                "%d operations by %d processes on %d keys in %.1f s, %.0f per second%n"
+                "%d operations by %d processes on %d keys%s%n"
                         + "%.0f %% of operations overlapped another%n",
                 statistics.operations(),
                 statistics.processCount(),
                 statistics.keyCount(),
-                statistics.seconds(),
-                statistics.seconds() > 0 ? statistics.operations() / statistics.seconds() : 0,
+                history.hasTimes() ? pace(statistics) : ", without times",
                 100 * statistics.overlappedShare());
         if (!history.header().model().isEmpty()) {
             out.println("model " + history.header().model() + ", seed " + history.header().seed());
@@ -69,19 +68,8 @@ final class StatisticsView {
                                         c.failed(),
                                         c.unknown(),
                                         c.open()));
-        out.println();
-        out.println("latency, ms               count       p50       p90       p99       max");
-        for (Statistics.Latency l : statistics.latencies()) {
-            out.printf(
-                    Locale.ROOT,
-                    "%-10s %-8s %11d %9.2f %9.2f %9.2f %9.2f%n",
-                    ListCommand.cut(l.f(), 10),
-                    l.outcome(),
-                    l.count(),
-                    l.p50(),
-                    l.p90(),
-                    l.p99(),
-                    l.max());
+        if (history.hasTimes()) {
+            printLatencies(out, statistics);
         }
         if (!statistics.errors().isEmpty()) {
             out.println();
@@ -99,7 +87,34 @@ final class StatisticsView {
                                                             e.getKey()),
                                                     width)));
         }
-        printGapsAndFaults(out, statistics, faults);
+        if (history.hasTimes()) {
+            printGapsAndFaults(out, statistics, faults);
+        }
+    }
+
+    private static String pace(Statistics statistics) {
+        return String.format(
+                Locale.ROOT,
+                " in %.1f s, %.0f per second",
+                statistics.seconds(),
+                statistics.seconds() > 0 ? statistics.operations() / statistics.seconds() : 0);
+    }
+
+    private static void printLatencies(PrintWriter out, Statistics statistics) {
+        out.println();
+        out.println("latency, ms               count       p50       p90       p99       max");
+        for (Statistics.Latency l : statistics.latencies()) {
+            out.printf(
+                    Locale.ROOT,
+                    "%-10s %-8s %11d %9.2f %9.2f %9.2f %9.2f%n",
+                    ListCommand.cut(l.f(), 10),
+                    l.outcome(),
+                    l.count(),
+                    l.p50(),
+                    l.p90(),
+                    l.p99(),
+                    l.max());
+        }
     }
 
     private static void printGapsAndFaults(

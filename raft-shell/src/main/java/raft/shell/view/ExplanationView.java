@@ -66,7 +66,8 @@ public final class ExplanationView {
                 example.anomaly() == null ? example.events() : example.lastEvents();
         for (HistoryEvent event : events.subList(0, Math.min(EVENTS_SHOWN, events.size()))) {
             if (example.anomaly() == null) {
-                lines.add(TextLines.fit(EventLine.of(event), width));
+                lines.add(
+                        TextLines.fit(EventLine.of(event, HistoryEvent.haveTimes(events)), width));
             } else {
                 lines.addAll(
                         TextLines.wrap(

@@ -148,7 +148,9 @@ final class Drains {
         long index = Math.max(nextIndex, event.index());
         nextIndex = index + 1;
         latestNanos =
-                Math.max(latestNanos, event.hasTime() ? event.timeNanos() : index * 1_000_000);
+                Math.max(
+                        latestNanos,
+                        event.hasTime() ? event.timeNanos() : HistoryEvent.standInNanos(index));
         events.accept(
                 index == event.index() && latestNanos == event.timeNanos()
                         ? event

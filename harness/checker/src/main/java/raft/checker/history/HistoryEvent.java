@@ -2,6 +2,7 @@ package raft.checker.history;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -22,6 +23,7 @@ import java.util.Locale;
  * @param error the reason for {@code FAIL} or {@code INFO}
  * @param term the term in which the request was answered; 0 if unknown
  * @param logIndex the log index at which the operation took effect; 0 if unknown
+ * @param isFinal whether the test ran the operation at its end, after the store had time to recover
  */
 public record HistoryEvent(
         long index,
@@ -34,7 +36,8 @@ public record HistoryEvent(
         @Nullable String node,
         @Nullable String error,
         long term,
-        long logIndex) {
+        long logIndex,
+        boolean isFinal) {
 
     /** Process number of the fault injector; written as "nemesis" in files. */
     public static final long NEMESIS = -1;
@@ -56,10 +59,25 @@ public record HistoryEvent(
         INFO
     }
 
+    public HistoryEvent(
+            long index,
+            long timeNanos,
+            long process,
+            Type type,
+            String f,
+            Value key,
+            Value value,
+            @Nullable String node,
+            @Nullable String error,
+            long term,
+            long logIndex) {
+        this(index, timeNanos, process, type, f, key, value, node, error, term, logIndex, false);
+    }
+
     /** Returns this event for another process. */
     public HistoryEvent withProcess(long other) {
         return new HistoryEvent(
-                index, timeNanos, other, type, f, key, value, node, error, term, logIndex);
+                index, timeNanos, other, type, f, key, value, node, error, term, logIndex, isFinal);
     }
 
     /**
@@ -88,7 +106,22 @@ public record HistoryEvent(
 
     /** Returns whether the time is a recorded one. A file without times gets 1 ms per event. */
     public boolean hasTime() {
-        return timeNanos != index * 1_000_000;
+        return timeNanos != standInNanos(index);
+    }
+
+    /** Returns the time that an event gets if its file has none. */
+    static long standInNanos(long index) {
+        return index * 1_000_000;
+    }
+
+    /** Returns the index of the event that has this time in a file without times. */
+    public static long standInIndex(long nanos) {
+        return nanos / standInNanos(1);
+    }
+
+    /** Returns whether these events of one history have recorded times, which may be shown. */
+    public static boolean haveTimes(List<HistoryEvent> events) {
+        return events.stream().anyMatch(event -> event.hasTime() && event.timeNanos != 0);
     }
 
     /** Returns the error for a format in which a cas without an error says nothing. */
@@ -98,19 +131,21 @@ public record HistoryEvent(
 
     HistoryEvent at(long newIndex, long newNanos) {
         return new HistoryEvent(
-                newIndex, newNanos, process, type, f, key, value, node, error, term, logIndex);
+                newIndex, newNanos, process, type, f, key, value, node, error, term, logIndex,
+                isFinal);
     }
 
     /** Returns this event as another operation. */
     public HistoryEvent as(String newF, Value newKey, Value newValue) {
         return new HistoryEvent(
                 index, timeNanos, process, type, newF, newKey, newValue, node, error, term,
-                logIndex);
+                logIndex, isFinal);
     }
 
     HistoryEvent as(Type newType) {
         return new HistoryEvent(
-                index, timeNanos, process, newType, f, key, value, node, error, term, logIndex);
+                index, timeNanos, process, newType, f, key, value, node, error, term, logIndex,
+                isFinal);
     }
 
     /** Describes the time from this event to a later one, for example "12 ms". */
@@ -134,6 +169,10 @@ public record HistoryEvent(
 
     /** Returns the value to show to users. */
     public String shownValue() {
-        return f.equals(TxnStep.FUNCTION) ? TxnStep.shown(value) : Value.shown(value);
+        return switch (f) {
+            case TxnStep.FUNCTION -> TxnStep.shown(value);
+            case EtcdTxn.FUNCTION -> EtcdTxn.shown(this);
+            default -> Value.shown(value);
+        };
     }
 }

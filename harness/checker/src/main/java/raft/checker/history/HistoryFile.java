@@ -23,7 +23,7 @@ import java.util.function.UnaryOperator;
  * the format does not order the operations by time, {@link #stream} sorts them in temporary files.
  */
 public final class HistoryFile implements Closeable {
-    /** How many events {@link #beginsWithTransactions} reads. */
+    /** How many events {@link #beginning} reads. */
     private static final int BEGINNING_EVENTS = 200;
 
     /** Ends a reading early. */
@@ -37,7 +37,7 @@ public final class HistoryFile implements Closeable {
 
     private final Path path;
     private final HistoryFormat format;
-    private final Reading reading;
+    private Reading reading;
     private final List<String> warnings = new ArrayList<>();
     private @Nullable Guess guess;
     private boolean keyed;
@@ -70,7 +70,13 @@ public final class HistoryFile implements Closeable {
             return HistoryReader.read(path, warned, watch);
         }
         List<HistoryEvent> events = new ArrayList<>();
-        HistoryHeader header = header(survey(watch, events::add));
+        HistoryHeader header;
+        try {
+            header = header(survey(watch, events::add));
+        } catch (EtcdRequests.NeedsRevisions e) {
+            reading = reading.withEtcdRevisions();
+            return read(warned, watch);
+        }
         warnings.forEach(warned);
         if (format == HistoryFormat.OPERATIONS_JSON) {
             events.sort(OperationsJson.ORDER);
@@ -93,7 +99,7 @@ public final class HistoryFile implements Closeable {
             HistoryReader.stream(path, sink, watch);
             return;
         }
-        if (beginsWithTransactions(watch)) {
+        if (beginning(watch).hasTransactions()) {
             // Later events cannot change the guess, so one pass is enough.
             guess = Guess.OF_TRANSACTIONS;
             sink.header(header(guess));
@@ -118,23 +124,51 @@ public final class HistoryFile implements Closeable {
     }
 
     /**
-     * Returns whether one of the first events is a transaction of several steps.
+     * As {@link #stream}, for a caller that has chosen the model already. The header names only
+     * what the first events suggest, so most files are read once instead of twice.
+     */
+    public void streamOnce(EventSink sink, LongConsumer watch) throws IOException {
+        Beginning beginning = beginning(watch);
+        if (!format.isJepsen() || beginning.hasTransactions() || beginning.mayHaveKeys()) {
+            stream(sink, watch);
+            return;
+        }
+        sink.header(header(beginning.model()));
+        UnaryOperator<HistoryEvent> finishing = finishing();
+        survey(watch, event -> sink.event(finishing.apply(event)));
+        warnings.forEach(sink::warning);
+    }
+
+    /**
+     * What the first events of a file show.
+     *
+     * @param hasTransactions whether one is a transaction of several steps
+     * @param model the model that the header names or these events suggest, or ""
+     * @param mayHaveKeys whether the values of the file may still turn out to be pairs [key value]
+     */
+    public record Beginning(boolean hasTransactions, String model, boolean mayHaveKeys) {}
+
+    /**
+     * Reads the first events. Porcupine's operations have no order, and are not read.
      *
      * @param watch as for {@link #read}
      */
-    public boolean beginsWithTransactions(LongConsumer watch) throws IOException {
+    public Beginning beginning(LongConsumer watch) throws IOException {
+        var survey = new Survey();
         var first =
                 new EventSink() {
                     private int count;
                     private boolean found;
+                    private @Nullable String model;
 
                     @Override
                     public void header(HistoryHeader header) {
-                        // Only the events count.
+                        model = header.model();
                     }
 
                     @Override
                     public void event(HistoryEvent event) {
+                        survey.see(event);
                         found = SingleSteps.staysTransaction(event);
                         if (found || ++count == BEGINNING_EVENTS) {
                             throw new Seen();
@@ -147,10 +181,13 @@ public final class HistoryFile implements Closeable {
             } else if (format.isJepsen()) {
                 parse(watch, new Remarks(), first::event);
             }
-            return false;
         } catch (Seen e) {
-            return first.found;
+            // The rest of the file is not needed.
         }
+        return new Beginning(
+                first.found,
+                first.model == null ? survey.guess(true).model() : first.model,
+                survey.mayBeKeyed());
     }
 
     /**
@@ -190,8 +227,11 @@ public final class HistoryFile implements Closeable {
             survey(watch, runs::add);
             runs.end();
             sorted = runs;
+        } catch (EtcdRequests.NeedsRevisions e) {
+            reading = reading.withEtcdRevisions();
+            sort(watch);
         } finally {
-            if (sorted == null) {
+            if (!runs.equals(sorted)) {
                 runs.close();
             }
         }
@@ -262,8 +302,11 @@ public final class HistoryFile implements Closeable {
     }
 
     private HistoryHeader header(Guess guessed) {
-        return new HistoryHeader(
-                HistoryHeader.SCHEMA, path.toString(), "", guessed.model(), List.of(), 0);
+        return header(guessed.model());
+    }
+
+    private HistoryHeader header(String model) {
+        return new HistoryHeader(HistoryHeader.SCHEMA, path.toString(), "", model, List.of(), 0);
     }
 
     /** Deletes the temporary files of the sort. */

@@ -72,6 +72,7 @@ public final class HistoryIndex implements AutoCloseable {
     private final @Nullable RandomAccessFile file;
     private final List<HistoryEvent> events;
     private final boolean fromFile;
+    private @Nullable Boolean hasTimes;
 
     private HistoryIndex(
             HistoryHeader header,
@@ -137,6 +138,17 @@ public final class HistoryIndex implements AutoCloseable {
         }
         return new HistoryIndex(
                 history.header(), warnings, columns, columns.rows(), null, history.events(), false);
+    }
+
+    /** Returns whether the file has times. If not, {@link #timeNanos} is only for ordering. */
+    public boolean hasTimes() {
+        if (hasTimes == null) {
+            hasTimes =
+                    size == 0
+                            || HistoryEvent.haveTimes(
+                                    List.of(event(0), event(size / 2), event(size - 1)));
+        }
+        return hasTimes;
     }
 
     private static long[] stamp(Path history) throws IOException {

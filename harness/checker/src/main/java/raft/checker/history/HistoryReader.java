@@ -222,6 +222,7 @@ public final class HistoryReader {
         String error = null;
         long term = 0;
         long logIndex = 0;
+        boolean isFinal = false;
         for (boolean more = Json.open(in); more; more = Json.more(in, '}')) {
             String name = Json.name(in);
             int at = in.position();
@@ -238,6 +239,7 @@ public final class HistoryReader {
                 case "error" -> error = Value.plain(given);
                 case "term" -> term = wholeNumber(in, at, name, given);
                 case "logIndex" -> logIndex = wholeNumber(in, at, name, given);
+                case "final" -> isFinal = given.equals(new Value.Bool(true));
                 default -> unknown.add(name);
             }
         }
@@ -257,7 +259,8 @@ public final class HistoryReader {
                         node,
                         error,
                         term,
-                        logIndex);
+                        logIndex,
+                        isFinal);
         if (unknownFields != null && process != HistoryEvent.NEMESIS) {
             unknownFields.event(in, start, event, value != null, unknown);
         }

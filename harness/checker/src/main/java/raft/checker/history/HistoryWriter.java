@@ -191,6 +191,9 @@ public final class HistoryWriter implements Closeable {
         if (event.logIndex() != 0) {
             out.append(",\"logIndex\":").append(event.logIndex());
         }
+        if (event.isFinal()) {
+            out.append(",\"final\":true");
+        }
         out.append('}');
     }
 

@@ -56,7 +56,7 @@ final class ImpliedInvocations {
         long index = Math.max(0, completion.index() - 1);
         return new HistoryEvent(
                 index,
-                completion.hasTime() ? completion.timeNanos() : index * 1_000_000,
+                completion.hasTime() ? completion.timeNanos() : HistoryEvent.standInNanos(index),
                 completion.process(),
                 Type.INVOKE,
                 completion.f(),

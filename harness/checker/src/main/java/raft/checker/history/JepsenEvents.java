@@ -54,7 +54,8 @@ final class JepsenEvents {
             @Nullable Value value,
             @Nullable String error,
             @Nullable Long index,
-            @Nullable Long timeNanos) {}
+            @Nullable Long timeNanos,
+            boolean isFinal) {}
 
     private final Reading reading;
     private final Remarks remarks;
@@ -131,7 +132,7 @@ final class JepsenEvents {
                         index,
                         clock.time(in, at, client, raw.timeNanos(), index),
                         process,
-                        client ? raw.type() : Type.INFO,
+                        client && !mayHaveHappened(raw) ? raw.type() : Type.INFO,
                         client && !reading.ownModel() && isTransaction(raw, asked)
                                 ? TxnStep.FUNCTION
                                 : raw.f(),
@@ -140,7 +141,8 @@ final class JepsenEvents {
                         null,
                         client ? error(raw) : raw.error(),
                         0,
-                        0);
+                        0,
+                        raw.isFinal());
         eventCount++;
         if (message) {
             remarks.count(MESSAGES, in, at);
@@ -164,6 +166,12 @@ final class JepsenEvents {
             drains.other(event);
         }
         return event;
+    }
+
+    private boolean mayHaveHappened(Raw raw) {
+        return raw.type() == Type.FAIL
+                && reading.assumes(Assumption.TIMEOUTS_UNKNOWN)
+                && FailedWrites.isTimeout(raw.error());
     }
 
     /** Checks what only the whole file shows. */
@@ -289,7 +297,8 @@ final class JepsenEvents {
             if (given != null && client) {
                 watch(in, at, given);
             }
-            latestNanos = Math.max(latestNanos, given == null ? index * 1_000_000L : given);
+            latestNanos =
+                    Math.max(latestNanos, given == null ? HistoryEvent.standInNanos(index) : given);
             return latestNanos;
         }
 

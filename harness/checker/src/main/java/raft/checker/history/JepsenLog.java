@@ -214,7 +214,8 @@ final class JepsenLog {
                         isError ? null : value,
                         rest.isEmpty() ? null : rest.substring(rest.startsWith(":") ? 1 : 0),
                         null,
-                        null));
+                        null,
+                        false));
     }
 
     private static Value value(Cursor in) throws HistoryFormatException {

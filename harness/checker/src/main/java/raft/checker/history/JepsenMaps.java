@@ -25,6 +25,7 @@ final class JepsenMaps {
         private @Nullable Value value;
         private @Nullable Long index;
         private @Nullable Long time;
+        private boolean isFinal;
         private Value key = Value.NIL;
         private Value error = Value.NIL;
         private final List<String> unknown = new ArrayList<>(0);
@@ -38,6 +39,7 @@ final class JepsenMaps {
                 // Jepsen writes -1 for an operation without an index.
                 case "index" -> index = given.equals(Value.of(-1)) ? null : number(given);
                 case "time" -> time = number(given);
+                case "final?", "final" -> isFinal = given.equals(new Value.Bool(true));
                 case "key" -> key = given;
                 case "error" -> error = given;
                 case "node", "exception" -> {
@@ -153,7 +155,8 @@ final class JepsenMaps {
                         fields.value,
                         fields.error instanceof Value.Nil ? null : Value.plain(fields.error),
                         fields.index,
-                        fields.time);
+                        fields.time,
+                        fields.isFinal);
         HistoryEvent event = events.add(in, at, raw);
         if (event.process() != HistoryEvent.NEMESIS) {
             unknownFields.event(in, at, event, fields.value != null, fields.unknown);
@@ -192,7 +195,7 @@ final class JepsenMaps {
                 out.append(", :error ");
                 Json.write(out, error);
             }
-            out.append("}\n");
+            out.append(event.isFinal() ? ", :final? true}\n" : "}\n");
         }
         return out.toString();
     }
@@ -212,7 +215,8 @@ final class JepsenMaps {
                             e.node(),
                             e.statedError(),
                             0,
-                            0);
+                            0,
+                            e.isFinal());
             out.append(out.isEmpty() ? "" : ",\n").append(HistoryWriter.line(stated));
         }
         return "[" + out + "]\n";

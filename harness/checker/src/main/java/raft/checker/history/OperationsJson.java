@@ -55,7 +55,7 @@ final class OperationsJson {
         this.remarks = remarks;
         this.events = events;
         porcupine = new PorcupineRequests(reading, remarks, unknownFields);
-        etcd = new EtcdRequests(remarks);
+        etcd = new EtcdRequests(reading, remarks);
     }
 
     /** Reads one of the history's files. */
@@ -124,7 +124,7 @@ final class OperationsJson {
     private void event(Cursor in, int at, JsonObject event) throws HistoryFormatException {
         Value id = event.takeOrNil("id");
         String kind = Value.plain(event.takeOrNil("kind")).toLowerCase(Locale.ROOT);
-        long time = eventCount++;
+        long time = HistoryEvent.standInNanos(eventCount++);
         if (Set.of("false", "0", "call").contains(kind)) {
             var call =
                     new Call(
@@ -167,7 +167,7 @@ final class OperationsJson {
             long end)
             throws HistoryFormatException {
         Request request =
-                EtcdRequests.isRequest(input)
+                EtcdJson.isRequest(input)
                         ? etcd.of(in, at, input, output)
                         : porcupine.of(in, at, operation, input, output);
         long process = process(in, at, request.f(), operation.takeOrNil("clientId"));

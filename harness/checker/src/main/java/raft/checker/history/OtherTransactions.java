@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.stream.Stream;
 
-/** The kinds of transaction that the lab recognises, but does not check. */
+/** The kinds of transaction that the lab recognises, but neither runs nor checks for isolation. */
 public enum OtherTransactions {
     REGISTERS(
             "transactions on registers (rw-register, long-fork)",
@@ -31,6 +31,11 @@ public enum OtherTransactions {
 
     /** Returns the sentence that refuses this kind, without a full stop. */
     public String refusal() {
+        if (this == BANK) {
+            return "the lab has no workload and no level of isolation for "
+                    + words
+                    + "; record them with Jepsen, and use 'raft check --model bank'";
+        }
         return "the lab does not check "
                 + words
                 + "; use Jepsen for them, or record appends and reads on lists (txn-list-append)";

@@ -9,8 +9,10 @@ import java.util.Set;
  *
  * @param ownModel whether the user's own model will judge the history. Such a model defines what
  *     its operations mean, so the reader does not rewrite or refuse them
+ * @param etcdRevisions whether to read a report of etcd for the model etcd, even if the model
+ *     key-value has all its requests
  */
-public record Reading(Set<Assumption> assumptions, boolean ownModel) {
+public record Reading(Set<Assumption> assumptions, boolean ownModel, boolean etcdRevisions) {
 
     private static final Set<Assumption> ABOUT_ERRORS =
             Set.of(
@@ -19,7 +21,7 @@ public record Reading(Set<Assumption> assumptions, boolean ownModel) {
                     Assumption.ERRORS_NOT_FOUND);
 
     /** Assumes nothing. An operation with an unclear error may have happened. */
-    public static final Reading PLAIN = new Reading(Set.of(), false);
+    public static final Reading PLAIN = new Reading(Set.of(), false, false);
 
     /**
      * @throws IllegalArgumentException if the assumptions contradict each other
@@ -44,6 +46,10 @@ public record Reading(Set<Assumption> assumptions, boolean ownModel) {
     public Reading with(Assumption assumption) {
         Set<Assumption> more = EnumSet.of(assumption);
         more.addAll(assumptions);
-        return new Reading(more, ownModel);
+        return new Reading(more, ownModel, etcdRevisions);
+    }
+
+    Reading withEtcdRevisions() {
+        return new Reading(assumptions, ownModel, true);
     }
 }

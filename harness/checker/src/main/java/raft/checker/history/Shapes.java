@@ -46,6 +46,9 @@ final class Shapes {
     /** Whether each of these pairs was [nil value], which leaves room for a version. */
     private boolean versioned = true;
 
+    /** Whether there were only reads so far, and each returned a map to numbers. */
+    private boolean readsBalances = true;
+
     void see(HistoryEvent event) {
         Value value = event.value();
         if (event.type() == Type.INVOKE) {
@@ -56,6 +59,7 @@ final class Shapes {
             Value argument = readArguments.isEmpty() ? null : readArguments.remove(event.process());
             if (event.type() == Type.OK) {
                 add(read, value);
+                readsBalances = readsBalances && functions.size() == 1 && isBalances(value);
                 // Knossos copies the result of a read into its invocation.
                 if (argument != null && !argument.equals(value)) {
                     readArgument = argument;
@@ -64,6 +68,14 @@ final class Shapes {
         } else if (event.type() == Type.OK && event.f().equals("acquire")) {
             tokens |= value instanceof Value.Int;
         }
+    }
+
+    private static boolean isBalances(Value value) {
+        List<Value> entries = Json.elements(value);
+        return !entries.isEmpty()
+                && entries.stream()
+                        .map(Json::elements)
+                        .allMatch(pair -> pair.size() == 2 && pair.getLast() instanceof Value.Int);
     }
 
     private void invoked(HistoryEvent event, Value value) {
@@ -110,6 +122,10 @@ final class Shapes {
                 switch (model) {
                     case "queue" -> "unordered-queue";
                     case "lock" -> jepsen && !tokens ? "mutex" : null;
+                    case "cas-register" ->
+                            functions.equals(Set.of("read")) && !read.isEmpty() && readsBalances
+                                    ? "bank"
+                                    : null;
                     default -> null;
                 };
         return new Guess(
@@ -128,6 +144,18 @@ final class Shapes {
         boolean lists = read.contains(Shape.COLLECTION);
         if (any(TxnStep.FUNCTION)) {
             return Guess.OF_TRANSACTIONS.model();
+        }
+        if (any("transfer")) {
+            return "bank";
+        }
+        if (any("generate")) {
+            return "unique-ids";
+        }
+        if (any("broadcast")) {
+            return "set-full";
+        }
+        if (any(EtcdTxn.FUNCTION)) {
+            return "etcd";
         }
         if (any("get", "put", "delete")) {
             return "key-value";
@@ -173,7 +201,7 @@ final class Shapes {
         }
         Set<Shape> possible =
                 switch (model) {
-                    case "list-append", "set" -> EnumSet.of(Shape.COLLECTION);
+                    case "list-append", "set", "set-full" -> EnumSet.of(Shape.COLLECTION);
                     case "counter" -> EnumSet.of(Shape.NUMBER);
                     default -> EnumSet.copyOf(written);
                 };

@@ -68,4 +68,9 @@ final class Survey {
     Guess guess(boolean jepsen) {
         return (jepsen && keyed() ? apart : plain).guess(jepsen);
     }
+
+    /** Returns whether later events can still make the history {@link #keyed}. */
+    boolean mayBeKeyed() {
+        return allPairs;
+    }
 }

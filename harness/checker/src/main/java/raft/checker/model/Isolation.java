@@ -165,6 +165,10 @@ public enum Isolation {
      * …
      */
     public static String promiseOf(String model) {
+        Invariant invariant = Invariant.named(model);
+        if (invariant != null) {
+            return invariant.promise();
+        }
         Isolation level = named(model);
         return level == null ? "linearizable" : level.adjective;
     }

@@ -156,6 +156,13 @@ public final class Models {
         for (Isolation level : Isolation.values()) {
             add(level.model(), TxnStep.FUNCTION, "append", "read");
         }
+        for (Invariant invariant : Invariant.values()) {
+            add(invariant.model(), invariant.functions());
+        }
+        NAMED.put("broadcast", Invariant.SET_FULL.model());
+        NAMED.put("g-set", Invariant.SET_FULL.model());
+        NAMED.put("g-counter", Invariant.EVENTUAL_COUNTER.model());
+        NAMED.put("pn-counter", Invariant.EVENTUAL_COUNTER.model());
         NAMED.put("txn-list-append", Isolation.STRICT_SERIALIZABLE.model());
         NAMED.put("etcd-register", CAS_REGISTER);
         NAMED.put("kv", KEY_VALUE);
@@ -183,7 +190,7 @@ public final class Models {
     public static Model named(String name) {
         Model model = NAMED.get(name);
         OtherTransactions refused = OtherTransactions.named(name);
-        if (refused != null) {
+        if (model == null && refused != null) {
             throw new IllegalArgumentException(refused.refusal());
         }
         if (model == null) {
@@ -238,27 +245,35 @@ public final class Models {
         return value instanceof Value.Seq(List<Value> values) && values.size() == 2;
     }
 
-    /** Returns whether {@link #startingWith} accepts this model. */
+    /** Returns whether the model has registers, for which {@link #startingWith} takes any value. */
     public static boolean hasInitialValue(Model model) {
         return List.of(REGISTER, CAS_REGISTER, KEY_VALUE, VERSIONED_REGISTER).contains(model);
     }
 
     /**
-     * Returns a model whose registers start with another value.
+     * Returns a model whose registers start with another value, or a bank with this total.
      *
      * @param initial null to keep the model as it is
-     * @throws IllegalArgumentException if the model is not one of registers
+     * @throws IllegalArgumentException if the model is neither
      */
     public static Model startingWith(Model model, @Nullable Value initial) {
         if (initial == null) {
             return model;
         }
-        if (!hasInitialValue(model)) {
+        Invariant invariant = Invariant.of(model);
+        boolean isTotal = invariant != null && invariant.hasTotal();
+        if (isTotal && !(initial instanceof Value.Int)) {
+            throw new IllegalArgumentException(
+                    "the initial value of a bank is the total of its accounts; give a whole number,"
+                            + " not "
+                            + Value.shown(initial));
+        }
+        if (!isTotal && !hasInitialValue(model)) {
             throw new IllegalArgumentException(
                     "the model "
                             + model.name()
                             + " has no initial value to set; only register,"
-                            + " cas-register, versioned-register and key-value have one");
+                            + " cas-register, versioned-register, key-value and bank have one");
         }
         Object state =
                 model.equals(VERSIONED_REGISTER)

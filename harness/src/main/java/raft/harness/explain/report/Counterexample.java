@@ -5,9 +5,11 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.Verdict;
 import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
+import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryIndex;
 import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
+import raft.checker.model.Invariant;
 import raft.checker.txn.Anomaly;
 import raft.harness.explain.why.Failure;
 
@@ -190,10 +192,23 @@ public record Counterexample(
     }
 
     /**
+     * Returns a history that is a violation for the same reason: these events, or all if sums or
+     * sets need them.
+     */
+    public History standingAlone(HistoryHeader header, HistoryIndex history) {
+        Invariant invariant = Invariant.named(header.model());
+        return new History(
+                header,
+                invariant == null || invariant.hasSmallProofs()
+                        ? standingAlone()
+                        : IntStream.range(0, history.size()).mapToObj(history::event).toList());
+    }
+
+    /**
      * Returns the events as a history that shows the violation by itself. The lists that
      * transactions read lose the elements of other transactions, which would look invented.
      */
-    public List<HistoryEvent> standingAlone() {
+    private List<HistoryEvent> standingAlone() {
         if (anomaly == null || anomaly.name().equals(Anomaly.Kind.UNKNOWN_ELEMENT.label())) {
             return events;
         }

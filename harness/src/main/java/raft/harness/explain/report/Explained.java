@@ -8,6 +8,7 @@ import raft.checker.WrongAnswers;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryIndex;
+import raft.checker.model.Invariant;
 import raft.checker.model.Models;
 import raft.harness.cluster.Intervention;
 import raft.harness.cluster.ThreadDumps;
@@ -162,8 +163,9 @@ public record Explained(
             List<Failure> failures) {
         int countMax =
                 (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / ITEM_BYTES);
+        // The check of an invariant has already said all that the events show.
         List<HistoryEvent> events =
-                history.size() > countMax
+                history.size() > countMax || Invariant.named(header.model()) != null
                         ? List.of()
                         : IntStream.range(0, history.size()).mapToObj(history::event).toList();
         long failureMicros = failures.stream().mapToLong(Failure::toNanos).min().orElse(0) / 1000;

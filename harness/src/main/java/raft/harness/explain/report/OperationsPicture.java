@@ -154,19 +154,25 @@ public final class OperationsPicture {
         label.getChars(0, label.length(), row, inside ? from + 1 : to + 2);
     }
 
-    /** Shows the time of as many events as there is room for, and always that of the last one. */
+    /**
+     * Shows the time, or else the index, of as many events as there is room for, and always that of
+     * the last one.
+     */
     private void axis(List<String> lines) {
         char[] times = blank();
         char[] marks = blank();
         Arrays.fill(marks, '─');
         long span = events.getLast().timeNanos() - events.getFirst().timeNanos();
+        boolean hasTimes = HistoryEvent.haveTimes(events);
         int free = columns;
         for (int i = events.size() - 1; i >= 0; i--) {
             double nanos = events.get(i).timeNanos();
             String time =
-                    span < 2_000_000_000L
-                            ? String.format(Locale.ROOT, "%.1f ms", nanos / 1e6)
-                            : String.format(Locale.ROOT, "%.1f s", nanos / 1e9);
+                    !hasTimes
+                            ? "#" + events.get(i).index()
+                            : span < 2_000_000_000L
+                                    ? String.format(Locale.ROOT, "%.1f ms", nanos / 1e6)
+                                    : String.format(Locale.ROOT, "%.1f s", nanos / 1e9);
             int from = Math.clamp(at[i] - time.length() / 2, 0, columns - time.length());
             if (from + time.length() <= free) {
                 time.getChars(0, time.length(), times, from);

@@ -2,6 +2,7 @@ package raft.harness.explain.report;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.checker.history.EtcdTxn;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryIndex;
 import raft.checker.history.Value;
@@ -76,6 +77,7 @@ final class PageData {
             long endNanos =
                     failures.stream().mapToLong(Failure::toNanos).reduce(endNanos(), Math::max);
             json.writeNumberProperty("end", endNanos / 1000);
+            json.writeBooleanProperty("hasTimes", history.hasTimes());
             json.writeNumberProperty("concurrency", concurrency);
             json.writePOJOProperty("functions", history.functions());
             json.writePOJOProperty("errors", history.errors());
@@ -122,8 +124,8 @@ final class PageData {
             indices[i] = asked.index();
             values[i] =
                     ended != null && ended.type() == HistoryEvent.Type.OK
-                            ? ended.value()
-                            : asked.value();
+                            ? shown(ended)
+                            : shown(asked);
             longest =
                     Math.max(
                             longest,
@@ -188,6 +190,11 @@ final class PageData {
         }
         json.writeEndArray();
         json.writeEndObject();
+    }
+
+    /** The lists of a request to etcd mean nothing to a reader. */
+    private static Value shown(HistoryEvent event) {
+        return event.f().equals(EtcdTxn.FUNCTION) ? Value.of(event.shownValue()) : event.value();
     }
 
     private long micros(int[] numbers, int i) {
@@ -381,7 +388,7 @@ final class PageData {
             json.writeName("key");
             value(json, event.key());
             json.writeName("value");
-            value(json, event.value());
+            value(json, shown(event));
             json.writeEndObject();
         }
         json.writeEndArray();

@@ -2,6 +2,8 @@ package raft.harness.explain.report;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.checker.history.EtcdTxn;
+import raft.checker.history.FailedWrites;
 import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryHeader;
@@ -264,7 +266,12 @@ public final class ReportPage {
                 });
         fact(out, "nodes", text(test, "nodes"));
         fact(out, "operations", String.format(Locale.ROOT, "%,d", statistics.operations()));
-        fact(out, "time", String.format(Locale.ROOT, "%.1f s", statistics.seconds()));
+        fact(
+                out,
+                "time",
+                history.hasTimes()
+                        ? String.format(Locale.ROOT, "%.1f s", statistics.seconds())
+                        : "not recorded");
         fact(out, "seed", text(test, "seed"));
         fact(out, "planted bug", text(test, "plantedBug"));
         fact(out, "image", text(test, "image"));
@@ -392,9 +399,12 @@ public final class ReportPage {
             out.append("<tr><td class=\"num\"><button class=\"link\" type=\"button\"");
             out.append(" data-goto=\"").append(event.index()).append("\">");
             out.append(event.index()).append("</button></td><td class=\"num\">");
-            out.append(String.format(Locale.ROOT, "%.3f s", event.timeNanos() / 1e9));
+            out.append(
+                    history.hasTimes()
+                            ? String.format(Locale.ROOT, "%.3f s", event.timeNanos() / 1e9)
+                            : "–");
             out.append("</td><td class=\"num\">").append(event.process());
-            cell(out, event.type().name().toLowerCase(Locale.ROOT));
+            cell(out, event.type().name().toLowerCase(Locale.ROOT) + FailedWrites.error(event));
             cell(
                     out,
                     event.f()
@@ -405,7 +415,7 @@ public final class ReportPage {
                     out,
                     event.value() instanceof Value.Nil
                             ? event.type() == HistoryEvent.Type.INVOKE ? "" : "nil"
-                            : event.f().equals(TxnStep.FUNCTION)
+                            : List.of(TxnStep.FUNCTION, EtcdTxn.FUNCTION).contains(event.f())
                                     ? event.shownValue()
                                     : event.value().toString());
             cell(out, event.node() == null ? "" : event.node());
@@ -441,11 +451,15 @@ public final class ReportPage {
         out.append("<div class=\"two\"><div>");
         counts(out);
         out.append("</div><div>");
-        latencies(out);
+        if (history.hasTimes()) {
+            latencies(out);
+        }
         out.append("</div></div>");
         faultTable(out);
         out.append("<div class=\"two\"><div>");
-        gaps(out);
+        if (history.hasTimes()) {
+            gaps(out);
+        }
         out.append("</div><div>");
         errors(out);
         out.append("</div></div>");
@@ -576,8 +590,10 @@ public final class ReportPage {
         }
     }
 
-    private static String seconds(long nanos) {
-        return nanos < 0 ? "–" : String.format(Locale.ROOT, "%.1f s", nanos / 1e9);
+    private String seconds(long nanos) {
+        return nanos < 0 || !history.hasTimes()
+                ? "–"
+                : String.format(Locale.ROOT, "%.1f s", nanos / 1e9);
     }
 
     private void gaps(StringBuilder out) {

@@ -35,6 +35,8 @@ import java.util.stream.Stream;
  * @param counterexampleEvents the indexes of the events in {@code counterexample}
  * @param wrongAnswer index of the event with the answer that {@code explanation} calls wrong
  * @param isolation the level that transactions were checked for; null for other operations
+ * @param invariant the model of an imported history, if it was checked for that instead of
+ *     linearizability
  * @param anomaly what transactions did wrong, or null
  * @param reasons the other reasons for the verdict: broken rules, errors, and why the checker gave
  *     up. The conditions for enough evidence are in {@code gates}
@@ -74,6 +76,7 @@ public record Results(
         @Nullable List<Long> counterexampleEvents,
         @Nullable Long wrongAnswer,
         @Nullable String isolation,
+        @Nullable String invariant,
         @Nullable AnomalyResult anomaly,
         List<String> reasons,
         List<BrokenRule> brokenRules,
@@ -116,7 +119,7 @@ public record Results(
 
     /** Returns what a valid history is: "linearizable", "serializable", … */
     public String promise() {
-        return Isolation.promiseOf(String.valueOf(isolation));
+        return Isolation.promiseOf(String.valueOf(invariant == null ? isolation : invariant));
     }
 
     /** Returns how many operations ended with ok. */

@@ -1,5 +1,6 @@
 package raft.harness.explain.report;
 
+import raft.checker.history.EtcdTxn;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.HistoryIndex;
@@ -96,6 +97,9 @@ public final class TextTimeline {
     }
 
     private String time(long nanos) {
+        if (!history.hasTimes()) {
+            return HistoryEvent.standInIndex(nanos) + " events";
+        }
         long span = toNanos - fromNanos;
         return span < 2_000_000_000L
                 ? String.format(Locale.ROOT, "%.1f ms", nanos / 1e6)
@@ -177,6 +181,9 @@ public final class TextTimeline {
         Value value = (learnt == null ? asked : learnt).value();
         if (asked.f().equals(TxnStep.FUNCTION)) {
             return Anomaly.Party.nameOf((ended == null ? asked : ended).index());
+        }
+        if (asked.f().equals(EtcdTxn.FUNCTION)) {
+            return (learnt == null ? asked : learnt).shownValue();
         }
         String key = asked.key() instanceof Value.Nil ? "" : Value.plain(asked.key()) + "=";
         return asked.f().charAt(0)

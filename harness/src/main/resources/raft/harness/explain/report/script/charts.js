@@ -2,6 +2,10 @@
 
 const plots = [];
 function charts() {
+  if (!D.hasTimes) {
+    $("charts").querySelector("p").textContent = "This history has no times.";
+    return;
+  }
   plots.splice(0).forEach(p => p.destroy());
   $("plots").replaceChildren();
   if (!N) {

@@ -100,19 +100,21 @@ const f = i => D.functions[O.f[i]],
   node = i => (O.n[i] < 0 ? null : D.nodeNames[O.n[i]]),
   error = i => (O.e[i] < 0 ? null : D.errors[O.e[i]]);
 const show = v => (v === null ? "nil" : Array.isArray(v) ? "[" + v.map(show).join(", ") + "]" : String(v));
-const duration = us =>
-  us < 1000
-    ? us.toFixed(0) + " µs"
-    : us < 1e6
-      ? (us / 1e3).toFixed(us < 1e4 ? 2 : 1) + " ms"
-      : (us / 1e6).toFixed(2) + " s";
+// In a history without times, one millisecond stands for one event.
+const eventCount = us => Math.round(us / 1e3);
+const timeLabel = (us, digits) => (D.hasTimes ? (us / 1e6).toFixed(digits) + " s" : "#" + eventCount(us));
+function duration(us) {
+  if (!D.hasTimes) return eventCount(us) + (eventCount(us) === 1 ? " event" : " events");
+  if (us < 1000) return us.toFixed(0) + " µs";
+  return us < 1e6 ? (us / 1e3).toFixed(us < 1e4 ? 2 : 1) + " ms" : (us / 1e6).toFixed(2) + " s";
+}
 const clock = us => {
   const span = view.to - view.from;
-  return (us / 1e6).toFixed(span > 2e7 ? 1 : span > 2e5 ? 3 : 6) + " s";
+  return timeLabel(us, span > 2e7 ? 1 : span > 2e5 ? 3 : 6);
 };
-const at = us => (us / 1e6).toFixed(3) + " s";
+const at = us => timeLabel(us, 3);
 // These operations are labelled with their result, all others with their arguments.
-const brings = name => /^(read|get|acquire|dequeue|poll|pop|txn)$/.test(name);
+const brings = name => /^(read|get|acquire|dequeue|poll|pop|txn|generate|etcd)$/.test(name);
 // Keys, values and log entries can have any length. The end stays, because a list grows there.
 const TEXT_MAX = 200;
 const shorten = (text, max = TEXT_MAX) =>

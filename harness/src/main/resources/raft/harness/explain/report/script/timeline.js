@@ -130,7 +130,7 @@ function drawBands() {
 function ticks() {
   const span = view.to - view.from,
     wanted = Math.max(2, Math.floor((W - LABEL) / 110)),
-    raw = span / wanted,
+    raw = Math.max(span / wanted, D.hasTimes ? 0 : 1e3),
     power = 10 ** Math.floor(Math.log10(raw));
   const step = [1, 2, 5, 10].map(m => m * power).find(s => s >= raw),
     found = [];
@@ -148,7 +148,7 @@ function drawAxis() {
   c.textAlign = "center";
   for (const v of marks) {
     const px = Math.round(x(v)) + 0.5,
-      label = (v / 1e6).toFixed(digits) + " s",
+      label = timeLabel(v, digits),
       half = c.measureText(label).width / 2;
     c.moveTo(px, y + 16);
     c.lineTo(px, H);

@@ -1,0 +1,24 @@
+package raft.shell.history;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** A temporary copy of standard input, because a history is read more than once. */
+public record StandardInput(Path file) implements AutoCloseable {
+    public static StandardInput copy() throws IOException {
+        var input = new StandardInput(Files.createTempFile("raft-standard-input-", ""));
+        try (var out = Files.newOutputStream(input.file)) {
+            System.in.transferTo(out);
+        } catch (IOException e) {
+            input.close();
+            throw e;
+        }
+        return input;
+    }
+
+    @Override
+    public void close() throws IOException {
+        Files.deleteIfExists(file);
+    }
+}
