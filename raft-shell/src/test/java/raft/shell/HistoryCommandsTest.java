@@ -42,6 +42,15 @@ final class HistoryCommandsTest {
         return ended.status();
     }
 
+    /** One millisecond per event stands for a file without times. */
+    private void importWithTimes() throws IOException {
+        Path timed =
+                Files.writeString(
+                        root.resolve("timed.jsonl"),
+                        Files.readString(BAD).replace("000000,", "500000,"));
+        assertThat(execute("history", "import", timed.toString())).isEqualTo(1);
+    }
+
     @BeforeEach
     void aRunIsThere() {
         assertThat(execute("history", "import", BAD.toString(), "--name", "stale")).isEqualTo(1);
@@ -255,7 +264,8 @@ final class HistoryCommandsTest {
     }
 
     @Test
-    void showFiltersPagesAndPairs() {
+    void showFiltersPagesAndPairs() throws IOException {
+        importWithTimes();
         assertThat(execute("history", "show", "latest", "--type", "invoke", "--count", "1"))
                 .isZero();
         assertThat(out.lines().count()).isEqualTo(2);
@@ -267,7 +277,8 @@ final class HistoryCommandsTest {
     }
 
     @Test
-    void aRunDoesNotDifferFromItself() {
+    void aRunDoesNotDifferFromItself() throws IOException {
+        importWithTimes();
         assertThat(execute("history", "diff", "latest", "latest")).isZero();
         assertThat(out).contains("the same, to the nanosecond");
         assertThat(execute("history", "show", "--stats", "latest")).isZero();

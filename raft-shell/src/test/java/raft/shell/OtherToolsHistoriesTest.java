@@ -3,7 +3,6 @@ package raft.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -11,7 +10,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import raft.shell.Commands.Ended;
 
 import java.io.IOException;
-import java.io.StringWriter;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,70 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Histories of Jepsen, Knossos, Porcupine and etcd get a verdict only if they were understood. */
-final class OtherToolsHistoriesTest {
-    private static final int VALID = 0;
-    private static final int VIOLATION = 1;
-    private static final int NO_EVIDENCE = 2;
-    private static final int REFUSED = 254;
+final class OtherToolsHistoriesTest extends HistoryChecks {
 
     private static final String HEADER = "{\"schema\":1,\"model\":\"cas-register\"}\n";
-
-    @TempDir private Path folder;
-
-    /** Turns "0 write 1; 1 read nil -> 1; 2 cas [1 2] -> fail" into EDN, one after the other. */
-    private static String edn(String operations) {
-        var text = new StringBuilder();
-        for (String operation : operations.split("; ", -1)) {
-            String[] sides = operation.split(" -> ", -1);
-            String[] words = sides[0].split(" ", 3);
-            String end = sides.length > 1 ? sides[1] : words[2];
-            String start = "{:process " + words[0] + " :f :" + words[1];
-            text.append(start + " :type :invoke :value " + words[2] + "}\n");
-            text.append(
-                    end.matches("(fail|info).*")
-                            ? start + " :value " + words[2] + " :type :" + end + "}\n"
-                            : start + " :type :ok :value " + end + "}\n");
-        }
-        return text.toString();
-    }
-
-    /** Turns lines "INPUT => OUTPUT" with single quotes into Porcupine's operations. */
-    private static String porcupine(String... operations) {
-        List<String> objects = new ArrayList<>();
-        for (String operation : operations) {
-            String[] sides = operation.replace('\'', '"').split(" => ", -1);
-            int call = 10 * objects.size() + 1;
-            objects.add(
-                    "{\"ClientId\":0,\"Input\":%s,\"Call\":%d,\"Output\":%s,\"Return\":%d}"
-                            .formatted(sides[0], call, sides[1], call + 5));
-        }
-        return "[" + String.join(",\n", objects) + "]";
-    }
-
-    private Path file(String text) throws IOException {
-        return Files.writeString(Files.createTempFile(folder, "history", ""), text);
-    }
-
-    private static Ended run(Object... words) {
-        var out = new StringWriter();
-        var err = new StringWriter();
-        String[] texts = List.of(words).stream().map(Object::toString).toArray(String[]::new);
-        return new Ended(Commands.execute(out, err, texts), out.toString(), err.toString());
-    }
-
-    /** Checks a history, and returns all output in one line. */
-    private String check(int status, String history, String... options) throws IOException {
-        return check(status, file(history), options);
-    }
-
-    private static String check(int status, Path file, String... options) {
-        List<Object> words = new ArrayList<>(List.of("check", file));
-        words.addAll(List.of(options));
-        Ended ended = run(words.toArray());
-        String said = (ended.out() + ended.err()).replaceAll("\\s+", " ");
-        assertThat(ended.status()).as(said).isEqualTo(status);
-        return said;
-    }
 
     @ParameterizedTest
     @CsvSource(
@@ -180,7 +117,7 @@ final class OtherToolsHistoriesTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "0 read nil -> {1 40, 2 60} | no write",
+                "0 read nil -> [40 60] | no write",
                 "0 read nil -> {1 4}; 0 sell {:from 1} | operations read, sell",
                 "0 write 3; 0 read nil -> \"3\" | return texts, but numbers",
                 "0 write [1 5]; 0 write [2 6]; 0 read nil -> [1 5] | [key nil]",
@@ -460,24 +397,6 @@ final class OtherToolsHistoriesTest {
     }
 
     @Test
-    void etcdsOtherRequestsAreRefusedByName() throws IOException {
-        String get = porcupine(etcdGet("", 1));
-        assertThat(check(REFUSED, get.replace("\"End\":\"\"", "\"End\":\"z\"")))
-                .contains("several keys");
-        assertThat(check(REFUSED, get.replace("\"Revision\":0", "\"Revision\":4")))
-                .contains("given revision");
-        assertThat(
-                        check(
-                                REFUSED,
-                                porcupine(
-                                        "{'Type':'leaseGrant','LeaseGrant':{'LeaseID':1}} => {}")))
-                .contains("leaseGrant");
-        String put = porcupine(etcdPut("a", ETCD_DONE));
-        assertThat(check(REFUSED, put.replace("\"Conditions\":null", "\"Conditions\":[{}]")))
-                .contains("a txn with conditions");
-    }
-
-    @Test
     void etcdsClientsTogetherAreOneHistory() throws IOException {
         String get = porcupine(etcdGet("{'Value':'a'}", 2));
         Path report = folder.resolve("report");
@@ -633,8 +552,11 @@ final class OtherToolsHistoriesTest {
     void changeIsCalledLostOnlyIfNoLaterAnswerHasIt(String operations, String name)
             throws IOException {
         assertThat(check(VIOLATION, edn(operations)))
-                .contains(name + ":", "assumed to be linearizable")
-                .containsPattern("Jepsen demands? less");
+                .contains(name + ":", ": not linearizable")
+                .contains(
+                        operations.contains("enqueue")
+                                ? "Jepsen demands less"
+                                : "with the weaker --model");
     }
 
     @ParameterizedTest

@@ -217,8 +217,8 @@ final class TransactionsTest {
                                 + " 0}");
 
         assertThat(check(254, registers.toString())).contains("rw-register");
-        assertThat(check(254, bank.toString())).contains("accounts (bank)");
-        assertThat(check(254, "--model bank " + bank)).contains("accounts (bank)");
+        assertThat(check(254, "--model serializable " + bank)).contains("--model bank");
+        assertThat(run(254, "test --cluster sim -w bank").err()).contains("accounts (bank)");
         assertThat(run(254, "test --cluster sim -w txn-rw-register").err())
                 .contains("transactions on registers");
         assertThat(run(254, "test --cluster sim -w txn-list-append").err())

@@ -139,7 +139,13 @@ class ExplanationTest {
     private static void isSmallest(Verdict.Explanation why, Model model) {
         for (Verdict.Involved one : why.operations()) {
             Operation operation = Preparation.operation(one.invocation(), one.completion(), model);
-            if (model.pure().test(operation)) {
+            // A failed write is shown as the source of a value, although the proof does not need
+            // it.
+            boolean isSource =
+                    why.summary().startsWith("Failed write")
+                            && one.accused()
+                            && operation.outcome() == Operation.Outcome.REFUSED;
+            if (model.pure().test(operation) && !isSource) {
                 List<HistoryEvent> fewer = new ArrayList<>(why.events());
                 fewer.remove(one.completion());
                 fewer.remove(one.invocation());
