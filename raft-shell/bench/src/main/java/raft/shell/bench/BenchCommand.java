@@ -27,6 +27,7 @@ import java.util.concurrent.Callable;
             CaptureBench.class,
             CheckerBench.class,
             HistoryBench.class,
+            InvariantBench.class,
             LauncherBench.class,
             MistakesBench.class,
             NodeBench.class,
@@ -50,8 +51,9 @@ final class BenchCommand implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "choose what to measure: capture, checker, harness, history, launcher, mistakes,"
-                        + " node, program, shell, sim, start, stores, storms or transactions");
+                "choose what to measure: capture, checker, harness, history, invariants, launcher,"
+                        + " mistakes, node, program, shell, sim, start, stores, storms or"
+                        + " transactions");
     }
 
     /** {@code ./raft dev bench harness}. */

@@ -6,8 +6,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 import raft.harness.support.files.FileTools;
-import raft.shell.command.ExitStatus;
-import raft.shell.command.Home;
 
 import tools.jackson.databind.json.JsonMapper;
 
@@ -21,7 +19,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 
 /**
  * {@code ./raft dev bench transactions}: time and memory of {@code ./raft check}, from its start to
@@ -36,8 +33,6 @@ import java.util.concurrent.TimeUnit;
                         + " serializability. Each round checks all files in turn.",
         footer = {"Example: raft dev bench transactions --quick"})
 final class TransactionBench implements Callable<Integer> {
-
-    private static final long POLL_MILLIS = 20;
 
     @Option(
             names = "--quick",
@@ -103,26 +98,8 @@ final class TransactionBench implements Callable<Integer> {
     }
 
     private void check(Path file, Input input) throws IOException, InterruptedException {
-        long start = System.nanoTime();
-        Process check =
-                new ProcessBuilder(
-                                Home.folder().resolve("raft").toString(), "check", file.toString())
-                        .redirectErrorStream(true)
-                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                        .start();
-        double peak = 0;
-        while (!check.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-            peak = Math.max(peak, Processes.peakResidentBytes(check) / 1e6);
-        }
-        if (check.exitValue() != (input.stale ? ExitStatus.VIOLATION : ExitStatus.VALID)) {
-            throw new IOException(
-                    "the check of the history '"
-                            + input.name
-                            + "' ended with status "
-                            + check.exitValue());
-        }
-        seconds.computeIfAbsent(input.name, _ -> new ArrayList<>())
-                .add((System.nanoTime() - start) / 1e9);
-        megabytes.computeIfAbsent(input.name, _ -> new ArrayList<>()).add(peak);
+        CheckProcess check = CheckProcess.run(file, input.stale);
+        seconds.computeIfAbsent(input.name, _ -> new ArrayList<>()).add(check.seconds());
+        megabytes.computeIfAbsent(input.name, _ -> new ArrayList<>()).add(check.megabytes());
     }
 }
