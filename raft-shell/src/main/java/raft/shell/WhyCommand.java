@@ -275,8 +275,7 @@ public final class WhyCommand implements Callable<Integer> {
             if (histories.json()) {
                 printJson(explained, files, Isolation.promiseOf(header.model()));
             } else {
-                if (why != null
-                        && (checked != null || files.parameters().cluster().equals("import"))) {
+                if (why != null && (checked != null || files.parameters().isImported())) {
                     say("The history is not " + Isolation.promiseOf(header.model()) + ".");
                 }
                 print(explained, files, checked == null ? List.of() : checked.notes());
@@ -381,30 +380,41 @@ public final class WhyCommand implements Callable<Integer> {
     }
 
     private int nothing(HistoryCheck.Result checked) {
-        String remarks =
-                checked.remarks().isEmpty() ? "" : ".\n" + String.join("\n", checked.remarks());
         Verdict verdict = checked.verdict();
         return verdict instanceof Verdict.Unknown unknown
-                ? nothing(checked.outcome(), unknown.reason() + remarks)
+                ? nothing(checked.outcome(), unknown.reason(), checked.remarks())
                 : nothing(
                         Outcome.VALID,
                         "all "
                                 + verdict.operationCount()
                                 + " operations are "
                                 + checked.promise()
-                                + ", so there is nothing to explain"
-                                + remarks);
+                                + ", so there is nothing to explain",
+                        checked.remarks());
     }
 
     private int nothing(Outcome outcome, String words) {
-        histories
-                .out()
-                .println(
-                        histories.json()
-                                ? JsonMapper.shared()
-                                        .writeValueAsString(
-                                                Map.of("verdict", outcome.label(), "reason", words))
-                                : words);
+        return nothing(outcome, words, List.of());
+    }
+
+    private int nothing(Outcome outcome, String words, List<String> remarks) {
+        if (histories.json()) {
+            histories
+                    .out()
+                    .println(
+                            JsonMapper.shared()
+                                    .writeValueAsString(
+                                            Map.of(
+                                                    "verdict",
+                                                    outcome.label(),
+                                                    "reason",
+                                                    words,
+                                                    "remarks",
+                                                    remarks)));
+        } else {
+            histories.out().println(words);
+            remarks.forEach(this::say);
+        }
         return outcome.exitStatus();
     }
 

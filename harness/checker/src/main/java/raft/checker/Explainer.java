@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.Outcome.Impossible;
 import raft.checker.collect.IntList;
-import raft.checker.history.FailedWrites;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.Value;
 import raft.checker.model.Model;
@@ -819,7 +818,7 @@ final class Explainer {
         WrongAnswer.Call failed = Mistake.failedWrite(events, where, reason, c[0]);
         if (failed != null) {
             HistoryEvent write = failed.invocation();
-            return "%s, but the %s of %s by process %s (event %s) is recorded as failed%s."
+            return "%s, but the %s of %s by process %s (event %s) is recorded as failed."
                     .formatted(
                             whole(where, c[0]),
                             write.f(),
@@ -827,8 +826,7 @@ final class Explainer {
                                     ? Value.shown(write.value())
                                     : "this value",
                             write.process(),
-                            write.index(),
-                            FailedWrites.error(failed.end()));
+                            write.index());
         }
         return switch (reason) {
             case WAS_NEVER_WRITTEN ->

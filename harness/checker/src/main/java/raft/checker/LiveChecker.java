@@ -404,7 +404,7 @@ public final class LiveChecker {
                 String.format(
                         Locale.ROOT,
                         "%s%s by process %d (event %d) saw %s, but %s %s by process %d (event %d)"
-                                + " had finished %s earlier, and %s was not written again."
+                                + " had finished %s earlier, and %s was not written again by then."
                                 + " Only these two operations are shown.",
                         key(track),
                         end.f(),

@@ -2,6 +2,7 @@ package raft.checker;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.checker.history.FailedWrites;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.Value;
 
@@ -85,22 +86,7 @@ final class Mistake {
         return switch (reason) {
             case HAD_BEEN_OVERWRITTEN -> stale(0, 2);
             case STAND_APART -> stale(3, 2);
-            case WAS_NEVER_WRITTEN, WAS_NEVER_ADDED, WAS_NEVER_ENQUEUED ->
-                    failedWrite(events, part, reason, culprits[0]) == null
-                            ? kind("Invented value")
-                                    + did(0)
-                                    + (reason == Contradiction.WAS_NEVER_ADDED
-                                            ? ", with an element that no client had added."
-                                            : reason == Contradiction.WAS_NEVER_ENQUEUED
-                                                    ? ", which no client had enqueued."
-                                                    : ", which was never written.")
-                            : kind("Failed write")
-                                    + did(0)
-                                    + ", but the write of "
-                                    + (reason == Contradiction.WAS_NEVER_ADDED
-                                            ? "one element"
-                                            : "that value")
-                                    + " is recorded as failed.";
+            case WAS_NEVER_WRITTEN, WAS_NEVER_ADDED, WAS_NEVER_ENQUEUED -> unwritten(reason);
             case WAS_WRITTEN_ONLY_LATER ->
                     kind("Value from the future") + did(0) + " before it was written.";
             case BOTH_TOOK_THE_SAME_VALUE ->
@@ -139,6 +125,26 @@ final class Mistake {
             case IS_NO_SUM -> kind("Invented value") + did(0) + ".";
             case ENDED_TOO_EARLY -> endedTooEarly();
         };
+    }
+
+    private String unwritten(Contradiction reason) {
+        WrongAnswer.Call failed = failedWrite(events, part, reason, culprits[0]);
+        if (failed != null) {
+            return kind("Failed write")
+                    + did(0)
+                    + ", but the write of "
+                    + (reason == Contradiction.WAS_NEVER_ADDED ? "one element" : "that value")
+                    + " is recorded as failed"
+                    + FailedWrites.error(failed.end())
+                    + ".";
+        }
+        return kind("Invented value")
+                + did(0)
+                + switch (reason) {
+                    case WAS_NEVER_ADDED -> ", with an element that no client had added.";
+                    case WAS_NEVER_ENQUEUED -> ", which no client had enqueued.";
+                    default -> ", which was never written.";
+                };
     }
 
     private String wrongTotal(boolean tooHigh) {

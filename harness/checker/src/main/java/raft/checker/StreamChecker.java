@@ -332,7 +332,18 @@ public final class StreamChecker {
         if (!(verdict instanceof Verdict.Violation violation)) {
             return null;
         }
-        Verdict.Explanation why = violation.explanation();
+        Verdict.Explanation found = violation.explanation();
+        Verdict.DeadEnd stuck = found.deadEnd();
+        var why =
+                new Verdict.Explanation(
+                        found.summary(),
+                        found.events(),
+                        found.operations(),
+                        stuck == null
+                                ? null
+                                : new Verdict.DeadEnd(
+                                        stuck.at(), stuck.possible(), stuck.possibleCount(), true),
+                        found.wrongAnswer());
         return why.events().stream().anyMatch(e -> few.relaxed.contains(e.index()))
                 ? why.adding(
                         "(Some cas operations are treated as writes here. That can hide a violation"

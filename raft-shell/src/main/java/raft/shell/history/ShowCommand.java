@@ -234,7 +234,7 @@ final class ShowCommand implements Callable<Integer> {
                         event.type() == HistoryEvent.Type.INVOKE
                                         && event.value() instanceof Value.Nil
                                 ? ""
-                                : " " + event.value(),
+                                : " " + event.shownValue(),
                         event.node() == null ? "" : " at " + event.node(),
                         event.error() == null ? "" : " (" + event.error() + ")")
                 .stripTrailing();
@@ -244,7 +244,7 @@ final class ShowCommand implements Callable<Integer> {
             HistoryEvent asked, @Nullable HistoryEvent ended, boolean withTime) {
         String outcome = ended == null ? "open" : ended.type().name().toLowerCase(Locale.ROOT);
         HistoryEvent learnt = ended != null && ended.type() == HistoryEvent.Type.OK ? ended : null;
-        Value value = (learnt == null ? asked : learnt).value();
+        HistoryEvent shown = learnt == null ? asked : learnt;
         return String.format(
                         Locale.ROOT,
                         "%7d%s %9s %7d %-6s %-7s%s%s%s%s",
@@ -262,7 +262,9 @@ final class ShowCommand implements Callable<Integer> {
                         asked.key() instanceof Value.Nil
                                 ? ""
                                 : " " + Value.plain(asked.key()) + ":",
-                        value instanceof Value.Nil && learnt == null ? "" : " " + value,
+                        shown.value() instanceof Value.Nil && learnt == null
+                                ? ""
+                                : " " + shown.shownValue(),
                         ended == null || ended.node() == null ? "" : " at " + ended.node(),
                         ended == null || ended.error() == null ? "" : " (" + ended.error() + ")")
                 .stripTrailing();

@@ -62,11 +62,11 @@ record WeakerModels(List<String> passed, List<String> failed) {
                 "--model "
                         + invariant.label()
                         + ", which "
-                        + (invariant == Invariant.BANK_OVERDRAFT
-                                ? "allows negative balances"
-                                : invariant == Invariant.EVENTUAL_COUNTER
-                                        ? "Maelstrom uses"
-                                        : "Jepsen uses");
+                        + switch (invariant) {
+                            case BANK_OVERDRAFT -> "allows negative balances";
+                            case EVENTUAL_COUNTER -> "Maelstrom uses";
+                            default -> "Jepsen uses";
+                        };
         if (verdict instanceof Verdict.Valid) {
             passed.add(
                     "The history is valid with the weaker %s: it is %s."

@@ -1,6 +1,7 @@
 package raft.shell.view;
 
 import raft.checker.EventLine;
+import raft.checker.history.EtcdTxn;
 import raft.checker.history.HistoryEvent;
 import raft.checker.txn.Anomaly;
 import raft.harness.explain.report.Counterexample;
@@ -66,8 +67,12 @@ public final class ExplanationView {
                 example.anomaly() == null ? example.events() : example.lastEvents();
         for (HistoryEvent event : events.subList(0, Math.min(EVENTS_SHOWN, events.size()))) {
             if (example.anomaly() == null) {
-                lines.add(
-                        TextLines.fit(EventLine.of(event, HistoryEvent.haveTimes(events)), width));
+                String line = EventLine.of(event, HistoryEvent.haveTimes(events));
+                // The picture has no room for a request to etcd, so its line stays whole.
+                boolean isRequest =
+                        event.f().equals(EtcdTxn.FUNCTION)
+                                && event.type() == HistoryEvent.Type.INVOKE;
+                lines.add(isRequest ? line : TextLines.fit(line, width));
             } else {
                 lines.addAll(
                         TextLines.wrap(

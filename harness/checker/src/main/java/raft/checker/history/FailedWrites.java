@@ -24,7 +24,9 @@ public final class FailedWrites {
 
     /** Returns an event's error in parentheses after a space, or "" if it has none. */
     public static String error(HistoryEvent event) {
-        return event.error() == null ? "" : " (" + Value.shortened(event.error()) + ")";
+        return event.error() == null
+                ? ""
+                : " (" + Value.shortened(event.error().lines().findFirst().orElse("")) + ")";
     }
 
     static boolean isTimeout(@Nullable String error) {

@@ -1,5 +1,6 @@
 package raft.harness.explain.report;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 
 import org.jspecify.annotations.Nullable;
@@ -226,5 +227,11 @@ public record Parameters(
         faults = List.copyOf(faults);
         logFailures = List.copyOf(logFailures);
         versions = List.copyOf(versions);
+    }
+
+    /** Returns whether the run is a history that {@code history import} has saved. */
+    @JsonIgnore
+    public boolean isImported() {
+        return cluster.equals("import");
     }
 }

@@ -359,6 +359,10 @@ public final class ReportPage {
 
     private String headline() {
         Results results = run.results();
+        if (why != null && run.parameters().isImported()) {
+            // Its store may never have made this promise, or its client may be wrong.
+            return "The history is not " + results.promise();
+        }
         return switch (verdictLabel()) {
             case "valid" ->
                     String.format(

@@ -19,12 +19,12 @@ final class Surroundings {
         if (!failure.hasMoment()) {
             return List.of();
         }
-        List<String> words =
-                new ArrayList<>(
-                        Leadership.between(
-                                facts.roles(),
-                                failure.fromNanos() / 1000,
-                                failure.toNanos() / 1000));
+        List<String> words = new ArrayList<>();
+        if (!facts.roles().isEmpty()) {
+            words.addAll(
+                    Leadership.between(
+                            facts.roles(), failure.fromNanos() / 1000, failure.toNanos() / 1000));
+        }
         words.addAll(activeFaults(facts, failure.fromNanos(), failure.toNanos(), behind));
         return words;
     }
