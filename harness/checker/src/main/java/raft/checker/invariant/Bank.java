@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.Value;
 
-import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +25,7 @@ final class Bank implements Judge {
      */
     private final Set<String> accounts = new HashSet<>();
 
-    /** The first read of each account that was not among them at that time. */
+    /** The first read with money in each account that was not among them at that time. */
     private final Map<String, Call> newAccounts = new LinkedHashMap<>();
 
     private @Nullable Call firstRead;
@@ -47,15 +47,13 @@ final class Bank implements Judge {
         if (call.isRead()) {
             return;
         }
-        Map<String, Value> transfer = entries(call.argument());
-        for (String side : List.of("from", "to")) {
-            Value account = transfer.get(side);
-            if (account == null) {
-                transfersNameAccounts = false;
-            } else {
-                accounts.add(Value.plain(account));
-            }
-        }
+        List<String> sides =
+                entries(call.argument()).stream()
+                        .filter(entry -> List.of("from", "to").contains(entry.getKey()))
+                        .map(entry -> Value.plain(entry.getValue()))
+                        .toList();
+        accounts.addAll(sides);
+        transfersNameAccounts &= sides.size() == 2;
     }
 
     @Override
@@ -66,15 +64,15 @@ final class Bank implements Judge {
         if (!(call.result() instanceof Value.Seq || call.result() instanceof Value.Nil)) {
             throw call.misfit("a map from accounts to balances", call.result());
         }
-        Map<String, Value> balances = entries(call.result());
+        List<Map.Entry<String, Value>> balances = entries(call.result());
         long sum = 0;
-        for (Map.Entry<String, Value> entry : balances.entrySet()) {
+        for (Map.Entry<String, Value> entry : balances) {
             sum = Math.addExact(sum, judgeAccount(call, entry.getKey(), entry.getValue()));
         }
         if (firstRead == null) {
             firstRead = call;
             total = givenTotal == null ? sum : givenTotal;
-            accounts.addAll(balances.keySet());
+            balances.forEach(entry -> accounts.add(entry.getKey()));
         }
         readCount++;
         wrongCount += sum == total ? 0 : 1;
@@ -96,9 +94,6 @@ final class Bank implements Judge {
     /** Notes what is wrong with one account of a read, and returns its balance. */
     private long judgeAccount(Call read, String account, Value value) {
         hasBalances = true;
-        if (!accounts.contains(account)) {
-            newAccounts.putIfAbsent(account, read);
-        }
         if (value instanceof Value.Nil) {
             wrongTotal =
                     wrongTotal == null
@@ -106,7 +101,10 @@ final class Bank implements Judge {
                             : wrongTotal;
             return 0;
         }
-        long balance = number(read, value);
+        long balance = read.number(value);
+        if (balance != 0 && !accounts.contains(account)) {
+            newAccounts.putIfAbsent(account, read);
+        }
         if (balance < 0 && !allowsOverdraft && overdraft == null) {
             overdraft = wrongBalance("Negative balance", read, account, value);
         }
@@ -124,26 +122,15 @@ final class Bank implements Judge {
                 List.of());
     }
 
-    /** SQL drivers return decimals such as 10M or 10.0, which the readers keep as texts. */
-    private static long number(Call read, Value value) {
-        try {
-            return value instanceof Value.Int(long number)
-                    ? number
-                    : new BigDecimal(Value.plain(value).replaceFirst("M$", "")).longValueExact();
-        } catch (NumberFormatException | ArithmeticException e) {
-            throw read.misfit("whole numbers as balances", value);
-        }
-    }
-
     /** Reads a map. In older tests, a read is a list, and an account is a position in it. */
-    private static Map<String, Value> entries(Value value) {
-        Map<String, Value> entries = new LinkedHashMap<>();
+    private static List<Map.Entry<String, Value>> entries(Value value) {
+        List<Map.Entry<String, Value>> entries = new ArrayList<>();
         List<Value> all = value instanceof Value.Seq(List<Value> values) ? values : List.of();
         for (Value entry : all) {
             if (entry instanceof Value.Seq(List<Value> pair) && pair.size() == 2) {
-                entries.put(Value.plain(pair.getFirst()), pair.getLast());
+                entries.add(Map.entry(Value.plain(pair.getFirst()), pair.getLast()));
             } else {
-                entries.put(Integer.toString(entries.size()), entry);
+                entries.add(Map.entry(Integer.toString(entries.size()), entry));
             }
         }
         return entries;
@@ -155,9 +142,7 @@ final class Bank implements Judge {
             return new Finding.Broken(
                     wrongTotal.kind(),
                     wrongTotal.claim(),
-                    List.of(
-                            "Reads whose total is not %s: %s of %s."
-                                    .formatted(total, wrongCount, readCount)),
+                    wrongTotals(),
                     wrongTotal.wrong(),
                     wrongTotal.witnesses());
         }
@@ -170,7 +155,7 @@ final class Bank implements Judge {
             Map.Entry<String, Call> first = newAccounts.entrySet().iterator().next();
             return new Finding.Broken(
                     "Unexpected account",
-                    "%s found account %s, which is neither in the first read nor in any transfer"
+                    "%s found money in account %s, which is neither in the first read nor in any transfer"
                             .formatted(first.getValue(), Value.shortened(first.getKey())),
                     List.of(),
                     first.getValue(),
@@ -187,5 +172,18 @@ final class Bank implements Judge {
                                         + total
                                         + ". If the bank began with another one, give it with"
                                         + " --initial."));
+    }
+
+    private List<String> wrongTotals() {
+        if (wrongCount == 0) {
+            return List.of();
+        }
+        String count =
+                "Reads whose total is not %s: %s of %s.".formatted(total, wrongCount, readCount);
+        return givenTotal != null
+                ? List.of(count)
+                : List.of(
+                        count,
+                        "If the first read is the wrong one, give the right total with --initial.");
     }
 }

@@ -84,7 +84,7 @@ final class BoundedCounter implements Judge {
         List<String> details = new ArrayList<>();
         details.add(
                 "A read must have the adds that were acknowledged before it began, and may have"
-                        + " those that began before it ended.");
+                        + " those that began before it ended and did not fail.");
         details.add("Reads outside their bounds: " + count + " of " + reads.size() + ".");
         List<Call> shown =
                 CounterCalls.shown(

@@ -5,6 +5,8 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.Value;
 
+import java.math.BigDecimal;
+
 /**
  * An invocation and, once it has one, its completion. A check may keep millions, so a call stores
  * only what differs from event to event. The other fields are in templates that calls share.
@@ -108,6 +110,20 @@ public final class Call {
 
     boolean isFinal() {
         return beginTemplate.isFinal() || (endTemplate != null && endTemplate.isFinal());
+    }
+
+    /**
+     * Reads a number. SQL drivers return decimals such as 10M or 10.0, which the readers keep as
+     * texts.
+     */
+    long number(Value value) {
+        try {
+            return value instanceof Value.Int(long number)
+                    ? number
+                    : new BigDecimal(Value.plain(value).replaceFirst("M$", "")).longValueExact();
+        } catch (NumberFormatException | ArithmeticException e) {
+            throw misfit("a whole number", value);
+        }
     }
 
     /** Returns the error for a value of this operation that its model cannot read. */

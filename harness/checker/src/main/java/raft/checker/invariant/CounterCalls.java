@@ -12,20 +12,12 @@ final class CounterCalls {
 
     /** As in the model counter, nil adds 1. */
     static long amount(Call add) {
-        return number(add, add.argument(), 1);
+        return add.argument() instanceof Value.Nil ? 1 : add.number(add.argument());
     }
 
     /** A store may answer nil before the first add. */
     static long total(Call read) {
-        return number(read, read.result(), 0);
-    }
-
-    private static long number(Call call, Value value, long ofNil) {
-        return switch (value) {
-            case Value.Int(long number) -> number;
-            case Value.Nil ignored -> ofNil;
-            default -> throw call.misfit("a whole number", value);
-        };
+        return read.result() instanceof Value.Nil ? 0 : read.number(read.result());
     }
 
     /** Returns the last few of the adds behind a sum. If there are more, a detail says so. */

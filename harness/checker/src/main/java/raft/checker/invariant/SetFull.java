@@ -89,6 +89,7 @@ final class SetFull implements Judge {
             witness(added, call);
             return;
         }
+        requireNoKey(call);
         for (Value value : returned(call)) {
             Element element = element(value);
             element.isDuplicated |= element.lastReturned == call.end();
@@ -100,6 +101,18 @@ final class SetFull implements Judge {
         lastRead = lastRead == null || lastRead.begin() < call.begin() ? call : lastRead;
         if (call.isFinal()) {
             finalReads.add(call);
+        }
+    }
+
+    /** Without a key in its invocation, a read of [key elements] would seem to lose everything. */
+    private void requireNoKey(Call read) {
+        List<Value> pair = returned(read);
+        if (pair.size() == 2
+                && pair.getLast() instanceof Value.Seq
+                && pair.stream().noneMatch(elements::containsKey)
+                && !(pair.getFirst() instanceof Value.Seq)) {
+            throw new IllegalArgumentException(
+                    read + " seems to return [key elements]; invoke each read with [key nil]");
         }
     }
 
@@ -172,7 +185,7 @@ final class SetFull implements Judge {
         }
         list(
                 remarks,
-                "Not judged, because no read began after their add",
+                "Not judged, because no successful read began after their add",
                 those(one -> one.witness != null && one.lastPresent < last.begin()));
         list(remarks, "Elements that one read returned twice", those(one -> one.isDuplicated));
         stable.stream()
