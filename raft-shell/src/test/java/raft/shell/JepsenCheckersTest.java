@@ -50,6 +50,13 @@ final class JepsenCheckersTest extends HistoryChecks {
                     0 generate nil -> "a"; 1 generate nil -> [1 2] | | 0 | free of duplicate IDs
                     0 generate nil -> 5; 1 generate nil -> 5 | | 1 | Duplicate ID
                     0 generate nil; 1 generate nil | | 2 | no operation returned an ID
+                    0 add [7 1]; 1 read nil -> [7 #{1}] | --model set-full | 254 | with [key nil]
+                    0 add 2 -> fail :error :busy; 1 read nil -> 2 | | 1 | as failed (busy)
+                    0 add 2 -> fail; 1 read nil -> 2M | --model g-counter | 1 | if failed adds
+                    0 add 2 -> fail :error :timeout; 1 read nil -> 2 | | 1 | timeouts-unknown
+                    0 add 2; 1 read nil -> []; 1 read nil -> [2] | | 1 | weaker --model set-full
+                    0 read nil -> {1 4}; 0 read nil -> {1 4, 2 0} | | 0 | has the total 4
+                    0 read nil -> {1 4}; 0 read nil -> [[1 4] [1 4]] | | 1 | sum to 8
                     0 read nil -> {1 4, 2 6} | | 0 | has the total 10
                     0 read nil -> {1 4, 2 6} | --initial 11 | 1 | the bank began with 11
                     0 read nil -> [4 6]; 0 read nil -> [5M 6.0] | --model bank | 1 | sum to 11
@@ -151,7 +158,13 @@ final class JepsenCheckersTest extends HistoryChecks {
                     .contains("recorded as :info", "--assume timeouts-unknown")
                     .doesNotContain("--initial");
         }
-        check(VALID, history, "--assume", "timeouts-unknown");
+        said(VIOLATION, "history import " + history);
+        said(VALID, "why latest --assume timeouts-unknown");
+        check(
+                VALID,
+                edn(operations.formatted("fail :value :timed-out")),
+                "--assume",
+                "timeouts-unknown");
         assertThat(
                         check(
                                 VIOLATION,

@@ -854,7 +854,7 @@ final class Explainer {
                     whole(where, c[0])
                             + ", but only "
                             + changes(changesBegun(where, c[0]), where)
-                            + " had begun before it ended.";
+                            + " had begun before it ended and did not fail.";
             case WAS_NEVER_ENQUEUED ->
                     whole(where, c[0])
                             + ", but it ended before any client began to enqueue that element.";

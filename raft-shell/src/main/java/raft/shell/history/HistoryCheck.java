@@ -66,6 +66,7 @@ public final class HistoryCheck {
     private boolean streaming;
     private Meaning meant;
     private long seed;
+    private boolean namesNodes;
     private @Nullable Guess guess;
     private @Nullable History held;
     private Successes successes = new Successes();
@@ -214,6 +215,13 @@ public final class HistoryCheck {
     /** Returns how the operations ended that {@link #run} checked. */
     Successes successes() {
         return successes;
+    }
+
+    /**
+     * Returns whether the file is Jepsen's, or may be imported. A run of the lab names its nodes.
+     */
+    boolean mayBeOfJepsen() throws IOException {
+        return !namesNodes && HistoryFormat.detect(file) != HistoryFormat.OPERATIONS_JSON;
     }
 
     /** Returns what the reader guessed. Null if the file has a header or could not be read. */
@@ -393,6 +401,7 @@ public final class HistoryCheck {
         Value initial = asked.initial() == null ? header.initial() : asked.initial();
         meant = new Meaning(model, initial, asked.reading());
         seed = header.seed();
+        namesNodes = !header.nodes().isEmpty();
         return Models.startingWith(model, initial);
     }
 

@@ -112,12 +112,13 @@ public final class Interpretation {
             verdict = unlessGuessed(result, guess);
         }
         List<String> notes = new ArrayList<>(result.notes());
-        WeakerModels weaker = WeakerModels.of(check, result, format, this::left);
+        WeakerModels weaker = WeakerModels.of(check, result, this::left);
         notes.addAll(weaker.failed());
         if (verdict instanceof Verdict.Violation(long count, Verdict.Explanation found)) {
             var assumptions = new Notes(check, result, found, asked, format, left());
-            notes.addAll(assumptions.sentences());
-            Verdict.Explanation why = assumptions.explanation();
+            FailedWriteNote failedWrite = assumptions.failedWrite();
+            notes.addAll(assumptions.sentences(failedWrite));
+            Verdict.Explanation why = failedWrite.explanation();
             why = notes.isEmpty() ? why : why.adding(String.join(" ", notes));
             why =
                     weaker.passed().isEmpty()

@@ -5,12 +5,8 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.Budget;
 import raft.checker.InitialValues;
 import raft.checker.Verdict;
-import raft.checker.history.Assumption;
-import raft.checker.history.FailedWrites;
 import raft.checker.history.Guess;
-import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryFormat;
-import raft.checker.history.HistoryFormatException;
 import raft.checker.history.Value;
 import raft.checker.model.Invariant;
 import raft.checker.model.Isolation;
@@ -47,9 +43,6 @@ final class Notes {
     private final long memoryBytes;
     private final long endNanos;
 
-    /** The events of a failed write, if the history is valid once timeouts may have happened. */
-    private final List<HistoryEvent> timeout;
-
     /**
      * @param check the check that had this result, which is the violation {@code why}
      * @param asked what the user said about the file
@@ -60,8 +53,7 @@ final class Notes {
             Verdict.Explanation why,
             Meaning asked,
             HistoryFormat format,
-            Budget budget)
-            throws IOException {
+            Budget budget) {
         this.check = check;
         this.result = result;
         this.why = why;
@@ -72,63 +64,19 @@ final class Notes {
         endNanos =
                 System.nanoTime()
                         + (budget.time().compareTo(TRYING) < 0 ? budget.time() : TRYING).toNanos();
-        timeout = decisiveTimeout();
     }
 
-    private List<HistoryEvent> decisiveTimeout() throws IOException {
-        HistoryEvent answer = why.wrongAnswer();
-        List<HistoryEvent> write =
-                answer == null || !format.isJepsen()
-                        ? List.of()
-                        : check.successes().failedWrites().timeoutBefore(answer);
-        try {
-            return !write.isEmpty()
-                            && check.again(
-                                            result.meaning().with(Assumption.TIMEOUTS_UNKNOWN),
-                                            left())
-                                    instanceof Verdict.Valid
-                    ? write
-                    : List.of();
-        } catch (HistoryFormatException e) {
-            return List.of(); // A drain must not have an unknown outcome.
-        }
+    /** Looks for a failed write that explains the violation. */
+    FailedWriteNote failedWrite() throws IOException {
+        return FailedWriteNote.of(check, result.meaning(), why, this::left);
     }
 
-    /** Returns the explanation, with the operations that the notes are about. */
-    Verdict.Explanation explanation() {
-        return timeout.isEmpty() || showsFailedWrite()
-                ? why
-                : why.showing(timeout.getFirst(), timeout.getLast());
-    }
-
-    private boolean showsFailedWrite() {
-        return why.events().stream()
-                .anyMatch(event -> event.type() == HistoryEvent.Type.FAIL && !event.refusedCas());
-    }
-
-    private @Nullable String failedWrite() {
-        if (timeout.isEmpty()) {
-            return showsFailedWrite() ? FailedWrites.ADVICE : null;
-        }
-        HistoryEvent write = timeout.getFirst();
-        String cause =
-                showsFailedWrite()
-                        ? FailedWrites.ADVICE
-                        : "The %s by process %s (event %s) is recorded as :fail%s, but a timeout must be recorded as :info."
-                                .formatted(
-                                        write.f(),
-                                        write.process(),
-                                        write.index(),
-                                        FailedWrites.error(timeout.getLast()));
-        return cause + " With --assume timeouts-unknown, the history is valid.";
-    }
-
-    /** Returns the notes, each of one or two sentences. */
-    List<String> sentences() throws IOException {
+    /** Returns the notes, each of a few sentences. */
+    List<String> sentences(FailedWriteNote failedWrite) throws IOException {
         List<@Nullable String> notes = new ArrayList<>();
-        String failedWrite = failedWrite();
+
         // Another initial value would only hide a failed write that took effect.
-        notes.add(failedWrite == null ? initialValue() : failedWrite);
+        notes.add(failedWrite.words() == null ? initialValue() : failedWrite.words());
         Guess guess = check.guess();
         if (guess != null) {
             notes.add(excerpt(guess));

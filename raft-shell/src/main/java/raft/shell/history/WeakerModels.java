@@ -2,7 +2,6 @@ package raft.shell.history;
 
 import raft.checker.Budget;
 import raft.checker.Verdict;
-import raft.checker.history.HistoryFormat;
 import raft.checker.model.Invariant;
 import raft.checker.model.Model;
 import raft.harness.judge.Outcome;
@@ -25,18 +24,14 @@ record WeakerModels(List<String> passed, List<String> failed) {
     /** A search may have used up the budget, and these checks are fast. */
     private static final Duration TIME_MIN = Duration.ofSeconds(1);
 
-    static WeakerModels of(
-            HistoryCheck check,
-            HistoryCheck.Result result,
-            HistoryFormat format,
-            Supplier<Budget> left)
+    static WeakerModels of(HistoryCheck check, HistoryCheck.Result result, Supplier<Budget> left)
             throws IOException {
         var weaker = new WeakerModels(new ArrayList<>(), new ArrayList<>());
         Model model = result.meaning().model();
         boolean isOpen =
                 result.outcome() == Outcome.VIOLATION || result.outcome() == Outcome.UNKNOWN;
         // The lab's own tests do promise linearizability.
-        if (model == null || !isOpen || !(format.isJepsen() || Invariant.of(model) != null)) {
+        if (model == null || !isOpen || !(check.mayBeOfJepsen() || Invariant.of(model) != null)) {
             return weaker;
         }
         for (Invariant invariant : Invariant.weakerThan(model)) {

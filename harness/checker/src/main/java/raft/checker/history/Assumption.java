@@ -8,7 +8,10 @@ public enum Assumption {
     CAS_MISMATCH,
     /** In Jepsen's formats, a read of nil says nothing about the value, as in Knossos. */
     NIL_UNKNOWN,
-    /** In Jepsen's formats, an operation that failed with a timeout may have happened. */
+    /**
+     * In Jepsen's formats and JSON Lines, an operation that failed with a timeout may have
+     * happened.
+     */
     TIMEOUTS_UNKNOWN,
     /** In Porcupine's format, an operation with an unclear error did not happen. */
     ERRORS_FAILED,

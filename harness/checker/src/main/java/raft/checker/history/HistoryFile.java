@@ -67,7 +67,9 @@ public final class HistoryFile implements Closeable {
      */
     public History read(Consumer<String> warned, LongConsumer watch) throws IOException {
         if (format == HistoryFormat.JSON_LINES) {
-            return HistoryReader.read(path, warned, watch);
+            var collector = new HistoryReader.Collector(warned);
+            stream(collector, watch);
+            return collector.history();
         }
         List<HistoryEvent> events = new ArrayList<>();
         HistoryHeader header;
@@ -96,7 +98,7 @@ public final class HistoryFile implements Closeable {
      */
     public void stream(EventSink sink, LongConsumer watch) throws IOException {
         if (format == HistoryFormat.JSON_LINES) {
-            HistoryReader.stream(path, sink, watch);
+            HistoryReader.stream(path, sink.after(reading::withTimeouts), watch);
             return;
         }
         if (beginning(watch).hasTransactions()) {

@@ -25,13 +25,8 @@ public final class HistoryReader {
 
     /** Reads a whole history; {@code warnings} receives each warning as one sentence. */
     public static History read(Path file, Consumer<String> warnings) throws IOException {
-        return read(file, warnings, bytes -> {});
-    }
-
-    static History read(Path file, Consumer<String> warnings, LongConsumer watch)
-            throws IOException {
         var collector = new Collector(warnings);
-        stream(file, collector, watch);
+        stream(file, collector, bytes -> {});
         return collector.history();
     }
 

@@ -71,7 +71,7 @@ final class JepsenEvents {
     JepsenEvents(Reading reading, Remarks remarks, Consumer<HistoryEvent> events) {
         this.reading = reading;
         this.remarks = remarks;
-        drains = new Drains(remarks, events);
+        drains = new Drains(remarks, event -> events.accept(reading.withTimeouts(event)));
         invocations = new ImpliedInvocations(reading, remarks);
     }
 
@@ -132,14 +132,14 @@ final class JepsenEvents {
                         index,
                         clock.time(in, at, client, raw.timeNanos(), index),
                         process,
-                        client && !mayHaveHappened(raw) ? raw.type() : Type.INFO,
+                        client ? raw.type() : Type.INFO,
                         client && !reading.ownModel() && isTransaction(raw, asked)
                                 ? TxnStep.FUNCTION
                                 : raw.f(),
                         raw.key(),
                         value,
                         null,
-                        client ? error(raw) : raw.error(),
+                        client ? error(raw, value) : raw.error(),
                         0,
                         0,
                         raw.isFinal());
@@ -166,12 +166,6 @@ final class JepsenEvents {
             drains.other(event);
         }
         return event;
-    }
-
-    private boolean mayHaveHappened(Raw raw) {
-        return raw.type() == Type.FAIL
-                && reading.assumes(Assumption.TIMEOUTS_UNKNOWN)
-                && FailedWrites.isTimeout(raw.error());
     }
 
     /** Checks what only the whole file shows. */
@@ -246,8 +240,15 @@ final class JepsenEvents {
         return given;
     }
 
-    private @Nullable String error(Raw raw) {
+    private @Nullable String error(Raw raw, Value asked) {
         String error = raw.error();
+        if (error == null
+                && raw.type() == Type.FAIL
+                && !raw.f().equals("cas")
+                && raw.value() instanceof Value.Text text
+                && !text.equals(asked)) {
+            return text.text(); // Older tests record ":value :timed-out".
+        }
         if (raw.type() != Type.FAIL || !raw.f().equals("cas")) {
             return error;
         }

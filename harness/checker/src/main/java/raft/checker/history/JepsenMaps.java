@@ -176,11 +176,12 @@ final class JepsenMaps {
     }
 
     static String edn(History history) {
+        boolean hasTimes = HistoryEvent.haveTimes(history.events());
         var out = new StringBuilder();
         for (HistoryEvent event : history.events()) {
             boolean nemesis = event.process() == HistoryEvent.NEMESIS;
             out.append("{:index ").append(event.index());
-            out.append(", :time ").append(event.timeNanos());
+            out.append(hasTimes ? ", :time " + event.timeNanos() : "");
             out.append(", :process ").append(nemesis ? ":nemesis" : Long.toString(event.process()));
             out.append(", :type :").append(event.type().name().toLowerCase(Locale.ROOT));
             out.append(", :f :").append(event.f());

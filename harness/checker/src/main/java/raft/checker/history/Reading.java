@@ -52,4 +52,11 @@ public record Reading(Set<Assumption> assumptions, boolean ownModel, boolean etc
     Reading withEtcdRevisions() {
         return new Reading(assumptions, ownModel, true);
     }
+
+    /** Applies {@link Assumption#TIMEOUTS_UNKNOWN} to an event. */
+    HistoryEvent withTimeouts(HistoryEvent event) {
+        return assumes(Assumption.TIMEOUTS_UNKNOWN) && FailedWrites.isTimeout(event)
+                ? FailedWrites.asUnknown(event)
+                : event;
+    }
 }
