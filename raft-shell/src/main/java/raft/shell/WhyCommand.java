@@ -275,10 +275,12 @@ public final class WhyCommand implements Callable<Integer> {
             if (histories.json()) {
                 printJson(explained, files, Isolation.promiseOf(header.model()));
             } else {
-                if (why != null && (checked != null || files.parameters().isImported())) {
-                    say("The history is not " + Isolation.promiseOf(header.model()) + ".");
-                }
                 print(explained, files, checked == null ? List.of() : checked.notes());
+                if (why != null && (checked != null || files.parameters().isImported())) {
+                    histories.out().println();
+                    say("Verdict: the history is not " + Isolation.promiseOf(header.model()) + ".");
+                }
+
                 printRepeat(files);
             }
             return Outcome.VIOLATION.exitStatus();

@@ -95,10 +95,9 @@ final class JepsenCheckersTest extends HistoryChecks {
         Path good = file(LATE_COUNTER.formatted(7));
         for (String command : List.of("check ", "why ", "history import ")) {
             assertThat(said(VIOLATION, command + good))
+                    .contains("not linearizable")
                     .containsSubsequence(
-                            "not linearizable",
-                            "valid with the weaker --model eventual-counter",
-                            "The read by")
+                            "valid with the weaker --model eventual-counter", "The read by")
                     .doesNotContain("unknown field");
         }
         assertThat(report()).contains("--model eventual-counter");
