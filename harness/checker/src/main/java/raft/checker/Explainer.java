@@ -327,16 +327,17 @@ final class Explainer {
         all.set(0, part.operationCount());
         Sub prefix = withoutLater(new Sub(all, least.end()));
         BitSet dropped = prefix.without(least.in()).in();
-        Verdict.DeadEnd ofSub = deadEnd(small, walk, !dropped.stream().allMatch(this::pure));
+        Verdict.DeadEnd ofSub = deadEnd(small, walk);
+        ofSub = ofSub == null || dropped.stream().allMatch(this::pure) ? ofSub : ofSub.shortened();
         if (ofSub == null || dropped.isEmpty() || prefix.in().cardinality() > SHOWN_MOST) {
             return ofSub;
         }
         Part whole = built(prefix, false);
-        Verdict.DeadEnd ofWhole = deadEnd(whole, searched(whole), false);
+        Verdict.DeadEnd ofWhole = deadEnd(whole, searched(whole));
         return ofWhole != null && ofWhole.at().equals(ofSub.at()) ? ofWhole : ofSub;
     }
 
-    private Verdict.@Nullable DeadEnd deadEnd(Part small, Check.Walk walk, boolean isShortened) {
+    private Verdict.@Nullable DeadEnd deadEnd(Part small, Check.Walk walk) {
         // An echo has no state to show.
         if (!(walk.outcome() instanceof Impossible stuck) || model.equals(Models.ECHO)) {
             return null;
@@ -352,8 +353,7 @@ final class Explainer {
         return new Verdict.DeadEnd(
                 events.get(Check.eventOf(small, stuck.atEvent())),
                 possible,
-                walk.search().possibleCount(),
-                isShortened);
+                walk.search().possibleCount());
     }
 
     private List<Verdict.Involved> involved(

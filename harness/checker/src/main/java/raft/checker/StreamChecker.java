@@ -339,10 +339,7 @@ public final class StreamChecker {
                         found.summary(),
                         found.events(),
                         found.operations(),
-                        stuck == null
-                                ? null
-                                : new Verdict.DeadEnd(
-                                        stuck.at(), stuck.possible(), stuck.possibleCount(), true),
+                        stuck == null ? null : stuck.shortened(),
                         found.wrongAnswer());
         return why.events().stream().anyMatch(e -> few.relaxed.contains(e.index()))
                 ? why.adding(

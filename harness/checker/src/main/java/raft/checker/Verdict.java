@@ -145,17 +145,22 @@ public sealed interface Verdict {
      * @param possible some of the states that were possible at that moment, each with one order of
      *     operations that leads there
      * @param possibleCount how many states were possible
-     * @param isShortened whether the states are those of a sub-history that lacks some writes. The
-     *     whole history may have had others
      */
-    record DeadEnd(
-            HistoryEvent at, List<Possible> possible, int possibleCount, boolean isShortened) {
+    record DeadEnd(HistoryEvent at, List<Possible> possible, int possibleCount) {
         public DeadEnd {
-            possible = List.copyOf(possible);
+            possible = possible instanceof ShortenedStates ? possible : List.copyOf(possible);
         }
 
-        public DeadEnd(HistoryEvent at, List<Possible> possible, int possibleCount) {
-            this(at, possible, possibleCount, false);
+        /**
+         * Returns whether the states are those of a sub-history that lacks some writes. The whole
+         * history may have had others.
+         */
+        public boolean isShortened() {
+            return possible instanceof ShortenedStates;
+        }
+
+        DeadEnd shortened() {
+            return new DeadEnd(at, new ShortenedStates(possible), possibleCount);
         }
     }
 

@@ -23,7 +23,6 @@ import java.util.Locale;
  * @param error the reason for {@code FAIL} or {@code INFO}
  * @param term the term in which the request was answered; 0 if unknown
  * @param logIndex the log index at which the operation took effect; 0 if unknown
- * @param isFinal whether the test ran the operation at its end, after the store had time to recover
  */
 public record HistoryEvent(
         long index,
@@ -36,8 +35,7 @@ public record HistoryEvent(
         @Nullable String node,
         @Nullable String error,
         long term,
-        long logIndex,
-        boolean isFinal) {
+        long logIndex) {
 
     /** Process number of the fault injector; written as "nemesis" in files. */
     public static final long NEMESIS = -1;
@@ -47,6 +45,11 @@ public record HistoryEvent(
 
     /** The error that marks an invocation as {@link #isImplied implied}. */
     public static final String NOT_RECORDED = "not-recorded";
+
+    /**
+     * The error that marks an event as {@link #isFinal final}. Files have a field for that instead.
+     */
+    private static final String FINAL = "final";
 
     /** Jepsen's four types. */
     public enum Type {
@@ -59,25 +62,10 @@ public record HistoryEvent(
         INFO
     }
 
-    public HistoryEvent(
-            long index,
-            long timeNanos,
-            long process,
-            Type type,
-            String f,
-            Value key,
-            Value value,
-            @Nullable String node,
-            @Nullable String error,
-            long term,
-            long logIndex) {
-        this(index, timeNanos, process, type, f, key, value, node, error, term, logIndex, false);
-    }
-
     /** Returns this event for another process. */
     public HistoryEvent withProcess(long other) {
         return new HistoryEvent(
-                index, timeNanos, other, type, f, key, value, node, error, term, logIndex, isFinal);
+                index, timeNanos, other, type, f, key, value, node, error, term, logIndex);
     }
 
     /**
@@ -102,6 +90,30 @@ public record HistoryEvent(
      */
     public boolean isImplied() {
         return type == Type.INVOKE && NOT_RECORDED.equals(error);
+    }
+
+    /**
+     * Returns whether the test ran this operation at its end, after the store had time to recover.
+     */
+    public boolean isFinal() {
+        return (type == Type.INVOKE || type == Type.OK) && FINAL.equals(error);
+    }
+
+    /**
+     * Returns an invocation or a success with the mark of {@link #isFinal}, and any other event as
+     * it is.
+     */
+    public HistoryEvent asFinal() {
+        var marked =
+                new HistoryEvent(
+                        index, timeNanos, process, type, f, key, value, node, FINAL, term,
+                        logIndex);
+        return error == null && marked.isFinal() ? marked : this;
+    }
+
+    /** Returns the error that the client recorded, which is never the mark of {@link #isFinal}. */
+    public @Nullable String recordedError() {
+        return isFinal() ? null : error;
     }
 
     /** Returns whether the time is a recorded one. A file without times gets 1 ms per event. */
@@ -131,21 +143,19 @@ public record HistoryEvent(
 
     HistoryEvent at(long newIndex, long newNanos) {
         return new HistoryEvent(
-                newIndex, newNanos, process, type, f, key, value, node, error, term, logIndex,
-                isFinal);
+                newIndex, newNanos, process, type, f, key, value, node, error, term, logIndex);
     }
 
     /** Returns this event as another operation. */
     public HistoryEvent as(String newF, Value newKey, Value newValue) {
         return new HistoryEvent(
                 index, timeNanos, process, type, newF, newKey, newValue, node, error, term,
-                logIndex, isFinal);
+                logIndex);
     }
 
     HistoryEvent as(Type newType) {
         return new HistoryEvent(
-                index, timeNanos, process, newType, f, key, value, node, error, term, logIndex,
-                isFinal);
+                index, timeNanos, process, newType, f, key, value, node, error, term, logIndex);
     }
 
     /** Describes the time from this event to a later one, for example "12 ms". */

@@ -322,6 +322,7 @@ public final class HistoryIndex implements AutoCloseable {
         void add(HistoryEvent event, long offset) {
             int at = count * ROW_LONGS;
             int partner = partner(event);
+            String error = event.recordedError();
             rows.set(at, offset);
             rows.set(at + 1, event.timeNanos());
             rows.set(at + 2, event.process() << 32 | (partner & 0xffffffffL));
@@ -331,8 +332,7 @@ public final class HistoryIndex implements AutoCloseable {
                             | (long) functions.number(event.f()) << 2
                             | (long) (event.node() == null ? 0 : nodes.number(event.node()) + 1)
                                     << 14
-                            | (long) (event.error() == null ? 0 : errors.number(event.error()) + 1)
-                                    << 26
+                            | (long) (error == null ? 0 : errors.number(error) + 1) << 26
                             | (long) keys.number(event.key()) << 42);
             rows.set(at + 4, bits(event.value()));
             count++;

@@ -254,12 +254,11 @@ public final class HistoryReader {
                         node,
                         error,
                         term,
-                        logIndex,
-                        isFinal);
+                        logIndex);
         if (unknownFields != null && process != HistoryEvent.NEMESIS) {
             unknownFields.event(in, start, event, value != null, unknown);
         }
-        return event;
+        return isFinal ? event.asFinal() : event;
     }
 
     private static long process(Cursor in, int at, Value value) throws HistoryFormatException {

@@ -182,8 +182,9 @@ public final class HistoryWriter implements Closeable {
         if (event.node() != null) {
             text(out, "node", event.node());
         }
-        if (event.error() != null) {
-            text(out, "error", event.error());
+        String error = event.recordedError();
+        if (error != null) {
+            text(out, "error", error);
         }
         if (event.term() != 0) {
             out.append(",\"term\":").append(event.term());

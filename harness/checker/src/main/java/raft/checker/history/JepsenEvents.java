@@ -141,8 +141,8 @@ final class JepsenEvents {
                         null,
                         client ? error(raw, value) : raw.error(),
                         0,
-                        0,
-                        raw.isFinal());
+                        0);
+        event = raw.isFinal() ? event.asFinal() : event;
         eventCount++;
         if (message) {
             remarks.count(MESSAGES, in, at);

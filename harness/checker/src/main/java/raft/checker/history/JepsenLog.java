@@ -246,7 +246,7 @@ final class JepsenLog {
                     .append("\t:")
                     .append(event.f())
                     .append('\t');
-            if (!nemesis && event.error() != null && !event.refusedCas()) {
+            if (!nemesis && event.error() != null && !event.isFinal() && !event.refusedCas()) {
                 out.append(':').append(event.error().replaceAll("[^A-Za-z0-9_.-]+", "-"));
             } else {
                 Edn.write(

@@ -192,7 +192,7 @@ final class JepsenMaps {
             out.append(", :value ");
             Edn.write(out, event.value());
             String error = event.statedError();
-            if (error != null) {
+            if (error != null && !event.isFinal()) {
                 out.append(", :error ");
                 Json.write(out, error);
             }
@@ -216,8 +216,7 @@ final class JepsenMaps {
                             e.node(),
                             e.statedError(),
                             0,
-                            0,
-                            e.isFinal());
+                            0);
             out.append(out.isEmpty() ? "" : ",\n").append(HistoryWriter.line(stated));
         }
         return "[" + out + "]\n";

@@ -54,8 +54,7 @@ public final class Call {
                 like.node(),
                 like.error(),
                 like.term(),
-                like.logIndex(),
-                like.isFinal());
+                like.logIndex());
     }
 
     public HistoryEvent invocation() {

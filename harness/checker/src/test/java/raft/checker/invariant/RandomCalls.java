@@ -87,18 +87,19 @@ final class RandomCalls {
     }
 
     private static HistoryEvent event(Op op, long index, Type type) {
-        return new HistoryEvent(
-                index,
-                index,
-                op.begin,
-                type,
-                op.f,
-                Value.NIL,
-                type == Type.OK ? op.result : op.argument,
-                null,
-                null,
-                0,
-                0,
-                op.isFinal);
+        var event =
+                new HistoryEvent(
+                        index,
+                        index,
+                        op.begin,
+                        type,
+                        op.f,
+                        Value.NIL,
+                        type == Type.OK ? op.result : op.argument,
+                        null,
+                        null,
+                        0,
+                        0);
+        return op.isFinal ? event.asFinal() : event;
     }
 }

@@ -101,8 +101,8 @@ public final class Exports {
         if (asked.node() != null) {
             json.writeStringProperty("node", asked.node());
         }
-        if (ended != null && ended.error() != null) {
-            json.writeStringProperty("error", ended.error());
+        if (ended != null && ended.recordedError() != null) {
+            json.writeStringProperty("error", ended.recordedError());
         }
         json.writeEndObject();
         json.writeEndObject();
