@@ -204,12 +204,17 @@ public final class WhyCommand implements Callable<Integer> {
         int validCount = 0;
         for (Path file : files) {
             try {
-                Outcome outcome = check(file).outcome();
+                SavedRun saved =
+                        Files.isDirectory(file) && !checksAgain()
+                                ? new SavedRun(histories.find(file.toString()))
+                                : null;
+                Outcome outcome =
+                        saved != null && saved.isFinished()
+                                ? verdict(saved)
+                                : check(file).outcome();
                 if (outcome == Outcome.VIOLATION) {
                     histories.err().println("The first violation is in " + file + ".");
-                    return explain(
-                            (file.endsWith(SavedRun.HISTORY) ? file.resolveSibling("") : file)
-                                    .toString());
+                    return explain(file.toString());
                 }
                 validCount += outcome == Outcome.VALID ? 1 : 0;
                 status = ExitStatus.worse(status, outcome.exitStatus());
@@ -220,7 +225,7 @@ public final class WhyCommand implements Callable<Integer> {
         }
         nothing(
                 validCount == files.size() ? Outcome.VALID : Outcome.UNKNOWN,
-                "%d of %d histories are valid, and no violation was found; 'check' lists them"
+                "%d of %d histories are valid, and no violation was found"
                         .formatted(validCount, files.size()));
         return status;
     }
@@ -273,7 +278,7 @@ public final class WhyCommand implements Callable<Integer> {
                                         + " other");
             }
             if (histories.json()) {
-                printJson(explained, files, Isolation.promiseOf(header.model()));
+                printExplanation(explained, files, Isolation.promiseOf(header.model()));
             } else {
                 print(explained, files, checked == null ? List.of() : checked.notes());
                 if (why != null && (checked != null || files.parameters().isImported())) {
@@ -340,18 +345,14 @@ public final class WhyCommand implements Callable<Integer> {
         reasons.addAll(files.results().stuckNodes());
         reasons.addAll(files.results().selfTest());
         if (histories.json()) {
-            histories
-                    .out()
-                    .println(
-                            JsonMapper.shared()
-                                    .writeValueAsString(
-                                            Map.of(
-                                                    "verdict",
-                                                    verdict.label(),
-                                                    "reasons",
-                                                    reasons,
-                                                    "reason",
-                                                    String.join("; ", reasons))));
+            printJson(
+                    Map.of(
+                            "verdict",
+                            verdict.label(),
+                            "reasons",
+                            reasons,
+                            "reason",
+                            String.join("; ", reasons)));
         } else {
             histories
                     .out()
@@ -401,18 +402,7 @@ public final class WhyCommand implements Callable<Integer> {
 
     private int nothing(Outcome outcome, String words, List<String> remarks) {
         if (histories.json()) {
-            histories
-                    .out()
-                    .println(
-                            JsonMapper.shared()
-                                    .writeValueAsString(
-                                            Map.of(
-                                                    "verdict",
-                                                    outcome.label(),
-                                                    "reason",
-                                                    words,
-                                                    "remarks",
-                                                    remarks)));
+            printJson(Map.of("verdict", outcome.label(), "reason", words, "remarks", remarks));
         } else {
             histories.out().println(words);
             remarks.forEach(this::say);
@@ -420,7 +410,8 @@ public final class WhyCommand implements Callable<Integer> {
         return outcome.exitStatus();
     }
 
-    private void printJson(Explained explained, SavedRun files, String promise) throws IOException {
+    private void printExplanation(Explained explained, SavedRun files, String promise)
+            throws IOException {
         List<Failure> failures = explained.failures();
         Counterexample why = explained.example();
         Map<String, Object> object = new LinkedHashMap<>();
@@ -459,7 +450,7 @@ public final class WhyCommand implements Callable<Integer> {
                                 files.results().stuckNodes().stream())
                         .toList());
         object.put("diagnosis", explained.diagnosis());
-        histories.out().println(JsonMapper.shared().writeValueAsString(object));
+        printJson(object);
     }
 
     /**
@@ -491,6 +482,10 @@ public final class WhyCommand implements Callable<Integer> {
                             TextLines.wrap("  ", line, histories.width())
                                     .forEach(histories.out()::println));
         }
+    }
+
+    private void printJson(Map<String, ?> object) {
+        histories.out().println(JsonMapper.shared().writeValueAsString(object));
     }
 
     private void say(String sentence) {

@@ -224,4 +224,19 @@ final class JepsenCheckersTest extends HistoryChecks {
         }
         assertThat(bad.toFile().list()).containsExactly("history.edn");
     }
+
+    @Test
+    void folderOfRunsIsNotValidIfOneBrokeARuleThatItsHistoryDoesNotShow() throws IOException {
+        Path history = file(edn("0 write 1"));
+        said(VALID, "history import " + history);
+        Path results = folder.resolve("runs/latest/results.json");
+        Files.writeString(
+                results,
+                Files.readString(results)
+                        .replaceFirst("\"valid\"", "\"violation\"")
+                        .replace("\"reasons\" : [", "\"reasons\" : [\"two leaders\""));
+        assertThat(said(VIOLATION, "why " + folder.resolve("runs"))).contains("two leaders");
+        said(VALID, "history import " + history);
+        assertThat(said(VIOLATION, "why " + folder.resolve("runs"))).contains("two leaders");
+    }
 }

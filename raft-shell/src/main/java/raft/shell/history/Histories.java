@@ -129,7 +129,10 @@ public final class Histories implements InSession {
         }
     }
 
-    /** Returns the histories in the folder that a word names; none if it names a run of the lab. */
+    /**
+     * Returns the runs and other histories in the folder that a word names; none if it names a run
+     * of the lab.
+     */
     public List<Path> inFolder(String word) throws IOException {
         Path path = Path.of(word);
         if (!Files.isDirectory(path)
@@ -138,7 +141,18 @@ public final class Histories implements InSession {
                 || (HistoryFiles.ofRun(path) == null && namesRun(word))) {
             return List.of();
         }
-        return HistoryFiles.in(path).stream().filter(Files::isRegularFile).toList();
+        return HistoryFiles.in(path).stream()
+                .filter(Files::isRegularFile)
+                .map(Histories::runOrFile)
+                .toList();
+    }
+
+    /** A run of the lab may have broken a rule that its history does not show. */
+    private static Path runOrFile(Path history) {
+        return Files.exists(history.resolveSibling(SavedRun.RESULTS))
+                        && history.endsWith(SavedRun.HISTORY)
+                ? history.resolveSibling("")
+                : history;
     }
 
     private boolean namesRun(String word) {

@@ -74,7 +74,7 @@ public final class HistoryFile implements Closeable {
         List<HistoryEvent> events = new ArrayList<>();
         HistoryHeader header;
         try {
-            header = header(survey(watch, events::add));
+            header = header(survey(watch, events::add).model());
         } catch (EtcdRequests.NeedsRevisions e) {
             reading = reading.withEtcdRevisions();
             return read(warned, watch);
@@ -104,7 +104,7 @@ public final class HistoryFile implements Closeable {
         if (beginning(watch).hasTransactions()) {
             // Later events cannot change the guess, so one pass is enough.
             guess = Guess.OF_TRANSACTIONS;
-            sink.header(header(guess));
+            sink.header(header(guess.model()));
             var remarks = new Remarks();
             parse(watch, remarks, sink::event);
             guess = remarks.added(Guess.OF_TRANSACTIONS);
@@ -115,7 +115,7 @@ public final class HistoryFile implements Closeable {
         if (sorts && sorted == null) {
             sort(watch);
         }
-        sink.header(header(guess == null ? survey(watch, event -> {}) : guess));
+        sink.header(header((guess == null ? survey(watch, event -> {}) : guess).model()));
         warnings.forEach(sink::warning);
         if (sorted != null) {
             sorted.merge(sink::event);
@@ -301,10 +301,6 @@ public final class HistoryFile implements Closeable {
             HistoryEvent event = keyed ? pairs.without(read) : SingleSteps.plain(read);
             return nilIsUnknown && event.isReadOfNil() ? event.as(HistoryEvent.Type.FAIL) : event;
         };
-    }
-
-    private HistoryHeader header(Guess guessed) {
-        return header(guessed.model());
     }
 
     private HistoryHeader header(String model) {

@@ -143,8 +143,8 @@ public record Counterexample(
     }
 
     /**
-     * Returns the events, and the completions of the writes whose values they saw. A write that is
-     * recorded as failed is not among the events, although its answer may explain everything.
+     * Returns the events, and the completions of the writes whose values they saw. The answer to
+     * such a write may explain everything.
      */
     public List<HistoryEvent> withSources(History history) {
         Set<List<Value>> seen =
