@@ -239,4 +239,11 @@ final class JepsenCheckersTest extends HistoryChecks {
         said(VALID, "history import " + history);
         assertThat(said(VIOLATION, "why " + folder.resolve("runs"))).contains("two leaders");
     }
+
+    @Test
+    void failedWriteIsShownWhateverItsError() throws IOException {
+        assertThat(check(VIOLATION, edn("0 write 41 -> fail :error :busy; 1 read nil -> 41")))
+                .contains("fail write 41 (busy)", "recorded as :info")
+                .doesNotContain("--initial");
+    }
 }
