@@ -26,8 +26,8 @@ import java.util.function.LongSupplier;
  * dropped in the node's network namespace, without the system's help. The system's log is its
  * standard output and standard error.
  *
- * <p>A node's process runs without root and without capabilities. Its file system is read-only
- * except {@value Placement#DATA_FOLDER} and /tmp.
+ * <p>A node's process runs without capabilities. Its file system is read-only except {@value
+ * Placement#DATA_FOLDER} and /tmp.
  */
 public interface SystemUnderTest {
     /** Name of the system in reports and in the files of a run. */

@@ -51,7 +51,7 @@ final class LoadOptions {
             names = "--rate",
             paramLabel = "N",
             description =
-                    "total requests per second (default: 200; 100 if faults are used with"
+                    "total requests per second (default: 200; 100 if faults are used with --run,"
                             + " --system, --image or --compose, or for a storm in real time)")
     @Nullable Double rate;
 
@@ -61,7 +61,8 @@ final class LoadOptions {
             converter = MaelstromOptions.Concurrency.Reader.class,
             description =
                     "number of clients; 2n means two per node (default: 10; 20 if faults are used"
-                            + " with --system, --image or --compose; 40 for a storm in real time)")
+                            + " with --run, --system, --image or --compose; 40 for a storm in real"
+                            + " time)")
     MaelstromOptions.@Nullable Concurrency clients;
 
     @Option(

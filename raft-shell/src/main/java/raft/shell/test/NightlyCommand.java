@@ -55,9 +55,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
         name = "nightly",
         preprocessor = ProjectFile.class,
         mixinStandardHelpOptions = true,
-        header = "Run a matrix of tests until the time budget is used up",
+        header = "Search and test until the time budget is used up",
         description = {
-            "Run a matrix of tests, round after round with new seeds, until the budget is used up.",
+            "Run searches and tests, round after round with new seeds, until the budget is used"
+                    + " up.",
             "One such series of tests is called a night.",
             "To resume an interrupted night, run the same command again within 12 hours."
         },

@@ -89,7 +89,9 @@ final class ShardOptions {
     @Option(
             names = "--image",
             paramLabel = "IMAGE",
-            description = "Docker image that --on runs (default: raftlab/lab:VERSION)")
+            description =
+                    "image in which the nodes of --run start; with --on, the image of the lab"
+                            + " (default: raftlab/lab:VERSION)")
     @Nullable String image;
 
     @Option(names = "--dry-run", description = "print what --on would start")

@@ -72,7 +72,8 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
 
     @Option(
             names = "--no-shrink",
-            description = "do not shrink failures; saves up to 20 s for each kind of failure")
+            description =
+                    "do not shrink failures; saves up to two minutes for each kind of failure")
     boolean noShrink;
 
     @Option(
