@@ -2,3 +2,7 @@
 module raftlab/mit
 
 go 1.15
+
+require raftlab v0.0.0
+
+replace raftlab => ../go

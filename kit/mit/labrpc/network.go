@@ -1,8 +1,10 @@
 package labrpc
 
 import (
+	"fmt"
 	"io"
 	"net"
+	"os"
 	"time"
 )
 
@@ -11,6 +13,7 @@ var peerPort = 9000
 const (
 	datagramBytesMax = 60000
 	streamTimeout    = 10 * time.Second
+	resolvePause     = 200 * time.Millisecond
 )
 
 // A network carries messages between the nodes. They are datagrams, so that the lab can lose and reorder each one. A larger message gets
@@ -21,6 +24,19 @@ type network struct {
 
 	// receive runs in a goroutine of its own for each message.
 	receive func(message []byte, answer func([]byte))
+}
+
+// resolve returns the addresses of hosts. Containers have names, and their name server may be busy.
+func resolve(hosts []string) (addresses []string) {
+	for _, host := range hosts {
+		address, err := net.ResolveIPAddr("ip4", host)
+		for ; err != nil; address, err = net.ResolveIPAddr("ip4", host) {
+			fmt.Fprintln(os.Stderr, err)
+			time.Sleep(resolvePause)
+		}
+		addresses = append(addresses, address.String())
+	}
+	return addresses
 }
 
 func listen(host string) *network {

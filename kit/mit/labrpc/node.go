@@ -27,7 +27,7 @@ func Serve(makeRaft interface{}) {
 	// The user's package may have flags of its own.
 	flags := flag.NewFlagSet("node", flag.ExitOnError)
 	me := flags.Int("index", 0, "the index of this node among the hosts")
-	hosts := flags.String("hosts", "127.0.0.1", "the addresses of all nodes, with commas")
+	hosts := flags.String("hosts", "127.0.0.1", "the names or addresses of all nodes, with commas")
 	port := flags.Int("port", 8000, "the port for clients")
 	folder := flags.String("data", ".", "the folder for the persistent state")
 	snapshots := flags.Bool("snapshots", true, "whether to ask for snapshots")
@@ -49,7 +49,7 @@ func Serve(makeRaft interface{}) {
 	// Make may already save something else.
 	state := newStore(disk.Interface().(persister).ReadSnapshot())
 
-	addresses := strings.Split(*hosts, ",")
+	addresses := resolve(strings.Split(*hosts, ","))
 	own := newEndpoint(addresses[*me])
 	var peers []*ClientEnd
 	for _, host := range addresses {

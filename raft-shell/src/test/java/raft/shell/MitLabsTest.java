@@ -171,6 +171,23 @@ final class MitLabsTest {
     }
 
     @Test
+    void aMachineWithoutNamespacesUsesContainers() throws Exception {
+        write("tools/unshare", "#!/bin/sh\nexit 1\n");
+        assertThat(project.resolve("tools/unshare").toFile().setExecutable(true)).isTrue();
+        CommandRun test =
+                CommandRun.start(
+                        folder.resolve("test"),
+                        project,
+                        List.of("PATH=" + project.resolve("tools") + ":" + System.getenv("PATH")),
+                        List.of(
+                                "test --run {mit:src/raft1} --nodes 3 --faults kill-all --time-limit 8s --seed 1 --store runs"
+                                        .split(" ")));
+
+        assertThat(test.awaitEnd()).as("%s%s", test.err(), test.out()).isZero();
+        assertThat(test.err() + test.out()).contains("3 nodes in containers");
+    }
+
+    @Test
     void whatGoTestBuildsIsBuilt() throws IOException {
         write(
                 "src/raft1/raft_test.go",

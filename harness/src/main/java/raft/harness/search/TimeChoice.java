@@ -57,7 +57,7 @@ final class TimeChoice {
         String obstacle = "";
         if (Objects.equals(options.virtualTime, false)) {
             obstacle = "of --no-virtual-time";
-        } else if (subject.choice().image() != null && !options.demandsVirtualTime()) {
+        } else if (subject.kind().equals("docker") && !options.demandsVirtualTime()) {
             obstacle = "the nodes run in containers";
         } else if (!FaultTools.hasScheduler()) {
             obstacle = "virtual time needs Linux on x86-64";

@@ -78,7 +78,7 @@ public record Choice(
                 throw new IOException(
                         "name one client: --client, or --redis, or --http-read with --http-write");
             }
-            Path kit = lab.folder().resolve("kit").toAbsolutePath().normalize();
+            Path kit = lab.kits();
             if (program == null
                     && FileTools.program("python3", System.getenv().getOrDefault("PATH", ""))
                             .isEmpty()) {

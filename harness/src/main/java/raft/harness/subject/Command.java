@@ -14,6 +14,8 @@ import raft.harness.plan.Policy;
 import raft.harness.real.compose.ComposedSystem;
 import raft.harness.real.docker.DockerCluster;
 import raft.harness.real.docker.engine.DockerOptions;
+import raft.harness.real.docker.engine.Engine;
+import raft.harness.real.docker.engine.EngineException;
 import raft.harness.real.docker.engine.FaultTools;
 import raft.harness.real.docker.engine.Images;
 import raft.harness.real.host.Equipment;
@@ -25,9 +27,11 @@ import raft.harness.real.mit.MitSolution;
 import raft.harness.real.netns.LocalCluster;
 import raft.harness.real.netns.LocalHosts;
 import raft.harness.real.netns.LocalNode;
+import raft.harness.real.netns.Namespaces;
 import raft.harness.real.netns.Workplace;
 import raft.harness.support.files.FileWarnings;
 import raft.harness.support.files.ShellWords;
+import raft.harness.support.os.OperatingSystem;
 import raft.harness.system.ImageSource;
 import raft.harness.traffic.messages.Names;
 import raft.harness.virtual.scheduled.ScheduledCluster;
@@ -63,8 +67,11 @@ final class Command implements Subject {
     private final Installation lab;
     private final ConfigFiles files;
 
-    /** Not null if the command names a solution to MIT's labs. It brings its own client. */
+    /** Not null if the command names a solution to MIT's labs. It runs with its own client. */
     private final @Nullable MitBuild build;
+
+    /** False if the nodes run in containers. */
+    private final boolean isLocal;
 
     private final boolean isScheduled;
     private @Nullable Program compiledClient;
@@ -82,7 +89,9 @@ final class Command implements Subject {
                 Objects.requireNonNullElse(choice.workingFolder(), Path.of(""))
                         .toAbsolutePath()
                         .normalize();
-        this.build = mitBuild(choice, MitSolution.namedIn(command, workingFolder), lab);
+        MitSolution solution = MitSolution.namedIn(command, workingFolder);
+        this.isLocal = choice.image() == null && (solution == null || !needsContainers(choice));
+        this.build = solution == null ? null : mitBuild(choice, solution, lab, !isLocal);
         this.command = build == null ? command : build.expand(command);
         String given = choice.client().port();
         given = given == null && build != null ? MitBuild.PORT : given;
@@ -105,19 +114,35 @@ final class Command implements Subject {
         var _ = localNodes(List.of("n1"));
     }
 
-    private static @Nullable MitBuild mitBuild(
-            Choice choice, @Nullable MitSolution solution, Installation lab) throws IOException {
-        if (solution == null) {
-            return null;
+    /**
+     * A node that the lab builds runs in any image, so a machine without namespaces needs no
+     * option. If Linux has no engine either, the advice about namespaces helps more.
+     */
+    private static boolean needsContainers(Choice choice) {
+        if (choice.nodes().data() != null
+                || choice.diskBytes() != null
+                || Namespaces.problem().isEmpty()) {
+            return false;
         }
-        if (choice.image() != null
-                || choice.client().program() != null
-                || !choice.client().builtIn().isEmpty()) {
+        try (var _ = Engine.connect()) {
+            return true;
+        } catch (EngineException e) {
+            return !OperatingSystem.current().isLinux();
+        }
+    }
+
+    private static MitBuild mitBuild(
+            Choice choice, MitSolution solution, Installation lab, boolean isForContainers)
+            throws IOException {
+        if (choice.client().program() != null || !choice.client().builtIn().isEmpty()) {
             throw new IOException(
-                    "{mit:…} runs on this machine with its own client; leave --image and the"
-                            + " options for clients out");
+                    "{mit:…} brings its own client; leave the options for clients out");
         }
-        return new MitBuild(solution, lab.folder().resolve("kit/mit"));
+        return new MitBuild(solution, lab.kits().resolve("mit"), isForContainers);
+    }
+
+    private String image(Consumer<String> progress) throws IOException {
+        return choice.image() == null ? Images.base(progress) : choice.image();
     }
 
     private Program findClient() throws IOException {
@@ -141,24 +166,24 @@ final class Command implements Subject {
 
     private synchronized Program compiledClient() throws IOException {
         if (compiledClient == null) {
-            compiledClient = ClientCompiler.compiled(findClient());
+            compiledClient = ClientCompiler.compiled(findClient(), lab.kits());
         }
         return compiledClient;
     }
 
     private List<LocalNode> localNodes(List<String> names) {
-        boolean local = choice.image() == null;
+
         Template.Cluster cluster =
                 new Template.Cluster(
                         names,
-                        local
+                        isLocal
                                 ? IntStream.range(0, names.size())
                                         .mapToObj(LocalHosts::address)
                                         .toList()
                                 : names,
                         port,
-                        local ? LocalHosts.DATA_FOLDER : DATA_IN_CONTAINERS,
-                        files.paths(local ? LocalHosts.FILES_FOLDER : FILES_IN_CONTAINERS));
+                        isLocal ? LocalHosts.DATA_FOLDER : DATA_IN_CONTAINERS,
+                        files.paths(isLocal ? LocalHosts.FILES_FOLDER : FILES_IN_CONTAINERS));
         Template run = new Template(cluster, "--run");
         Template variables = new Template(cluster, "--env");
         List<LocalNode> nodes = new ArrayList<>();
@@ -185,9 +210,7 @@ final class Command implements Subject {
 
     @Override
     public String kind() {
-        return isScheduled
-                ? ScheduledCluster.KIND
-                : choice.image() == null ? LocalCluster.KIND : "docker";
+        return isScheduled ? ScheduledCluster.KIND : isLocal ? LocalCluster.KIND : "docker";
     }
 
     @Override
@@ -196,7 +219,7 @@ final class Command implements Subject {
             remarks.accept("virtual time needs Linux on x86-64, so this run uses real time");
             return this;
         }
-        return choice.image() == null
+        return isLocal
                 ? new Command(choice, written(), lab, true)
                 : Subject.super.inVirtualTime(remarks);
     }
@@ -218,6 +241,7 @@ final class Command implements Subject {
             build.run();
             build.solution().unfinished().forEach(FileWarnings::warn);
         }
+        var _ = compiledClient();
     }
 
     @Override
@@ -232,13 +256,13 @@ final class Command implements Subject {
                         .with(Policy.Trait.MEASURES_PACE, true)
                         .with(Policy.Trait.IS_SCHEDULED, isScheduled)
                         .with(Policy.Trait.RETRIES_FAULTS, !isScheduled);
+        Policy placed = isLocal ? plain.withRelay() : plain;
         if (build != null) {
-            return plain.withRelay()
-                    .with(Policy.Trait.TESTS_CLIENT, false)
+            return placed.with(Policy.Trait.TESTS_CLIENT, false)
                     .with(Policy.Trait.REPORTS_DELIVERIES, true)
                     .with(Policy.Trait.LACKS_PERSISTENCE, !build.solution().hasPersistence());
         }
-        return choice.image() == null ? plain.withRelay() : plain;
+        return placed;
     }
 
     @Override
@@ -249,8 +273,8 @@ final class Command implements Subject {
     @Override
     public void buildImages(String searchId, Path scratch, Consumer<String> progress)
             throws IOException {
-        if (choice.image() != null) {
-            Images.ensure(new ImageSource.Named(choice.image()), progress);
+        if (!isLocal) {
+            Images.ensure(new ImageSource.Named(image(progress)), progress);
         }
     }
 
@@ -273,15 +297,16 @@ final class Command implements Subject {
                         setup.startupMillisMax(),
                         choice.nodes().startup() != null
                                 ? choice.nodes().startupMillis()
-                                : build == null ? STARTUP_MILLIS : MitBuild.STARTUP_MILLIS);
-        if (choice.image() != null) {
+                                : build == null ? STARTUP_MILLIS : build.startupMillis());
+        if (!isLocal) {
             ComposedSystem services =
                     new ComposedSystem(
                             CommandServices.write(
                                     nodes,
-                                    choice.image(),
+                                    image(setup.progress()),
                                     workingFolder,
                                     DATA_IN_CONTAINERS,
+                                    build == null ? null : build.folder(),
                                     setup.folder()),
                             List.of(),
                             null,
@@ -377,9 +402,10 @@ final class Command implements Subject {
     public String words(List<String> members) {
         return members.size()
                 + (members.size() == 1 ? " node" : " nodes")
-                + (choice.image() == null
+                + (isLocal
                         ? isScheduled ? " in virtual time" : " on this machine"
-                        : " in containers of " + choice.image());
+                        : " in containers"
+                                + (choice.image() == null ? "" : " of " + choice.image()));
     }
 
     @Override

@@ -1,5 +1,7 @@
 package raft.harness.subject;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.real.host.Forwarding;
 import raft.harness.real.netns.LocalNode;
 
@@ -12,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Describes the nodes of {@code --run} as the services of a Compose file. */
@@ -33,18 +36,28 @@ exec sh -c "$3"
 
     private CommandServices() {}
 
-    /** Writes the file into the run's folder, and returns its path. */
+    /**
+     * Writes the file into the run's folder, and returns its path.
+     *
+     * @param built a folder with programs that the lab has compiled for the nodes, or null
+     */
     static Path write(
             List<LocalNode> nodes,
             String image,
             Path workingFolder,
             String dataFolder,
+            @Nullable Path built,
             Path runFolder)
             throws IOException {
         // Without ::1, because only IPv4 is forwarded.
         Path hosts =
                 Files.writeString(runFolder.resolve("hosts"), "127.0.0.1 localhost\n")
                         .toAbsolutePath();
+        Map<String, Path> mounts =
+                new TreeMap<>(Map.of(SOURCE, workingFolder, "/etc/hosts", hosts));
+        if (built != null) {
+            mounts.put(built.toString(), built);
+        }
         ObjectNode file = JsonMapper.shared().createObjectNode();
         ObjectNode services = file.putObject("services");
         for (LocalNode node : nodes) {
@@ -84,14 +97,13 @@ exec sh -c "$3"
                                     volumes.addObject()
                                             .put("type", "volume")
                                             .put("target", literal(target)));
-            Map.of(SOURCE, workingFolder, "/etc/hosts", hosts)
-                    .forEach(
-                            (target, source) ->
-                                    volumes.addObject()
-                                            .put("type", "bind")
-                                            .put("source", literal(source.toString()))
-                                            .put("target", target)
-                                            .put("read_only", true));
+            mounts.forEach(
+                    (target, source) ->
+                            volumes.addObject()
+                                    .put("type", "bind")
+                                    .put("source", literal(source.toString()))
+                                    .put("target", literal(target))
+                                    .put("read_only", true));
         }
         return Files.writeString(runFolder.resolve("run-compose.json"), file.toPrettyString());
     }

@@ -9,6 +9,7 @@ import raft.harness.cluster.Cluster;
 import raft.harness.cluster.SlowStep;
 import raft.harness.plan.Policy;
 import raft.harness.real.compose.ComposedSystem;
+import raft.harness.real.compose.ServicePorts;
 import raft.harness.real.docker.DockerCluster;
 import raft.harness.real.docker.engine.Drafts;
 import raft.harness.real.docker.engine.Engine;
@@ -19,6 +20,7 @@ import raft.harness.support.files.ShellWords;
 import raft.harness.system.Deployment;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,6 +34,7 @@ import java.util.function.Consumer;
 final class Composed extends InContainers {
     private final Path file;
     private final Program client;
+    private final Path kits;
     private @Nullable Program compiledClient;
     private final ComposedSystem services;
 
@@ -41,18 +44,28 @@ final class Composed extends InContainers {
     Composed(Choice choice, Path file, Installation lab) throws IOException {
         super(choice);
         this.file = file;
+        this.kits = lab.kits();
         String port = choice.client().port();
-        if (port != null && !port.matches("[0-9]{1,9}")) {
-            throw new IOException("with --compose, --port takes a number, not '" + port + "'");
+        if (port != null && !port.matches("[0-9]{1,9}|.*\\{.*")) {
+            throw new IOException(
+                    "with --compose, --port takes a number or a sum such as {8000+index}, not '"
+                            + port
+                            + "'");
         }
         this.client = choice.client().find("--compose", lab);
         UserClient user = new UserClient(client, choice.client().leader(), false);
         this.services =
                 new ComposedSystem(
-                        file, choice.services(), port == null ? null : Integer.valueOf(port), user);
+                        file, choice.services(), port == null ? null : ports(port), user);
         if (choice.nodes().data() != null) {
             services.keepsFilesIn(choice.nodes().data());
         }
+    }
+
+    private static ServicePorts ports(String port) {
+        return (names, index) ->
+                new Template(new Template.Cluster(names, names, port, "", Map.of()), "--port")
+                        .port(index);
     }
 
     @Override
@@ -94,7 +107,7 @@ final class Composed extends InContainers {
 
     @Override
     public Cluster start(Setup setup) throws IOException {
-        UserClient user = new UserClient(compiledClient(), choice().client().leader(), false);
+        UserClient user = user();
         ComposedSystem cluster = new ComposedSystem(services, user, drafts);
         cluster.record(setup.folder(), setup.functions(), setup.progress());
 
@@ -114,18 +127,28 @@ final class Composed extends InContainers {
         return working.equals(folder.getParent()) ? List.of(folder, working) : List.of(folder);
     }
 
+    private UserClient user() throws IOException {
+        return new UserClient(compiledClient(), choice().client().leader(), false);
+    }
+
     private synchronized Program compiledClient() throws IOException {
         if (compiledClient == null) {
-            compiledClient = ClientCompiler.compiled(client);
+            compiledClient = ClientCompiler.compiled(client, kits);
         }
         return compiledClient;
     }
 
     @Override
     public Cluster attach(RunningCluster at, Path folder) {
-        services.record(folder, List.of(), _ -> {});
+        ComposedSystem cluster;
+        try {
+            cluster = new ComposedSystem(services, user(), Map.of());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
+        }
+        cluster.record(folder, List.of(), _ -> {});
         return FollowedCluster.live(at.asHost(), kind(), at.nodes())
-                .withClients(services, at.clients());
+                .withClients(cluster, at.clients());
     }
 
     @Override

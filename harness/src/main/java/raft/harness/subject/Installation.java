@@ -10,6 +10,11 @@ public interface Installation {
     /** The lab's own folder. */
     Path folder();
 
+    /** The folder with the client kits. */
+    default Path kits() {
+        return folder().resolve("kit").toAbsolutePath().normalize();
+    }
+
     Path nodeJar();
 
     /** The sources of our node, which planted bugs change. */

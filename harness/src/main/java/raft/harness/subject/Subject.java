@@ -90,7 +90,8 @@ public sealed interface Subject permits InContainers, Simulated, Programs, Comma
         if (isVirtual()) {
             return this;
         }
-        throw new IOException("--virtual-time needs --run COMMAND without --image; leave it out");
+        throw new IOException(
+                "--virtual-time needs --run COMMAND without containers; leave it out");
     }
 
     /**

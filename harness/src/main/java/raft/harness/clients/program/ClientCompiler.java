@@ -2,6 +2,7 @@ package raft.harness.clients.program;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.clients.go.GoClient;
 import raft.harness.support.files.FileTools;
 
 import java.io.File;
@@ -14,10 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * Compiles a client of the form {@code java [-cp PATH] Client.java} once, instead of at each start.
- * In every other case, the client stays as it is, and Java itself shows any compiler error.
- */
+/** Compiles a client that is one source file in Java or Go, once for all its starts. */
 public final class ClientCompiler {
     private static final Duration COMPILE_TIME_MAX = Duration.ofMinutes(1);
 
@@ -26,8 +24,44 @@ public final class ClientCompiler {
 
     private ClientCompiler() {}
 
-    /** The classes are deleted when the lab ends. */
-    public static Program compiled(Program client) throws IOException {
+    /**
+     * Returns any other client as it is. The compiled files are deleted when the lab ends.
+     *
+     * @param kits the folder kit of the lab
+     * @throws IOException if a client in Go has a mistake
+     */
+    public static Program compiled(Program client, Path kits) throws IOException {
+        List<String> words = client.command();
+        int at = indexOfGoSource(words);
+        if (at < 0) {
+            return compiledJava(client);
+        }
+        Path scratch = FileTools.temporaryFolder("raft-client");
+        GoClient.compile(Path.of(words.get(at)), kits, scratch);
+        List<String> command = new ArrayList<>(words.subList(at, words.size()));
+        command.set(0, GoClient.program(scratch).toString());
+        return new Program(words, client.launcher(), command);
+    }
+
+    /**
+     * Takes {@code client.go}, and {@code go run client.go} if that needs the kit. Otherwise
+     * returns -1.
+     */
+    private static int indexOfGoSource(List<String> words) throws IOException {
+        boolean isRun =
+                words.size() > 2
+                        && Path.of(words.getFirst()).endsWith("go")
+                        && words.get(1).equals("run");
+        int at = isRun ? 2 : 0;
+        Path source = Path.of(words.get(at));
+        if (!words.get(at).endsWith(".go") || !Files.isRegularFile(source)) {
+            return -1;
+        }
+        return GoClient.importsKit(source) || (!isRun && !Files.isExecutable(source)) ? at : -1;
+    }
+
+    /** Takes {@code java [-cp PATH] Client.java}. After a compiler error, Java itself shows it. */
+    private static Program compiledJava(Program client) throws IOException {
         List<String> words = client.command();
         int at = words.size() > 3 && words.get(1).matches(Program.CLASS_PATH_OPTION) ? 3 : 1;
         if (words.size() <= at
@@ -57,8 +91,12 @@ public final class ClientCompiler {
     /** Returns the temporary folder of a {@link #compiled} client, or null if it has none. */
     public static @Nullable Path folderOf(Program client) {
         List<String> words = client.compiled();
-        return words.isEmpty()
-                ? null
+        if (words.isEmpty()) {
+            return null;
+        }
+        Path program = Path.of(words.getFirst());
+        return !program.endsWith("java")
+                ? program.getParent()
                 : Path.of(words.get(words.indexOf("-cp") + 1).split(File.pathSeparator, 2)[0]);
     }
 

@@ -23,19 +23,21 @@ public final class Kits {
     private Kits() {}
 
     /**
-     * Finds the program that {@code --client} names. The lab's own Java runs a bare source file,
-     * and stands in for a missing "java".
+     * Finds the program that {@code --client} names. The lab's own Java runs a bare Java file, and
+     * stands in for a missing "java".
      */
     public static Program client(String command) throws IOException {
         String ownJava = Path.of(System.getProperty("java.home"), "bin", JAVA).toString();
         List<String> words = Program.words(command);
         String first = words.getFirst();
-        if (first.endsWith(".java") && !Files.isExecutable(Path.of(first))) {
+        if (first.matches(".*\\.(java|go)") && !Files.isExecutable(Path.of(first))) {
             if (!Files.isRegularFile(Path.of(first))) {
                 throw new IOException(
                         first + " does not exist; --client takes the path of your program");
             }
-            return Program.find("--client", ownJava, words);
+            return first.endsWith(".java")
+                    ? Program.find("--client", ownJava, words)
+                    : goSource(words);
         }
         boolean lacksJava =
                 first.equals(JAVA)
@@ -44,6 +46,13 @@ public final class Kits {
         return lacksJava
                 ? Program.find("--client", ownJava, words.subList(1, words.size()))
                 : Program.find("--client", command, List.of());
+    }
+
+    /** Such a program runs only after {@link ClientCompiler#compiled}. */
+    private static Program goSource(List<String> words) {
+        List<String> command = new ArrayList<>(words);
+        command.set(0, Path.of(words.getFirst()).toAbsolutePath().normalize().toString());
+        return new Program(command);
     }
 
     /**

@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  * needs control. For example, each tested service joins the network of its pod, never restarts
  * automatically, and gets new volumes.
  */
-final class ComposeFile {
+public final class ComposeFile {
     /**
      * Settings that the lab removes or replaces. Some configure the network, which the lab sets up
      * itself. The others would get in the way of the test.
@@ -82,7 +82,7 @@ final class ComposeFile {
      *     sentence
      */
     static ComposeFile read(
-            Compose compose, Path file, List<String> services, @Nullable Integer port)
+            Compose compose, Path file, List<String> services, @Nullable ServicePorts port)
             throws IOException {
         if (!Files.isRegularFile(file)) {
             throw new IOException(file + " does not exist; --compose takes your Compose file");
@@ -124,7 +124,7 @@ final class ComposeFile {
             String file,
             List<String> services,
             Set<String> enabled,
-            @Nullable Integer port)
+            @Nullable ServicePorts port)
             throws IOException {
         this.tree = tree;
         Set<String> known = profiles(tree).keySet();
@@ -148,12 +148,15 @@ final class ComposeFile {
                     .filter(name -> !tested.contains(name) && !helpers.contains(name))
                     .forEach(leftOut::add);
         }
+        List<String> sorted = tested.stream().sorted().toList();
         for (String name : tested) {
-            refuse(name);
-            hosts.put(name, host(name, port));
+            refuse(name, service(name));
+            hosts.put(
+                    name,
+                    host(name, port == null ? port(name) : port.of(sorted, sorted.indexOf(name))));
         }
         for (String name : helpers) {
-            refuse(name);
+            refuse(name, service(name));
         }
     }
 
@@ -224,8 +227,7 @@ final class ComposeFile {
      * Refuses settings that the lab cannot support. Dropping them silently would test a different
      * system from the one that the user runs.
      */
-    private void refuse(String name) throws IOException {
-        JsonNode service = service(name);
+    public static void refuse(String name, JsonNode service) throws IOException {
         String mode = service.path("network_mode").asString("bridge");
         if (!Set.of("bridge", "default").contains(mode)) {
             throw new IOException(
@@ -273,7 +275,7 @@ final class ComposeFile {
         }
     }
 
-    private Deployment.Host host(String name, @Nullable Integer port) throws IOException {
+    private Deployment.Host host(String name, int port) {
         JsonNode service = service(name);
         Map<String, String> sysctls = new LinkedHashMap<>();
         entries(service.path("sysctls"))
@@ -284,7 +286,7 @@ final class ComposeFile {
                             }
                         });
         return new Deployment.Host(
-                port == null ? port(name) : port,
+                port,
                 service.path("hostname").asString(""),
                 List.copyOf(aliases(service, name)),
                 texts(service.path("extra_hosts")).stream()
@@ -295,13 +297,18 @@ final class ComposeFile {
     }
 
     /** Returns the names under which other services find this one. */
-    private static Set<String> aliases(JsonNode service, String name) {
+    private Set<String> aliases(JsonNode service, String name) {
         Set<String> aliases = new LinkedHashSet<>(List.of(name));
         for (String other : List.of("container_name", "hostname")) {
             aliases.add(service.path(other).asString(name));
         }
         for (JsonNode network : service.path("networks")) {
             aliases.addAll(texts(network.path("aliases")));
+        }
+        for (JsonNode other : tree.path("services")) {
+            texts(other.path("links")).stream()
+                    .filter(link -> link.startsWith(name + ":"))
+                    .forEach(link -> aliases.add(link.substring(name.length() + 1)));
         }
         return aliases;
     }
@@ -337,11 +344,11 @@ final class ComposeFile {
     }
 
     /** Reads a mapping. Compose also allows it as a list of {@code KEY=VALUE}. */
-    private static Map<String, String> entries(JsonNode node) {
+    public static Map<String, String> entries(JsonNode node) {
         Map<String, String> entries = new LinkedHashMap<>();
         if (node.isArray()) {
             for (JsonNode line : node) {
-                String[] parts = line.asString().split("=", 2);
+                String[] parts = line.asString("").split("=", 2);
                 entries.put(parts[0], parts.length == 1 ? "" : parts[1]);
             }
         } else {

@@ -47,7 +47,7 @@ public final class ComposedSystem extends ClientSystem implements Deployment {
      * @throws IOException if these services cannot be tested; the message is one sentence
      */
     public ComposedSystem(
-            Path source, List<String> services, @Nullable Integer port, UserClient user)
+            Path source, List<String> services, @Nullable ServicePorts port, UserClient user)
             throws IOException {
         super(nameOf(source), user);
         this.compose = Compose.find();

@@ -3,6 +3,15 @@ package raft.harness.real.mit;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.clients.go.BuildConstraints;
+import raft.harness.clients.go.GoClient;
+import raft.harness.clients.go.GoFile;
+import raft.harness.clients.go.GoTool;
+import raft.harness.clients.go.Overlay;
+import raft.harness.real.docker.engine.Engine;
+import raft.harness.real.docker.engine.ProjectFolder;
 import raft.harness.support.files.FileTools;
 import raft.harness.support.files.ShellWords;
 
@@ -34,10 +43,12 @@ public final class MitBuild {
     public static final String PORT = "8000";
 
     /** The course demands a leader within 5 s. */
-    public static final long STARTUP_MILLIS = 10_000;
+    private static final long STARTUP_MILLIS = 10_000;
+
+    /** Each container first copies the project. */
+    private static final long STARTUP_MILLIS_IN_CONTAINERS = 30_000;
 
     private static final String NODE = "raftlab-node";
-    private static final String CLIENT = "raftlab-client";
 
     private static final Pattern PACKAGE = Pattern.compile("\\bpackage\\s+(\\w+)");
     private static final Pattern RPC_IMPORT = Pattern.compile("\"((?:[^\"\\s]+/)?labrpc)\"");
@@ -82,20 +93,31 @@ public final class MitBuild {
     private final MitSolution solution;
     private final Path kit;
     private final Path scratch;
+    private final boolean isForContainers;
     private boolean isBuilt;
 
     /**
      * @param kit the folder kit/mit of the lab
      */
-    public MitBuild(MitSolution solution, Path kit) throws IOException {
+    public MitBuild(MitSolution solution, Path kit, boolean isForContainers) throws IOException {
+        this.isForContainers = isForContainers;
         this.solution = solution;
         this.kit = kit;
-        this.scratch = FileTools.temporaryFolder("raft-mit");
+        // On a Mac, an engine may see only the home folder.
+        this.scratch =
+                isForContainers
+                        ? FileTools.temporaryFolder(
+                                Files.createDirectories(ProjectFolder.cache()), "mit.")
+                        : FileTools.temporaryFolder("raft-mit");
     }
 
     /** Returns the temporary folder with the node and the client. */
     public Path folder() {
         return scratch;
+    }
+
+    public long startupMillis() {
+        return isForContainers ? STARTUP_MILLIS_IN_CONTAINERS : STARTUP_MILLIS;
     }
 
     public MitSolution solution() {
@@ -116,7 +138,7 @@ public final class MitBuild {
 
     /** Returns the path of the client. It exists after {@link #run}. */
     public Path client() {
-        return scratch.resolve(CLIENT);
+        return GoClient.program(scratch);
     }
 
     /**
@@ -137,36 +159,51 @@ public final class MitBuild {
         Overlay overlay = new Overlay(scratch);
         try {
             GoTool go =
-                    new GoTool(
-                            GoTool.usualSearchPath(),
-                            solution.folder(),
-                            scratch,
-                            rpc.startsWith("."));
+                    new GoTool(GoTool.usualSearchPath(), solution.folder(), scratch, goPath(rpc));
             adaptSolution(overlay, rpc);
             Path rpcFolder = Path.of(find(go, rpc, "Dir"));
             overlay.replace(rpcFolder, kit.resolve("labrpc"));
             replacePersister(go, overlay, rpc);
             borrow(go, overlay, rpc, rpcFolder);
-            addPrograms(go, overlay, rpc);
+            addNode(go, overlay, rpc);
             var _ =
-                    go.run(
+                    go.runFor(
+                            processor(),
                             "build",
                             "-overlay=" + overlay.write(),
                             "-o=" + scratch + "/",
-                            "./" + NODE,
-                            "./" + CLIENT);
+                            "./" + NODE);
         } catch (GoTool.FailedException e) {
             throw new IOException(
                     "Go cannot build your Raft:\n"
                             + overlay.withOriginalPaths(String.valueOf(e.getMessage())),
                     e);
         }
-        // Under sudo, the programs run as another user.
-        for (String program : List.of(NODE, CLIENT)) {
-            Files.setPosixFilePermissions(
-                    scratch.resolve(program), PosixFilePermissions.fromString("rwxr-xr-x"));
-        }
+        // Under sudo, the node runs as another user.
+        Files.setPosixFilePermissions(
+                scratch.resolve(NODE), PosixFilePermissions.fromString("rwxr-xr-x"));
+        GoClient.compile(kit.resolve("client/main.go"), kit.resolveSibling(""), scratch);
         isBuilt = true;
+    }
+
+    /** Returns the processor of the containers, or null for nodes on this machine. */
+    private @Nullable String processor() throws IOException {
+        if (!isForContainers) {
+            return null;
+        }
+        try (Engine engine = Engine.connect()) {
+            return engine.architecture();
+        }
+    }
+
+    /** Labs before 2021 have no go.mod. Returns null for the others. */
+    private @Nullable String goPath(String rpc) {
+        if (rpc.startsWith(".")) {
+            return scratch.toString(); // Go forbids relative imports inside GOPATH.
+        }
+        return GoTool.moduleFile(solution.folder()) == null
+                ? solution.folder().resolve("../..").normalize().toString()
+                : null;
     }
 
     private void replacePersister(GoTool go, Overlay overlay, String rpc) throws IOException {
@@ -258,13 +295,12 @@ public final class MitBuild {
                 solution.folder().resolve("raftlab_glue.go"), GLUE.formatted(packageName(), rpc));
     }
 
-    private void addPrograms(GoTool go, Overlay overlay, String rpc) throws IOException {
+    private void addNode(GoTool go, Overlay overlay, String rpc) throws IOException {
         boolean isRelative = rpc.startsWith(".");
         overlay.put(
                 solution.folder().resolve(NODE).resolve("raftlab_main.go"),
                 isRelative
                         ? MAIN.formatted("../" + rpc, "..")
                         : MAIN.formatted(rpc, find(go, ".", "ImportPath")));
-        overlay.replace(solution.folder().resolve(CLIENT), kit.resolve("client"));
     }
 }

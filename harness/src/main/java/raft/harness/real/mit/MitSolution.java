@@ -2,6 +2,8 @@ package raft.harness.real.mit;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.clients.go.GoFile;
+
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;

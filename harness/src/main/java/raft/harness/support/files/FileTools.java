@@ -67,9 +67,14 @@ public final class FileTools {
      * users may read it, because under sudo the programs run as another user.
      */
     public static Path temporaryFolder(String prefix) throws IOException {
+        return temporaryFolder(Path.of(System.getProperty("java.io.tmpdir")), prefix);
+    }
+
+    /** As {@link #temporaryFolder(String)}, inside another folder. */
+    public static Path temporaryFolder(Path parent, String prefix) throws IOException {
         Path folder =
                 Files.setPosixFilePermissions(
-                        Files.createTempDirectory(prefix),
+                        Files.createTempDirectory(parent, prefix),
                         PosixFilePermissions.fromString("rwxr-xr-x"));
         Runtime.getRuntime().addShutdownHook(new Thread(() -> deleteQuietly(folder)));
         return folder;

@@ -27,7 +27,8 @@ final class ClientCompilerTest {
                 ClientCompiler.compiled(
                         client(
                                 "void main(String[] words) { IO.print(words[0] +"
-                                        + " raftlab.RaftLab.class.getSimpleName()); }"));
+                                        + " raftlab.RaftLab.class.getSimpleName()); }"),
+                        folder);
         assertThat(compiled.name()).isEqualTo("java Client.java");
         Files.delete(folder.resolve("Client.java"));
         assertThat(new ProcessBuilder(compiled.launched()).start().getInputStream())
@@ -39,6 +40,6 @@ final class ClientCompilerTest {
     @ValueSource(strings = {"class Client {", "class First { void main() {} } class Client {}"})
     void anyOtherClientIsLeftToJava(String source) throws IOException {
         Program client = client(source);
-        assertThat(ClientCompiler.compiled(client)).isEqualTo(client);
+        assertThat(ClientCompiler.compiled(client, folder)).isEqualTo(client);
     }
 }

@@ -202,6 +202,21 @@ final class ComposeFileTest {
     }
 
     @Test
+    void eachServiceMayHaveItsOwnPortAndAnAliasFromLinks() throws IOException {
+        var file =
+                new ComposeFile(
+                        ComposeFile.tree("services: {a: {}, b: {links: ['a:first']}}"),
+                        "file.yml",
+                        List.of("b", "a"),
+                        Set.of(),
+                        (_, index) -> 8000 + index);
+        assertThat(file.hosts().values())
+                .extracting(Deployment.Host::port)
+                .containsExactly(8000, 8001);
+        assertThat(file.hosts().get("a").aliases()).containsExactly("a", "first");
+    }
+
+    @Test
     void unknownServiceIsRefusedWithTheKnownNames() {
         assertThatThrownBy(() -> read("services: {a: {}, b: {}}"))
                 .hasMessage("file.yml has no service 'db1'; it has a, b");

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import raft.harness.clients.go.BuildConstraints;
+import raft.harness.clients.go.GoTool;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -96,7 +99,7 @@ final class MitSolutionTest {
     void aMissingOrOldGoGetsOneSentence() throws IOException {
         write("go.mod", "module course\r\n\r\ngo 1.22\r\n");
         String path = folder.resolve("bin").toString();
-        assertThatThrownBy(() -> new GoTool(path, folder, folder, false))
+        assertThatThrownBy(() -> new GoTool(path, folder, folder, null))
                 .hasMessageContainingAll("'go' is not in PATH", "install Go");
 
         assertThat(
@@ -104,7 +107,7 @@ final class MitSolutionTest {
                                 .toFile()
                                 .setExecutable(true))
                 .isTrue();
-        assertThatThrownBy(() -> new GoTool(path, folder, folder, false))
+        assertThatThrownBy(() -> new GoTool(path, folder, folder, null))
                 .hasMessageContainingAll("needs Go 1.22", "is Go 1.19", "install Go");
     }
 }

@@ -194,7 +194,7 @@ public final class Engine implements AutoCloseable {
     }
 
     /** The processor of the engine's machine, for example "amd64" or "arm64". */
-    String architecture() {
+    public String architecture() {
         return String.valueOf(version.getArch());
     }
 

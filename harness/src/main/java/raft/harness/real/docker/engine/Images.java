@@ -154,6 +154,16 @@ public final class Images {
         return new Images(engine, progress).bases().net();
     }
 
+    /**
+     * Returns the tag of the image with Debian's essential packages, which is built if it is
+     * missing.
+     */
+    public static String base(Consumer<String> progress) throws IOException {
+        try (Engine engine = Engine.connect()) {
+            return new Images(engine, progress).bases().base();
+        }
+    }
+
     /** If RAFT_NET_IMAGE is set, uses that image for the network containers. */
     private static Ready withOtherNet(Ready made) {
         String told = System.getenv("RAFT_NET_IMAGE");

@@ -1,4 +1,4 @@
-package raft.harness.real.mit;
+package raft.harness.clients.go;
 
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * @param text one character for each byte, so that a copy has the same bytes
  * @param code the text without comments
  */
-record GoFile(Path path, String text, String code) {
+public record GoFile(Path path, String text, String code) {
     private static final Pattern STRING_OR_COMMENT =
             Pattern.compile(
                     "(\"(?:[^\"\\\\\\n"
@@ -27,12 +27,12 @@ record GoFile(Path path, String text, String code) {
                             + "]*+|/\\*(?s:.*?)\\*/");
 
     /** Returns the files that {@code go build} compiles in a folder. */
-    static List<GoFile> in(Path folder) throws IOException {
+    public static List<GoFile> in(Path folder) throws IOException {
         return withTests(folder).stream().filter(file -> !file.isTest()).toList();
     }
 
     /** Returns the files that {@code go test} compiles in a folder. */
-    static List<GoFile> withTests(Path folder) throws IOException {
+    public static List<GoFile> withTests(Path folder) throws IOException {
         BuildConstraints constraints = BuildConstraints.ofUser();
         List<GoFile> files = new ArrayList<>();
         try (Stream<Path> all = Files.list(folder)) {
@@ -52,16 +52,16 @@ record GoFile(Path path, String text, String code) {
         return files;
     }
 
-    boolean isTest() {
+    public boolean isTest() {
         return path.toString().endsWith("_test.go");
     }
 
-    boolean has(Pattern pattern) {
+    public boolean has(Pattern pattern) {
         return pattern.matcher(code).find();
     }
 
     /** Returns the first group of the first match in the code, or null. */
-    @Nullable String first(Pattern pattern) {
+    public @Nullable String first(Pattern pattern) {
         Matcher found = pattern.matcher(code);
         return found.find() ? found.group(1) : null;
     }

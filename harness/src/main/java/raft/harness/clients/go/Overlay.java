@@ -1,4 +1,4 @@
-package raft.harness.real.mit;
+package raft.harness.clients.go;
 
 import tools.jackson.databind.json.JsonMapper;
 
@@ -12,31 +12,31 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The files that {@code go build -overlay} sees instead of those on the disk. */
-final class Overlay {
+public final class Overlay {
     private final Path scratch;
 
     /** The lab's copy of each file; "" hides the file. */
     private final Map<String, String> copies = new TreeMap<>();
 
-    Overlay(Path scratch) {
+    public Overlay(Path scratch) {
         this.scratch = scratch;
     }
 
     /**
      * @param text as in {@link GoFile#text}
      */
-    void put(Path file, String text) throws IOException {
+    public void put(Path file, String text) throws IOException {
         Path copy = Files.createTempFile(scratch, "", "-" + file.getFileName());
         Files.writeString(copy, text, StandardCharsets.ISO_8859_1);
         copies.put(file.toString(), copy.toString());
     }
 
-    void hide(Path file) {
+    public void hide(Path file) {
         copies.put(file.toString(), "");
     }
 
     /** Replaces a package with one of the lab. The new files get names that no user's file has. */
-    void replace(Path folder, Path ofLab) throws IOException {
+    public void replace(Path folder, Path ofLab) throws IOException {
         if (Files.isDirectory(folder)) {
             GoFile.in(folder).forEach(file -> hide(file.path()));
         }
@@ -46,14 +46,14 @@ final class Overlay {
     }
 
     /** Returns the file for Go. */
-    Path write() throws IOException {
+    public Path write() throws IOException {
         return Files.writeString(
                 scratch.resolve("overlay.json"),
                 JsonMapper.shared().writeValueAsString(Map.of("Replace", copies)));
     }
 
     /** Returns Go's output with the user's paths instead of those of the copies. */
-    String withOriginalPaths(String output) {
+    public String withOriginalPaths(String output) {
         String text = output;
         for (Map.Entry<String, String> one : copies.entrySet()) {
             if (!one.getValue().isEmpty()) {

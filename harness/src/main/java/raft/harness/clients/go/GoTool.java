@@ -1,4 +1,6 @@
-package raft.harness.real.mit;
+package raft.harness.clients.go;
+
+import org.jspecify.annotations.Nullable;
 
 import raft.harness.support.files.FileTools;
 import raft.harness.support.os.UserHome;
@@ -15,7 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Runs the command {@code go} in a folder of the user, so that it changes nothing there. */
-final class GoTool {
+public final class GoTool {
     private static final String REMEDY = "install Go 1.22 or later from https://go.dev/dl";
 
     /** Go's installer uses this folder, but sudo leaves it out of PATH. */
@@ -33,7 +35,7 @@ final class GoTool {
             Pattern.compile("(?m)^\\s*(?:go version )?go *1\\.(\\d{1,4})");
 
     /** The command has failed. The message is what it printed. */
-    static final class FailedException extends IOException {
+    public static final class FailedException extends IOException {
         private static final long serialVersionUID = 1;
 
         FailedException(String output) {
@@ -45,15 +47,16 @@ final class GoTool {
     private final Path folder;
     private final Path errors;
 
-    /** The variables that turn modules on or off. Labs before 2021 have no go.mod. */
+    /** The variables that turn modules on or off. */
     private final Map<String, String> modules;
 
     /**
      * @param searchPath the folders in which the command may be
      * @param scratch a folder of the lab
+     * @param goPath the value of GOPATH for code without a module; null for code in a module
      * @throws IOException with one sentence, if no fitting Go is installed
      */
-    GoTool(String searchPath, Path folder, Path scratch, boolean hasRelativeImports)
+    public GoTool(String searchPath, Path folder, Path scratch, @Nullable String goPath)
             throws IOException {
         this.folder = folder;
         this.errors = scratch.resolve("errors");
@@ -62,29 +65,30 @@ final class GoTool {
                         .orElseThrow(
                                 () ->
                                         new IOException(
-                                                "the lab builds your Raft with Go, but 'go' is not"
+                                                "the lab builds your code with Go, but 'go' is not"
                                                         + " in PATH; "
                                                         + REMEDY))
                         .toAbsolutePath();
-        Path module = folder;
-        while (module != null && !Files.isRegularFile(module.resolve("go.mod"))) {
-            module = module.getParent();
-        }
-        // GOPATH holds the folder src, unless the imports are relative: Go forbids those there.
-        Path goPath = hasRelativeImports ? scratch : folder.resolve("../..").normalize();
         this.modules =
-                module == null || hasRelativeImports
-                        ? Map.of("GO111MODULE", "off", "GOPATH", goPath.toString())
-                        : Map.of("GO111MODULE", "on");
+                goPath == null
+                        ? Map.of("GO111MODULE", "on")
+                        : Map.of("GO111MODULE", "off", "GOPATH", goPath);
+        Path module = goPath == null ? moduleFile(folder) : null;
         requireVersion(
-                module == null || hasRelativeImports
-                        ? 0
-                        : minor(
-                                Files.readString(
-                                        module.resolve("go.mod"), StandardCharsets.ISO_8859_1)));
+                module == null ? 0 : minor(Files.readString(module, StandardCharsets.ISO_8859_1)));
     }
 
-    static String usualSearchPath() {
+    /** Returns the go.mod in or above a folder, or null. */
+    public static @Nullable Path moduleFile(Path folder) {
+        for (Path above = folder; above != null; above = above.getParent()) {
+            if (Files.isRegularFile(above.resolve("go.mod"))) {
+                return above.resolve("go.mod");
+            }
+        }
+        return null;
+    }
+
+    public static String usualSearchPath() {
         return System.getenv().getOrDefault("PATH", "") + File.pathSeparator + USUAL_FOLDER;
     }
 
@@ -96,7 +100,7 @@ final class GoTool {
                         || (installed < MINOR_OF_TOOLCHAINS
                                 && ofModule >= MINOR_OF_LOOP_VARIABLES))) {
             throw new IOException(
-                    "your Raft needs Go 1.%d, but %s is Go 1.%d; %s, and put it first in PATH"
+                    "your code needs Go 1.%d, but %s is Go 1.%d; %s, and put it first in PATH"
                             .formatted(Math.max(MINOR_MIN, ofModule), program, installed, REMEDY));
         }
     }
@@ -107,7 +111,16 @@ final class GoTool {
     }
 
     /** Returns the standard output. */
-    String run(String... arguments) throws IOException {
+    public String run(String... arguments) throws IOException {
+        return runFor(null, arguments);
+    }
+
+    /**
+     * As {@link #run}, for another machine.
+     *
+     * @param processor Go's name for the processor of a Linux machine, or null for this machine
+     */
+    public String runFor(@Nullable String processor, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(program.toString()));
         command.addAll(List.of(arguments));
         ProcessBuilder builder =
@@ -121,6 +134,9 @@ final class GoTool {
         environment.put("CGO_ENABLED", "0");
         environment.put("PWD", folder.toString());
         environment.keySet().removeAll(List.of("GOOS", "GOARCH"));
+        if (processor != null) {
+            environment.putAll(Map.of("GOOS", "linux", "GOARCH", processor));
+        }
         if (environment.containsKey("SUDO_UID")) {
             // Files of root would break the user's caches.
             environment.keySet().removeAll(List.of("HOME", "XDG_CACHE_HOME", "GOCACHE"));
@@ -137,7 +153,7 @@ final class GoTool {
             return output;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while Go built the nodes", e);
+            throw new IOException("interrupted while Go was running", e);
         } finally {
             go.destroyForcibly();
         }

@@ -1,4 +1,4 @@
-package raft.harness.real.mit;
+package raft.harness.clients.go;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  *
  * @param tags the user's build tags
  */
-record BuildConstraints(List<String> tags) {
+public record BuildConstraints(List<String> tags) {
     private static final String ARCHITECTURE =
             System.getProperty("os.arch").equals("aarch64") ? "arm64" : "amd64";
     private static final Set<String> OF_MACHINE = Set.of("linux", "unix", "gc", ARCHITECTURE);
@@ -40,17 +40,17 @@ record BuildConstraints(List<String> tags) {
     private static final Pattern TAGS_FLAG = Pattern.compile("(?<!\\S)--?tags=(\\S*)");
 
     /** Takes the tags from GOFLAGS, as {@code go test} does. */
-    static BuildConstraints ofUser() {
+    public static BuildConstraints ofUser() {
         Matcher flag = TAGS_FLAG.matcher(System.getenv().getOrDefault("GOFLAGS", ""));
         return new BuildConstraints(flag.find() ? List.of(flag.group(1).split(",")) : List.of());
     }
 
     /** Returns the flag that gives these tags to Go. */
-    String flag() {
+    public String flag() {
         return "-tags=" + String.join(",", tags);
     }
 
-    boolean allow(String name, String text) {
+    public boolean allow(String name, String text) {
         Matcher parts = NAME.matcher(name);
         if (!parts.matches() || name.startsWith(".") || name.startsWith("_")) {
             return false;
