@@ -25,7 +25,7 @@ final class ClientOptions {
             names = "--port",
             paramLabel = "N",
             description =
-                    "port for clients; with --run it may have placeholders (default with --compose:"
+                    "port for clients; it may have placeholders (default with --compose:"
                             + " the first in 'ports' or 'expose')")
     @Nullable String port;
 

@@ -14,6 +14,8 @@ import raft.harness.support.files.ShellWords;
 import raft.harness.traffic.messages.Names;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
+import raft.shell.init.Draft;
+import raft.shell.init.Drafter;
 import raft.shell.live.UsageException;
 
 import java.io.IOException;
@@ -24,9 +26,10 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /** {@code ./raft init}: writes the two files that a project needs. */
 @Command(
@@ -34,20 +37,24 @@ import java.util.stream.Stream;
         mixinStandardHelpOptions = true,
         header = "Write a client and an options file for your project",
         description =
-                "Write raft.options and a client into the current folder, for you to fill in. The"
-                    + " client of a gRPC service is drafted from its .proto file. A solution to"
-                    + " MIT's Raft lab needs nothing more. After a run whose messages the lab did"
-                    + " not understand, draft raft.names. Existing files stay as they are.",
+                "Write raft.options and a client into the current folder, for you to complete. The"
+                    + " options are guessed from a Compose file, the commands in a README or"
+                    + " script, or the main program; none of your code is run. The client of a gRPC"
+                    + " service is drafted from its .proto file. A solution to MIT's Raft lab needs"
+                    + " nothing more. After a run whose messages the lab did not understand, draft"
+                    + " raft.names. Existing files stay as they are.",
         footer = {
             "Examples:",
             "  raft init",
             "  raft init --run 'python3 server.py {index}' --port '{7000+index}'",
             "  raft init --java",
+            "  raft init --go",
             "  raft init --compose docker-compose.yml"
         })
 public final class InitCommand implements Callable<Integer> {
     private static final String CLIENT = "client.py";
     private static final String JAVA_CLIENT = "LabClient.java";
+    private static final String GO_CLIENT = "raftlab_client.go";
     private static final Path LATEST = Path.of("histories", "latest");
 
     @Option(
@@ -71,6 +78,9 @@ public final class InitCommand implements Callable<Integer> {
     @Option(names = "--java", description = "write the client in Java, not in Python")
     boolean java;
 
+    @Option(names = "--go", description = "write the client in Go")
+    boolean go;
+
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
@@ -79,6 +89,9 @@ public final class InitCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         if (run != null && compose != null) {
             throw new UsageException("name --run or --compose, not both");
+        }
+        if (java && go) {
+            throw new UsageException("name --java or --go, not both");
         }
         PrintWriter out = spec.commandLine().getOut();
         if (Files.exists(Path.of(Home.PROJECT_FILE))) {
@@ -89,44 +102,112 @@ public final class InitCommand implements Callable<Integer> {
                     Home.PROJECT_FILE
                             + " exists already; edit it, or remove it and run 'init' again");
         }
-        if (run == null && port == null && compose == null && !java && nameSolution(out)) {
+        if (isPlain() && nameSolution(out)) {
             return ExitStatus.VALID;
         }
-        // Many projects have a client of their own.
-        String client =
-                java ? JAVA_CLIENT : Files.exists(Path.of(CLIENT)) ? "raftlab_" + CLIENT : CLIENT;
-        GrpcClient grpc = java ? null : GrpcClient.find(Path.of("").toAbsolutePath());
-        if (Files.exists(Path.of(client))) {
-            out.println("kept " + client);
-        } else if (grpc != null) {
-            Files.writeString(Path.of(client), grpc.text(), StandardOpenOption.CREATE_NEW);
-            out.println("wrote " + client + " from " + grpc.origin() + ": check it");
-        } else {
-            try (InputStream template =
-                    InitCommand.class.getResourceAsStream((java ? JAVA_CLIENT : CLIENT) + ".txt")) {
-                Files.copy(Objects.requireNonNull(template), Path.of(client));
-            }
-            out.println("wrote " + client + ": fill in 'read' and 'write'");
-        }
+        var drafter = new Drafter(Path.of("").toAbsolutePath());
+        Draft draft = draft(drafter);
+        String client = writeClient(drafter, out);
         Files.writeString(
-                Path.of(Home.PROJECT_FILE), options(client), StandardOpenOption.CREATE_NEW);
-        out.println(
-                "wrote "
-                        + Home.PROJECT_FILE
-                        + (compose == null && (run == null || port == null)
-                                ? ": correct --run and --port"
-                                : ""));
-        if (!java
-                && grpc == null
-                && Stream.of("pom.xml", "build.gradle", "build.gradle.kts")
-                        .map(Path::of)
-                        .anyMatch(Files::exists)) {
-            out.println(
-                    "For a client in Java, remove both and run: " + ShellWords.lab("init --java"));
-        }
-        out.println("Then run: " + ShellWords.lab("test"));
+                Path.of(Home.PROJECT_FILE),
+                FileFormat.OPTIONS.comment()
+                        + "\n"
+                        + "# {index} counts the nodes from 0 and {number} from 1; docs/sockets.md"
+                        + " has all placeholders.\n"
+                        + draft.text()
+                        + "\n"
+                        + client
+                        + "\n",
+                StandardOpenOption.CREATE_NEW);
+        tell(draft, out);
         out.flush();
         return ExitStatus.VALID;
+    }
+
+    private boolean isPlain() {
+        return run == null && port == null && compose == null && !java && !go;
+    }
+
+    private Draft draft(Drafter drafter) {
+        Draft draft;
+        if (run != null) {
+            draft = Drafter.ofCommand(run);
+        } else {
+            draft = compose != null ? drafter.ofComposeFile(compose) : drafter.draft();
+        }
+        return port == null ? draft : draft.with("--port", port);
+    }
+
+    private static void tell(Draft draft, PrintWriter out) {
+        List<Draft.Setting> guesses =
+                draft.settings().stream().filter(setting -> !setting.guess().isEmpty()).toList();
+        out.println(
+                "wrote " + Home.PROJECT_FILE + (guesses.isEmpty() ? "" : ": check these guesses"));
+        for (Draft.Setting setting : guesses) {
+            out.println("  " + setting.line());
+            out.println("      " + setting.guess());
+        }
+        if (!draft.remark().isEmpty()) {
+            out.println(
+                    draft.alternative().isEmpty()
+                            ? draft.remark()
+                            : "Its comments also offer: "
+                                    + draft.alternative().stream()
+                                            .map(Draft.Setting::option)
+                                            .collect(Collectors.joining(", ")));
+        }
+        if (!draft.build().isEmpty()) {
+            out.println("Build the nodes, probably with: " + draft.build());
+        }
+        out.println("Then run: " + ShellWords.lab("test"));
+    }
+
+    /** Returns the lines of raft.options that name the client. */
+    private String writeClient(Drafter drafter, PrintWriter out) throws IOException {
+        if (java) {
+            copyTemplate(JAVA_CLIENT, Path.of(JAVA_CLIENT), out);
+            return "# Name your store's jars after -cp. The lab adds its client kit.\n"
+                    + "--client 'java -cp lib/* "
+                    + JAVA_CLIENT
+                    + "'";
+        }
+        if (go || (isPlain() && drafter.needsGoClient())) {
+            Path client = Path.of(drafter.goModule(), GO_CLIENT);
+            copyTemplate(GO_CLIENT, client, out);
+            return "--client " + ShellWords.quoted(client.toString());
+        }
+        // Many projects have a client of their own.
+        Path client = Path.of(Files.exists(Path.of(CLIENT)) ? "raftlab_" + CLIENT : CLIENT);
+        GrpcClient grpc =
+                Files.exists(client) ? null : GrpcClient.find(Path.of("").toAbsolutePath());
+        if (grpc != null) {
+            Files.writeString(client, grpc.text(), StandardOpenOption.CREATE_NEW);
+            out.println("wrote " + client + " from " + grpc.origin() + ": check it");
+        } else {
+            copyTemplate(CLIENT, client, out);
+            for (String language : List.of("Java", "Go")) {
+                String name = language.toLowerCase(Locale.ROOT);
+                if (drafter.isWrittenIn("." + name)) {
+                    out.println(
+                            "  For a client in "
+                                    + language
+                                    + ", remove both files and run: "
+                                    + ShellWords.lab("init --" + name));
+                }
+            }
+        }
+        return "--client 'python3 " + client + "'";
+    }
+
+    private static void copyTemplate(String name, Path client, PrintWriter out) throws IOException {
+        if (Files.exists(client, LinkOption.NOFOLLOW_LINKS)) {
+            out.println("kept " + client);
+            return;
+        }
+        try (InputStream template = InitCommand.class.getResourceAsStream(name + ".txt")) {
+            Files.copy(Objects.requireNonNull(template), client);
+        }
+        out.println("wrote " + client + ": fill in 'read' and 'write'");
     }
 
     /** Writes the options for a solution to MIT's labs. Returns false if the project has none. */
@@ -180,34 +261,5 @@ public final class InitCommand implements Callable<Integer> {
         }
         out.flush();
         return true;
-    }
-
-    private String options(String client) {
-        String nodes =
-                compose != null
-                        ? "--compose "
-                                + ShellWords.quoted(compose)
-                                + "\n"
-                                + (port == null ? "" : "--port " + ShellWords.quoted(port) + "\n")
-                        :
-"""
-# The command that starts one node. {index} counts from 0 and {number} from 1; docs/sockets.md has all placeholders.
---run %s
-# The port on which that node listens for clients.
---port %s
---nodes 5
-"""
-                                .formatted(
-                                        ShellWords.quoted(
-                                                Objects.requireNonNullElse(
-                                                        run, "python3 server.py {index}")),
-                                        ShellWords.quoted(
-                                                Objects.requireNonNullElse(port, "{7000+index}")));
-        String command =
-                java
-                        ? "# Name your store's jars after -cp. The lab adds its client kit.\n"
-                                + "--client 'java -cp lib/* "
-                        : "--client 'python3 ";
-        return FileFormat.OPTIONS.comment() + "\n" + nodes + command + client + "'\n";
     }
 }
