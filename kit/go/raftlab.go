@@ -142,9 +142,19 @@ func (own bufferedConn) Read(into []byte) (int, error) { return own.reader.Read(
 func (node *Node) All() []*Node {
 	var all []*Node
 	for _, name := range node.cluster.names {
-		all = append(all, node.cluster.node(node.Context, name, node.cluster.addresses[name]))
+		all = append(all, node.other(name, node.cluster.addresses[name]))
 	}
 	return all
+}
+
+// other returns a node whose connections end with the current request.
+func (node *Node) other(name, address string) *Node {
+	other := node.cluster.node(node.Context, name, address)
+	go func() {
+		<-other.Context.Done()
+		other.closeAll()
+	}()
+	return other
 }
 
 // Keep returns an object that lives from request to request, such as a library's connection.
@@ -255,6 +265,9 @@ func (node *Node) reopen() error {
 		if one.open != nil {
 			needsProbe = false
 			if _, err := one.get(one.open); err != nil {
+				if !errors.Is(err, syscall.ECONNREFUSED) {
+					one.open = nil // It may depend on an earlier request, such as on its context.
+				}
 				return err
 			}
 		}
@@ -368,9 +381,7 @@ func (client Client) offer() answer {
 // call runs the user's function, and returns the fields of the answer.
 func (client Client) call(node *Node, asked request) (answer, error) {
 	change := func(function func(node, other *Node) error) (answer, error) {
-		other := node.cluster.node(node.Context, asked.Other, asked.Address)
-		defer other.closeAll()
-		return nil, function(node, other)
+		return nil, function(node, node.other(asked.Other, asked.Address))
 	}
 	switch key := fmt.Sprint(asked.Key); asked.Type {
 	case "read":
@@ -390,7 +401,13 @@ func (client Client) call(node *Node, asked request) (answer, error) {
 	case "txn":
 		return client.transact(node, asked.Txn)
 	case "status":
-		return client.Status(node)
+		state, err := client.Status(node)
+		fields := answer{}
+		for name, field := range state {
+			fields[name] = field
+		}
+		delete(fields, "type")
+		return fields, err
 	case "members":
 		members, err := client.Members(node)
 		return answer{"members": members}, err

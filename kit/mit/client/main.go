@@ -45,7 +45,7 @@ func encode(text string) json.RawMessage {
 
 func ask(node *raftlab.Node, asked request) (got answer, err error) {
 	// A kept connection outlives a refusal, and most requests go to followers.
-	kept, err := node.Keep(func() (io.Closer, error) { return net.Dial("tcp4", node.Address) })
+	kept, err := node.Keep(func() (io.Closer, error) { return new(net.Dialer).DialContext(node.Context, "tcp4", node.Address) })
 	if err != nil {
 		return got, fmt.Errorf("%w: no connection", raftlab.ErrNotLeader)
 	}

@@ -34,22 +34,25 @@ public final class GoClient {
     }
 
     /**
+     * @param place where Go sees the client, which decides its module and its version of Go
      * @param kits the folder kit of the lab
      * @throws IOException for the user, with the compiler's own words
      */
-    public static void compile(Path client, Path kits, Path scratch) throws IOException {
-        Path source = client.toRealPath();
+    public static void compile(Path client, Path place, Path kits, Path scratch)
+            throws IOException {
+        Path source = place.resolveSibling("").toRealPath().resolve(place.getFileName());
         Path folder = source.resolveSibling("");
         Path module = "off".equals(System.getenv("GO111MODULE")) ? null : GoTool.moduleFile(folder);
         Overlay overlay = new Overlay(scratch);
         Path kit = kits.resolve("go/raftlab.go");
         if (module == null) {
+            overlay.put(source, read(client));
             overlay.put(kits.resolve("src/raftlab/raftlab.go"), read(kit));
         } else {
             overlay.put(module.resolveSibling(KIT_PACKAGE).resolve("raftlab.go"), read(kit));
             String path = Matcher.quoteReplacement(name(module) + "/" + KIT_PACKAGE);
             overlay.put(
-                    source, KIT_IMPORT.matcher(read(source)).replaceFirst("$1\"" + path + "\""));
+                    source, KIT_IMPORT.matcher(read(client)).replaceFirst("$1\"" + path + "\""));
         }
         try {
             var go =

@@ -37,7 +37,14 @@ public final class ClientCompiler {
             return compiledJava(client);
         }
         Path scratch = FileTools.temporaryFolder("raft-client");
-        GoClient.compile(Path.of(words.get(at)), kits, scratch);
+        if (words.size() > at + 1 && words.get(at + 1).endsWith(".go")) {
+            throw new IOException(
+                    "a client in Go is one file; move "
+                            + words.get(at + 1)
+                            + " into a package, and import that");
+        }
+        Path source = Path.of(words.get(at));
+        GoClient.compile(source, source, kits, scratch);
         List<String> command = new ArrayList<>(words.subList(at, words.size()));
         command.set(0, GoClient.program(scratch).toString());
         return new Program(words, client.launcher(), command);

@@ -182,7 +182,11 @@ public final class MitBuild {
         // Under sudo, the node runs as another user.
         Files.setPosixFilePermissions(
                 scratch.resolve(NODE), PosixFilePermissions.fromString("rwxr-xr-x"));
-        GoClient.compile(kit.resolve("client/main.go"), kit.resolveSibling(""), scratch);
+        GoClient.compile(
+                kit.resolve("client/main.go"),
+                solution.folder().resolve("raftlab_client.go"),
+                kit.resolveSibling(""),
+                scratch);
         isBuilt = true;
     }
 

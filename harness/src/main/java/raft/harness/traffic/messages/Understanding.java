@@ -13,6 +13,9 @@ import java.util.stream.Stream;
 /** Tells the user what the lab has understood of the messages, and drafts the missing names. */
 public final class Understanding {
     private static final int SAMPLES_MAX = 24;
+    private static final String NO_MESSAGE =
+            "the lab saw no message (separate clusters of one node each look like this)";
+
     private static final String UNCONFIRMED =
             "the lab did not find or confirm their fields; name them in "
                     + Names.FILE
@@ -148,7 +151,7 @@ public final class Understanding {
                 return reading.whyOff(Aspect.COMPLETE);
             }
             if (!reading.isOn(need)) {
-                return messageCount == 0 ? "the lab saw no message" : UNCONFIRMED;
+                return messageCount == 0 ? NO_MESSAGE : UNCONFIRMED;
             }
         }
         return "";

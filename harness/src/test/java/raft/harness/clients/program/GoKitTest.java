@@ -59,7 +59,7 @@ final class GoKitTest extends KitContract {
                     Write: func(node *Node, key, _ string) error { _, err := act(node, key); return err },
                     Cas: func(_ *Node, _, old, _ string) (bool, error) { return old == "4", nil },
                     Txn: func(_ *Node, steps []Step) ([][]string, error) { return [][]string{{steps[0].Element, "8"}}, nil },
-                    Status: func(*Node) (map[string]interface{}, error) { return map[string]interface{}{"role": "leader", "term": 3}, nil }})
+                    Status: func(*Node) (map[string]interface{}, error) { return map[string]interface{}{"type": "own", "role": "leader", "term": 3}, nil }})
             }
             """;
 

@@ -128,6 +128,7 @@ abstract class KitContract {
                                 .toString())
                 .isEqualTo("[[\"append\",1,7],[\"r\",1,[7,8]]]");
         assertThat(ask(client, "'type':'status'").get("term").asInt()).isEqualTo(3);
+        assertThat(ask(client, "'type':'status'").get("type").asString()).isEqualTo("status_ok");
         assertThat(ask(client, "'type':'members'").get("code").asInt()).isEqualTo(10);
     }
 
