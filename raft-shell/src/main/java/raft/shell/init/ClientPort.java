@@ -22,7 +22,7 @@ final class ClientPort {
     /** A port, after the name of its flag, variable or field. */
     private static final Pattern PORT =
             Pattern.compile(
-                    "(?<![\\w.-])(?:(?<name>(?!localhost|https?://)-*+[A-Za-z][\\w.-]*+)[\"']?[\\h:=(,]++[\"']?)?(?:\\w+://)?(?:[\\w.-]*+:)?(?<port>[1-9]\\d{3,4})(?![\\w.])");
+                    "(?<![\\w.-])(?:(?<name>(?!localhost|https?://)-*+[A-Za-z][\\w.-]*+)[\"']?[\\h:=(,]++[\"']?)?(?:\\w+://)?(?:[\\w.-]*+:)?(?<port>[1-9]\\d{3,4}|80)(?![\\w.])");
 
     private static final Pattern REQUEST =
             Pattern.compile(

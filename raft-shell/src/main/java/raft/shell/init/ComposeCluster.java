@@ -41,6 +41,11 @@ record ComposeCluster(String file, SortedMap<String, JsonNode> nodes, boolean ha
     /** Each alias of YAML can double the number of values. */
     private static final int SIZE_MAX = 100_000;
 
+    private static final String FOUNDER = "(?i).*(leader|master|primary|seed|bootstrap).*";
+
+    /** The images of stores that a project uses, or compares itself with. */
+    private static final String OTHER_STORE = "(.*/)?(redis|postgres|mysql|mongo|etcd)(:.*)?";
+
     /** Returns the first file with a cluster. Those that Compose finds itself come first. */
     static Optional<ComposeCluster> find(Project project) {
         return Stream.of("(docker-)?compose\\.ya?ml", ".*compose.*\\.ya?ml")
@@ -51,39 +56,43 @@ record ComposeCluster(String file, SortedMap<String, JsonNode> nodes, boolean ha
 
     static Optional<ComposeCluster> in(Project project, String file) {
         JsonNode services = read(project.text(file)).path("services");
+        List<String> candidates =
+                services.propertyNames().stream()
+                        .filter(name -> mayBeNode(name, services.path(name)))
+                        .toList();
         // Nodes have numbered names, or else the same image.
-        return Stream.<Function<String, String>>of(
-                        name -> name.replaceAll("\\d+|[-_][a-g]$", ""),
-                        name ->
-                                services.path(name).path("image")
-                                        + " "
-                                        + services.path(name).path("build"))
-                .flatMap(
-                        kind ->
-                                services.propertyNames().stream()
-                                        .filter(name -> mayBeNode(name, services.path(name)))
-                                        .collect(
-                                                Collectors.groupingBy(
-                                                        kind, TreeMap::new, Collectors.toList()))
-                                        .values()
-                                        .stream())
-                .filter(names -> names.size() >= 2)
-                .max(
-                        Comparator.comparingInt(
-                                names -> Math.min(names.size(), OtherNodes.USUAL_COUNT)))
-                .map(
-                        names ->
-                                new ComposeCluster(
-                                        file,
-                                        new TreeMap<>(Maps.toMap(names, services::path)),
-                                        names.size() < services.size()));
+        List<String> names = largest(candidates, name -> name.replaceAll("\\d+|[-_][a-g]$", ""));
+        if (names.size() < 2) {
+            names = largest(candidates, name -> image(name, services.path(name)));
+        }
+        if (names.size() < 2) {
+            return Optional.empty();
+        }
+        SortedMap<String, JsonNode> nodes = new TreeMap<>(Maps.toMap(names, services::path));
+        candidates.stream()
+                .filter(name -> name.matches(FOUNDER))
+                .forEach(name -> nodes.put(name, services.path(name)));
+        return Optional.of(new ComposeCluster(file, nodes, nodes.size() < services.size()));
+    }
+
+    private static List<String> largest(List<String> names, Function<String, String> kind) {
+        return names.stream()
+                .collect(Collectors.groupingBy(kind, TreeMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .max(Comparator.comparingInt(List::size))
+                .orElse(List.of());
+    }
+
+    private static String image(String name, JsonNode service) {
+        return service.has("image") || service.has("build")
+                ? service.path("image") + " " + service.path("build")
+                : name;
     }
 
     private static boolean mayBeNode(String name, JsonNode service) {
         return !MainProgram.isTool(name)
-                && !service.path("image")
-                        .toString()
-                        .matches("\"(redis|postgres|mysql|mongo)[:\"].*");
+                && !service.path("image").asString("").matches(OTHER_STORE);
     }
 
     private static JsonNode read(String yaml) {

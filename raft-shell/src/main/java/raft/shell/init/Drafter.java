@@ -108,6 +108,7 @@ public final class Drafter {
     private Optional<Draft> withoutContainers(ComposeCluster cluster) {
         List<Launchers.Launch> launches =
                 cluster.lines(project).stream()
+                        .filter(line -> line.words().stream().noneMatch(word -> word.contains("$")))
                         .flatMap(
                                 line ->
                                         launchers

@@ -28,7 +28,8 @@ final class Launchers {
 
     /** Returns nothing for any other command, and for clients and tools. */
     Optional<Launch> recognise(StartLine line) {
-        if (line.words().isEmpty()) {
+        if (line.words().isEmpty()
+                || line.words().stream().anyMatch(word -> word.matches("(?i)get|put|set|client"))) {
             return Optional.empty();
         }
         String first = line.words().getFirst().replaceFirst("\\.exe$", "");
@@ -121,7 +122,10 @@ final class Launchers {
 
     private Optional<Launch> goRun(StartLine line) {
         List<String> rest =
-                line.words().stream().skip(2).dropWhile(word -> word.startsWith("-")).toList();
+                line.words().stream()
+                        .skip(2)
+                        .dropWhile(word -> !word.matches("(?!-).*[./].*"))
+                        .toList();
         List<String> targets =
                 rest.stream()
                         .limit(

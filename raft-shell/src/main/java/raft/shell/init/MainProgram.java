@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 record MainProgram(String source, String name, List<String> words, String build) {
     private static final Pattern OF_TOOL =
             Pattern.compile(
-                    "(?i)client|cli(?![a-z])|ctl|test|bench|stress|load|chaos|stop|kill|clean|admin|setup|install|build|check|visual|dashboard|gateway|proxy|sim(?!p)|mvnw|gradlew");
+                    "(?i)client|cli(?![a-z])|ctl|test|bench|stress|load|chaos|stop|kill|reset|clean|admin|setup|install|build|check|visual|dashboard|gateway|proxy|sim(?!p)|mvnw|gradlew");
     private static final Pattern OF_NODE = Pattern.compile("(?i)serve|node|replica|peer|daemon");
 
     /** Returns whether a name suggests a program that is not a node. */

@@ -60,7 +60,7 @@ final class MainPrograms {
                             String name =
                                     project.find(
                                                     Project.join(folder, "go.mod"),
-                                                    "(?m)^module\\s+(\\S+)")
+                                                    "(?m)^module\\s+(\\S+?)(?:/v\\d+)?\\s*$")
                                             .map(Project::name)
                                             .orElse(project.folderName(folder));
                             // A binary that is there already comes from the user's usual build.

@@ -12,7 +12,7 @@ final class OtherNodes {
 
     private static final Pattern OWN_NAME =
             Pattern.compile(
-                    "(?i)|.*(id|index|name|node|-[a-z]|me|port|addr|address|listen|bind|http|rpc|raft|api|url|config|conf|dir|data|self)=?");
+                    "(?i)|(?!.*(leader|join|seed)).*(id|index|name|node|-[a-z]|me|port|addr|address|listen|bind|http|rpc|raft|api|url|config|conf|dir|data|self)=?");
 
     /** A port or a first ID, but no part of an IP address, a version or a duration. */
     private static final Pattern OWN_NUMBER =
@@ -51,7 +51,8 @@ final class OtherNodes {
     }
 
     private static String value(StartLine line, StartLine.Argument argument, int index) {
-        Optional<Members> list = members(argument.value()).filter(members -> index < members.count);
+        Optional<Members> list =
+                members(line, argument.value()).filter(members -> index < members.count);
         if (list.isPresent()) {
             return list.get().at(index);
         }
@@ -79,14 +80,20 @@ final class OtherNodes {
     }
 
     private static Stream<Members> lists(StartLine line) {
-        return line.arguments().stream().flatMap(argument -> members(argument.value()).stream());
+        return line.arguments().stream()
+                .flatMap(argument -> members(line, argument.value()).stream());
     }
 
-    private static Optional<Members> members(String value) {
+    private static Optional<Members> members(StartLine line, String value) {
         String separator = value.contains(";") ? ";" : ",";
         List<String> items = List.of(value.split(separator, -1));
-        // Clusters have an odd size, so an even list lacks the node itself.
-        int missing = 1 - items.size() % 2;
+        // Most clusters have an odd size, so an even list lacks the node, unless it has its port.
+        List<Long> own = Series.numbers(ClientPort.settings(line));
+        boolean isListed =
+                Series.of(items, 0)
+                        .filter(series -> series.ports().stream().anyMatch(own::contains))
+                        .isPresent();
+        int missing = isListed ? 0 : 1 - items.size() % 2;
         return Series.of(items, missing)
                 .filter(Series::grows)
                 .map(

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 final class RunTemplate {
     private static final Pattern DATA_FOLDER =
             Pattern.compile(
-                    "(?i).*((data|stor(ag)?e|state|raft|vol)[-_.]?(dir|folder)|-data|-dir)=?");
+                    "(?i)(.*(data|stor(ag)?e|state|raft|vol)[-_.]?(dir|folder)|-+data|-+dir)=?");
 
     /** A README expects the founder to lead before the next node starts. Restarts do not wait. */
     private static final String PAUSE = "mkdir /tmp/joined 2>/dev/null && sleep {3+index}; ";
@@ -148,7 +148,11 @@ final class RunTemplate {
                                         .stream())
                 .findFirst()
                 .or(() -> Series.of(values, first).map(Series::template))
-                .map(template -> sample.prefix() + quoted(template, sample.value()));
+                .map(
+                        template ->
+                                sample.prefix()
+                                        + quoted(template, sample.value())
+                                                .replaceFirst("^~/", "\\$HOME/"));
     }
 
     /** The folder of a README may be missing, or hold the state of earlier trials. */

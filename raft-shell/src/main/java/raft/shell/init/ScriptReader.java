@@ -25,7 +25,7 @@ final class ScriptReader {
 
     /** Ends at ; & or |, unless they are quoted or belong to a substitution. */
     private static final Pattern STATEMENT =
-            Pattern.compile("(?:\"[^\"]*+\"|'[^']*+'|\\$\\(.*\\)|[^;&|])++");
+            Pattern.compile("(?:\"[^\"]*+\"|'[^']*+'|\\$\\((?:[^()]|\\([^()]*+\\))*+\\)|[^;&|])++");
 
     /** A prompt, a list's bullet, a label of a Procfile, or the @ of a Makefile. */
     private static final Pattern DECORATION =
@@ -45,7 +45,9 @@ final class ScriptReader {
     private static final Pattern ASSIGNMENT =
             Pattern.compile("(export |set |\\$env:)?(\\w+)(\\s*[:?+]?=\\s*)(.*)");
     private static final Pattern LOOP = Pattern.compile("for (\\w+) in (.*)");
-    private static final Pattern FUNCTION = Pattern.compile("(?:function )?([\\w-]+) ?\\(\\) ?\\{");
+    private static final String COUNTING = "for *\\(\\( *(\\w+) *= *(\\d) *; *\\w+ *";
+    private static final Pattern FUNCTION =
+            Pattern.compile("(?:function )?([\\w-]+) ?\\(\\)(?: ?\\{)?");
 
     private record Statement(String text, int line) {}
 
@@ -85,13 +87,21 @@ final class ScriptReader {
                 String plain =
                         NOISE.matcher(DECORATION.matcher(code).replaceFirst("")).replaceAll("");
                 STATEMENT
-                        .matcher(plain)
+                        .matcher(withRange(plain))
                         .results()
                         .map(found -> KEYWORDS.matcher(found.group().strip()).replaceFirst(""))
                         .forEach(statement -> statements.add(new Statement(statement, number)));
             }
         }
         return statements;
+    }
+
+    /** Rewrites a loop in the style of C, whose semicolons end no statement. */
+    private static String withRange(String line) {
+        return line.replaceFirst(
+                        COUNTING + "<= *([$\\w{}]+) *;[^)]*\\)\\)", "for $1 in {$2..\\$(($3))}")
+                .replaceFirst(
+                        COUNTING + "< *([$\\w{}]+) *;[^)]*\\)\\)", "for $1 in {$2..\\$(($3-1))}");
     }
 
     private List<String> code(String line) {
@@ -112,17 +122,20 @@ final class ScriptReader {
                                 block.subList(i + 1, block.size()),
                                 "(for|while|until) .*",
                                 "done\\b.*");
-                for (String value :
-                        ScriptVariables.words(variables.expand(loop.group(2).replace("\"", "")))) {
+                String list = variables.expand(loop.group(2).replace("\"", ""));
+                for (String value : ScriptVariables.words(list.contains("$") ? "" : list)) {
                     variables.set(loop.group(1), value);
                     follow(body, depth + 1);
                 }
             } else if (function.matches()) {
-                body = body(block.subList(i + 1, block.size()), "\\{.*", "}");
+                body = body(block.subList(i + 1, block.size()), "\\{.+", "}");
                 functions.put(function.group(1), body);
                 follow(body, depth + 1); // Its call may be in a branch of 'case'.
             } else if (!assigns(statement.text)) {
                 command(statement, depth);
+                if (statement.text.matches("[^(]*\\)")) {
+                    folder = Project.folder(file); // A subshell has ended.
+                }
             }
             i += body.size();
         }
@@ -156,17 +169,17 @@ final class ScriptReader {
                 || value.matches("\"?(\\$?\\([^(]|`).*[)`]\\S*")) {
             variables.assign(name, value);
         } else if (StartLine.of(file, folder, words).words().isEmpty()) {
-            return words.stream()
-                    .allMatch(
-                            word ->
-                                    assigns(
-                                            (isExport ? "export " : "")
-                                                    + word.replace(" ", "\\ ")));
+            words.stream()
+                    .map(word -> word.split("=", 2))
+                    .forEach(pair -> variables.set(pair[0], pair[1]));
         } else {
             return false; // The variables belong to one command.
         }
-        if (isExport && !name.matches("PATH|GO[A-Z0-9]*|.*HOME")) {
-            exported.add(name);
+        if (isExport) {
+            StartLine.of(file, folder, words).variables().stream()
+                    .map(word -> word.split("=", 2)[0])
+                    .filter(one -> !one.matches("PATH|GO[A-Z0-9]*|.*HOME"))
+                    .forEach(exported::add);
         }
         return true;
     }
@@ -176,7 +189,10 @@ final class ScriptReader {
                 new ArrayList<>(
                         ScriptVariables.words(
                                 variables.expand(statement.text).replaceFirst("\\)$", "")));
-        words.removeAll(WRAPPERS);
+        int at = StartLine.of(file, folder, words).variables().size();
+        while (at < words.size() && WRAPPERS.contains(words.get(at))) {
+            words.remove(at);
+        }
         if (words.isEmpty()) {
             return;
         }

@@ -49,7 +49,7 @@ final class ScriptVariables {
     /** Takes the right side of an assignment as it is written. */
     void assign(String name, String written) {
         String value = expand(written);
-        if (written.matches(".*\\$(\\{" + name + "}|" + name + "\\b).*")) {
+        if (written.matches(".*\\$([{(]" + name + "[})]|" + name + "\\b).*")) {
             forget(name); // A list that grows depends on conditions, which the reader skips.
         } else if (value.matches(".*\\b(dirname|pwd)\\b.*")) {
             set(name, "." + value.replaceAll(".*[)`]|\"|/\\.\\.", ""));
@@ -80,7 +80,11 @@ final class ScriptVariables {
         for (int i = 0; i < NESTING_MAX && text.length() <= LENGTH_MAX; i++) {
             text = replace(text, REFERENCE, this::value);
             text = replace(text, ARITHMETIC, this::sum);
-            text = replace(text, RANGE, ScriptVariables::range);
+            text =
+                    replace(
+                            text.replaceAll("seq (\\d+\\))", "seq 1 $1"),
+                            RANGE,
+                            ScriptVariables::range);
         }
         return text.length() <= LENGTH_MAX ? text : "$";
     }

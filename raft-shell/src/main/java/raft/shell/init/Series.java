@@ -49,6 +49,17 @@ record Series(List<String> pieces, List<Long> starts, List<Long> steps) {
                 && steps.stream().noneMatch(step -> step < 0);
     }
 
+    /**
+     * Returns the first node's numbers that are large enough for ports, and differ between the
+     * nodes.
+     */
+    List<Long> ports() {
+        return IntStream.range(0, starts.size())
+                .filter(i -> steps.get(i) != 0 && starts.get(i) >= 1_000)
+                .mapToObj(starts::get)
+                .toList();
+    }
+
     /** Returns the text of one node. */
     String at(int index) {
         return text(i -> Long.toString(starts.get(i) + index * steps.get(i)));

@@ -155,6 +155,25 @@ final class DrafterTest {
         assertThat(folder.resolve("ran")).doesNotExist();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "for i in $(seq 3); do",
+                "N=4; for ((i = 1; i < N; i++)); do",
+                "(cd cmd && make); for i in 1 2 3; do",
+                "V := $(V) A=0\nB=-e$(V)\nfor i in {1..3}; do"
+            })
+    void loopsHaveManyForms(String loop) throws IOException {
+        writeGo("up.sh", loop + " ./kv --cert-dir env --port $((8000+i)) & done");
+        assertRun("./kv --cert-dir env --port {8001+index}", "{8001+index}", 3);
+    }
+
+    @Test
+    void aFounderWithoutANumberIsANode() throws IOException {
+        writeGo("compose.yml", COMPOSE.replace("kv-1", "leader").replace("8080", "80"));
+        assertThat(options()).endsWith("--services", "kv-2,kv-3,leader", "--port", "80");
+    }
+
     @Test
     void nodesThatJoinWaitForTheFounder() throws IOException {
         writeGo(
