@@ -15,6 +15,9 @@ public final class Drafter {
     private static final Setting USUAL_NODES =
             new Setting("--nodes", Integer.toString(OtherNodes.USUAL_COUNT), "the usual size");
 
+    private static final String STATE =
+            "(?i).*\\.(wal|snap|bolt)|.*(raft|state|node-?\\d)[^/]*\\.(db|dat|bin)|([\\w-]*data|storage)/[^/]*\\d[^/]*/.*";
+
     private final Project project;
     private final List<MainProgram> programs;
     private final Launchers launchers;
@@ -228,6 +231,13 @@ public final class Drafter {
                                         found.series().template(),
                                         "the port for clients, from " + found.origin()))
                 .orElse(USUAL_PORT);
+    }
+
+    /** Returns a file that looks like a node's state from an earlier trial. */
+    public Optional<String> oldState() {
+        return project.files(".*").stream()
+                .filter(file -> file.matches(STATE) && !MainProgram.isTool(file))
+                .findFirst();
     }
 
     /** Returns whether the main program's source has this extension. */

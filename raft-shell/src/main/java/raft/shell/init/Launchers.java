@@ -273,7 +273,11 @@ final class Launchers {
                             : List.of(module + ".py", module + "/__main__.py");
             for (String folder : List.of(line.folder(), "", "src")) {
                 if (files.stream().anyMatch(file -> project.isFile(Project.join(folder, file)))) {
-                    return Optional.of(new Launch(moved(line, folder, interpreter), word, ""));
+                    String build =
+                            word.endsWith(".sh") && !programs.isEmpty()
+                                    ? programs.getFirst().build()
+                                    : "";
+                    return Optional.of(new Launch(moved(line, folder, interpreter), word, build));
                 }
             }
             if (word.matches("(\\./)?(dist|build)/.*\\.js")) {
@@ -314,8 +318,21 @@ final class Launchers {
                         .filter(from -> isLocal && project.isFile(Project.join(from, path)))
                         .findFirst();
         if (name.matches(".*\\.[a-z]+")) {
-            return folder.filter(from -> project.text(Project.join(from, path)).startsWith("#!"))
-                    .map(from -> new Launch(moved(line, from, path), name, ""));
+            // Git may have lost the permission to execute a script.
+            String interpreter =
+                    folder.flatMap(
+                                    from ->
+                                            project.find(
+                                                    Project.join(from, path),
+                                                    "^#!.*?\\b(bash|sh|python|node|ruby)"))
+                            .orElse("");
+            StartLine whole =
+                    new StartLine(
+                            line.origin(),
+                            line.folder(),
+                            line.variables(),
+                            Stream.concat(Stream.of(interpreter), line.words().stream()).toList());
+            return interpreter.isEmpty() ? Optional.empty() : recognise(whole);
         }
         boolean looksLikeCommand =
                 path.matches("(\\.*|~|bin|build|target)/.*[^/]")

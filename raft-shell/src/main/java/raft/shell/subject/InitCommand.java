@@ -120,6 +120,14 @@ public final class InitCommand implements Callable<Integer> {
                         + "\n",
                 StandardOpenOption.CREATE_NEW);
         tell(draft, out);
+        drafter.oldState()
+                .ifPresent(
+                        file ->
+                                out.println(
+                                        "If "
+                                                + file
+                                                + " is a node's old state, move such files away."));
+        out.println("Then run: " + ShellWords.lab("test"));
         out.flush();
         return ExitStatus.VALID;
     }
@@ -159,7 +167,6 @@ public final class InitCommand implements Callable<Integer> {
         if (!draft.build().isEmpty()) {
             out.println("Build the nodes, probably with: " + draft.build());
         }
-        out.println("Then run: " + ShellWords.lab("test"));
     }
 
     /** Returns the lines of raft.options that name the client. */

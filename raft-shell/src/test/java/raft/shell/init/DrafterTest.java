@@ -175,12 +175,30 @@ final class DrafterTest {
     }
 
     @Test
+    void aScriptNeedsNoPermissionButABuild() throws IOException {
+        writeGo("README.md", "./node.sh 8001\n./node.sh 8002\n");
+        write("node.sh", "#!/usr/bin/env bash\n");
+        assertRun("bash ./node.sh {8001+index}", "{8001+index}", 2);
+        assertThat(draft().build()).startsWith("go build");
+    }
+
+    @Test
+    void theStateOfAnEarlierTrialIsNoticed() throws IOException {
+        writeGo("data/store.go", "");
+        assertThat(new Drafter(folder).oldState()).isEmpty();
+        write("data/node0/log", "");
+        assertThat(new Drafter(folder).oldState()).hasValue("data/node0/log");
+    }
+
+    @Test
     void nodesThatJoinWaitForTheFounder() throws IOException {
         writeGo(
                 "README.md",
-                "./kv -id n0\n"
-                        + "./kv -id n1 -addr :8001 -join :8000\n"
-                        + "./kv -id n2 -addr :8002 -join :8000\n");
+"""
+./kv -id n0
+./kv -id n1 -addr :8001 -join :8000
+./kv -id n2 -addr :8002 -join :8000
+""");
         assertThat(options().get(1))
                 .startsWith("case {index} in 0) exec ./kv -id n0 ;; *)")
                 .contains("sleep")

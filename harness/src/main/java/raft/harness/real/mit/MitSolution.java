@@ -31,6 +31,9 @@ public final class MitSolution {
     private static final Pattern MAKE =
             Pattern.compile("\\bfunc\\s+Make\\s*\\(\\s*\\w+\\s+\\[]\\*\\w+\\.ClientEnd\\b");
 
+    /** A store that grew out of the labs may keep Make, but have an RPC of its own. */
+    private static final Pattern USES_LABRPC = Pattern.compile("\\blabrpc\\b");
+
     /** The course puts its test harness into the same package, under names that change. */
     private static final Pattern OF_HARNESS =
             Pattern.compile(
@@ -114,7 +117,9 @@ public final class MitSolution {
                                 && name(one).matches("\\..*|histories|node_modules|vendor")) {
                             return FileVisitResult.SKIP_SUBTREE;
                         }
-                        Stream.ofNullable(in(one)).forEach(found::add);
+                        Stream.ofNullable(in(one))
+                                .filter(solution -> solution.has(USES_LABRPC))
+                                .forEach(found::add);
                         return count < FOLDERS_MAX
                                 ? FileVisitResult.CONTINUE
                                 : FileVisitResult.TERMINATE;

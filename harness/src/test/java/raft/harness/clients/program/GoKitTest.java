@@ -75,9 +75,11 @@ final class GoKitTest extends KitContract {
         Path source =
                 Files.writeString(
                         project.resolve("client.go"),
-                        "package main\n"
-                                + "import \"raftlab\"\n"
-                                + "func main() { raftlab.Serve(missing) }\n");
+"""
+package main
+import "raftlab"
+func main() { raftlab.Serve(missing) }
+""");
         assertThatThrownBy(() -> ClientCompiler.compiled(Kits.client("go run " + source), KITS))
                 .hasMessageContainingAll(source + ":3", "missing");
         assertThat(project.toFile().list()).containsExactlyInAnyOrder("go.mod", "client.go");

@@ -37,6 +37,8 @@ final class MitSolutionTest {
                 "src/kvraft/client.go",
                 "package kvraft\nfunc MakeClerk(servers []*labrpc.ClientEnd) {}\n");
 
+        write("src/shards/master.go", MAKE.replace("labrpc", "transport"));
+
         assertThat(MitSolution.below(folder))
                 .extracting(one -> folder.relativize(one.folder()).toString())
                 .containsExactly("src/raft", "src/raft1", "src/backup");
