@@ -2,6 +2,7 @@ package raft.harness.real.docker.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -105,6 +106,9 @@ final class DockerSettingsTest {
     @CsvSource({"Linux, run docker/engine up", "Mac OS X, start Docker Desktop or Colima"})
     void adviceForAMissingEngineFitsTheSystem(String system, String advice) {
         EngineAddress usual = new EngineAddress(URI.create("unix:///var/run/docker.sock"), "");
+        assumeTrue(
+                !Files.exists(usual.socket()) || Files.isWritable(usual.socket()),
+                "no permission on the socket of this machine's engine");
         assertThat(usual.silence(new IOException("refused"), OperatingSystem.named(system)))
                 .isInstanceOf(EngineException.NotRunning.class)
                 .hasMessageEndingWith(advice);
