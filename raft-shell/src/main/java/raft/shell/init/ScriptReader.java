@@ -35,7 +35,8 @@ final class ScriptReader {
 
     private static final Pattern NOISE =
             Pattern.compile(
-                    "(?:^|\\s)#.*|\\s[\\d&]?>>?\\s*(?:&\\d|[^\\s;&]+)|<br/?>|\\s<\\s*/dev/null");
+                    "(?:^|\\s)#.*|\\s[\\d&]?>>?\\s*(?:&\\d|[^\\s;&]+)|<br/?>|(?:&&|;)"
+                            + " *pwd|\\s<\\s*/dev/null");
     private static final Pattern KEYWORDS =
             Pattern.compile("^(?:(?:do|then|else|local|readonly|declare -a)\\s+|\\(\\s*)++");
     private static final Set<String> WRAPPERS = Set.of("nohup", "exec", "sudo", "env", "setsid");
