@@ -35,8 +35,7 @@ final class ScriptReader {
 
     private static final Pattern NOISE =
             Pattern.compile(
-                    "(?:^|\\s)#.*|\\s[\\d&]?>>?\\s*(?:&\\d|[^\\s;&]+)|<br/?>|(?:&&|;)"
-                            + " *pwd|\\s<\\s*/dev/null");
+                    "(?:^|\\s)#.*|\\s[\\d&]?>>?\\s*(?:&\\d|[^\\s;&]+)|<br/?>|\\s<\\s*/dev/null");
     private static final Pattern KEYWORDS =
             Pattern.compile("^(?:(?:do|then|else|local|readonly|declare -a)\\s+|\\(\\s*)++");
     private static final Set<String> WRAPPERS = Set.of("nohup", "exec", "sudo", "env", "setsid");
@@ -206,7 +205,7 @@ final class ScriptReader {
                             .filter(project::isFolder)
                             .findFirst()
                             .orElse("");
-        } else if (String.join(" ", words).matches(IN_TERMINAL)) {
+        } else if (function == null && String.join(" ", words).matches(IN_TERMINAL)) {
             words.stream()
                     .filter(word -> word.contains(" "))
                     .forEach(word -> follow(statements(word, statement.line), depth + 1));
