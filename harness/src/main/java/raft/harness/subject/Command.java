@@ -67,7 +67,7 @@ final class Command implements Subject {
     private final Installation lab;
     private final ConfigFiles files;
 
-    /** Not null if the command names a solution to MIT's labs. It runs with its own client. */
+    /** Not null if the command names a solution to MIT's labs. It brings its own client. */
     private final @Nullable MitBuild build;
 
     /** False if the nodes run in containers. */
@@ -136,7 +136,7 @@ final class Command implements Subject {
             throws IOException {
         if (choice.client().program() != null || !choice.client().builtIn().isEmpty()) {
             throw new IOException(
-                    "{mit:…} brings its own client; leave the options for clients out");
+                    "{mit:…} runs with its own client; leave the options for clients out");
         }
         return new MitBuild(solution, lab.kits().resolve("mit"), isForContainers);
     }
