@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -61,21 +60,13 @@ public final class GoClient {
                             folder,
                             scratch,
                             module == null ? goPath(kits) : null);
-            var _ =
-                    go.run(
-                            "build",
-                            "-overlay=" + overlay.write(),
-                            "-o=" + program(scratch),
-                            source.toString());
+            go.build(overlay, source.toString(), null, program(scratch));
         } catch (GoTool.FailedException e) {
             throw new IOException(
                     "Go cannot build the client:\n"
                             + overlay.withOriginalPaths(String.valueOf(e.getMessage())),
                     e);
         }
-        // Under sudo, the program runs as another user.
-        Files.setPosixFilePermissions(
-                program(scratch), PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
     private static String name(Path module) throws IOException {

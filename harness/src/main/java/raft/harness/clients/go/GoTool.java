@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -116,11 +117,18 @@ public final class GoTool {
     }
 
     /**
-     * As {@link #run}, for another machine.
+     * Builds a package or a file into a program.
      *
      * @param processor Go's name for the processor of a Linux machine, or null for this machine
      */
-    public String runFor(@Nullable String processor, String... arguments) throws IOException {
+    public void build(Overlay overlay, String source, @Nullable String processor, Path output)
+            throws IOException {
+        var _ = runFor(processor, "build", "-overlay=" + overlay.write(), "-o=" + output, source);
+        // Under sudo, the program runs as another user.
+        Files.setPosixFilePermissions(output, PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+
+    private String runFor(@Nullable String processor, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(program.toString()));
         command.addAll(List.of(arguments));
         ProcessBuilder builder =

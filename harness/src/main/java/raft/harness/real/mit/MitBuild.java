@@ -21,7 +21,6 @@ import tools.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -166,22 +165,13 @@ public final class MitBuild {
             replacePersister(go, overlay, rpc);
             borrow(go, overlay, rpc, rpcFolder);
             addNode(go, overlay, rpc);
-            var _ =
-                    go.runFor(
-                            processor(),
-                            "build",
-                            "-overlay=" + overlay.write(),
-                            "-o=" + scratch + "/",
-                            "./" + NODE);
+            go.build(overlay, "./" + NODE, processor(), scratch.resolve(NODE));
         } catch (GoTool.FailedException e) {
             throw new IOException(
                     "Go cannot build your Raft:\n"
                             + overlay.withOriginalPaths(String.valueOf(e.getMessage())),
                     e);
         }
-        // Under sudo, the node runs as another user.
-        Files.setPosixFilePermissions(
-                scratch.resolve(NODE), PosixFilePermissions.fromString("rwxr-xr-x"));
         GoClient.compile(
                 kit.resolve("client/main.go"),
                 solution.folder().resolve("raftlab_client.go"),
