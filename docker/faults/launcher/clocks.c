@@ -232,14 +232,14 @@ int clocks_speed(void) {
   return clocks_have_speed() ? speed : 1;
 }
 
-/* The only fault of fast clocks is a lower rate. */
+/* Fast clocks can jump and slow down, but cannot run faster than the lab's. */
 void clocks_set(long jump_ms, int rate_percent) {
   if (clocks_have_speed() && rate_percent > 0 && rate_percent <= 100 && rate_percent != speed_percent) {
     speed_percent = rate_percent;
     apply_speed();
   }
-  int32_t gain = (rate_percent - 100) * GAIN_UNIT / 100;
-  if (has_given_up || speed || rate_percent <= 0 || (jump_ms * MILLISECOND == current_jump && gain == skew.gain_after)) {
+  int32_t gain = speed ? skew.gain_after : (rate_percent - 100) * GAIN_UNIT / 100;
+  if (has_given_up || rate_percent <= 0 || (jump_ms * MILLISECOND == current_jump && gain == skew.gain_after)) {
     return;
   }
   if (is_any_out_of_reach()) {

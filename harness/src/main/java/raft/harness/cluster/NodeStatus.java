@@ -108,4 +108,21 @@ public record NodeStatus(
     public boolean isLeader() {
         return role.equals("leader");
     }
+
+    /** Returns this status with another reading of the node's clocks. */
+    public NodeStatus with(Clock other) {
+        return new NodeStatus(
+                node,
+                reachable,
+                role,
+                term,
+                leader,
+                commitIndex,
+                appliedIndex,
+                lastIndex,
+                voters,
+                other,
+                json,
+                termIsCounted);
+    }
 }

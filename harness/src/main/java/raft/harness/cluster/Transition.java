@@ -6,7 +6,8 @@ import com.fasterxml.jackson.annotation.JsonInclude;
  * A change of a node's state, as the node reported it.
  *
  * @param number sequence number of the change; may begin again at 1 when the node restarts
- * @param millis time on the node's clock: UTC, or the virtual time of a simulated cluster
+ * @param millis time on the cluster's clock, even if that of the node is wrong: UTC, or the virtual
+ *     time of a simulated cluster
  * @param topic "role", "term", "vote", "log", "commit", "config", "truncate", "snapshot" or "state"
  * @param term the node's term, or 0 if unknown
  * @param value depends on the topic. "role": the new role, which is "down" after a crash and may be

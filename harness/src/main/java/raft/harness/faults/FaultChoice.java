@@ -148,8 +148,7 @@ public record FaultChoice(List<Request> requests) {
     }
 
     private static Request request(Family family, boolean insisted) {
-        List<Recipe> recipes =
-                Recipe.of(family).stream().filter(recipe -> !recipe.isForPrograms()).toList();
+        List<Recipe> recipes = Recipe.of(family).stream().filter(Recipe::isUsual).toList();
         return new Request(
                 family.label(), Set.copyOf(FaultKind.drawnOf(family)), recipes, insisted);
     }
@@ -170,6 +169,33 @@ public record FaultChoice(List<Request> requests) {
             }
         }
         return new FaultChoice(all);
+    }
+
+    /** Returns the kinds of the family "clock" if it was requested as a whole. */
+    public Set<FaultKind> skews() {
+        return requests.stream()
+                .filter(FaultChoice::isForClocks)
+                .findFirst()
+                .map(Request::kinds)
+                .orElse(Set.of());
+    }
+
+    private static boolean isForClocks(Request request) {
+        return request.label().equals(Family.CLOCK.label());
+    }
+
+    /**
+     * Gives the slots of the family "clock" to {@link Recipe#CLOCK_PAST_LEASE}, if its partitions
+     * are allowed too. The family's other kinds then come from {@link ClockSkews}.
+     */
+    public FaultChoice againstLeases() {
+        Recipe recipe = Recipe.CLOCK_PAST_LEASE;
+        if (!kinds().containsAll(recipe.kinds())) {
+            return this;
+        }
+        Request instead = new Request(recipe.label(), Set.of(), List.of(recipe), false);
+        return new FaultChoice(
+                requests.stream().map(one -> isForClocks(one) ? instead : one).toList());
     }
 
     /**

@@ -12,6 +12,7 @@ import java.util.List;
  * @param nodes the nodes that the fault ends or pauses
  * @param disks the nodes whose disks it affects, unless it cuts their power
  * @param removal null unless it removes a member
+ * @param skew null unless it makes clocks wrong, and in older runs
  */
 public record FaultEffect(
         String action,
@@ -19,7 +20,16 @@ public record FaultEffect(
         List<Link> links,
         List<String> nodes,
         List<String> disks,
-        @Nullable Removal removal) {
+        @Nullable Removal removal,
+        @Nullable Skew skew) {
+    /**
+     * The wrong clocks of some nodes.
+     *
+     * @param isRepeated whether the wall clock jumps back and forth
+     */
+    public record Skew(
+            List<String> nodes, long offsetMillis, int ratePercent, boolean isRepeated) {}
+
     /**
      * A request to remove a member.
      *
@@ -56,25 +66,35 @@ public record FaultEffect(
             case FaultAction.ReplaceVoter(String node) -> removing(words, "", node);
             case FaultAction.AdminRequest request when request.mayChangeMembers() ->
                     removing(words, request.via(), request.node());
+            case FaultAction.ClockJump jump ->
+                    skewing(words, new Skew(jump.nodes(), jump.offsetMillis(), 100, false));
+            case FaultAction.ClockStrobe strobe ->
+                    skewing(words, new Skew(strobe.nodes(), strobe.offsetMillis(), 100, true));
+            case FaultAction.ClockDrift drift ->
+                    skewing(words, new Skew(drift.nodes(), 0, drift.ratePercent(), false));
             default -> onNodes(words, Sort.OTHER, List.of());
         };
     }
 
     public static FaultEffect onLinks(String action, Sort sort, List<Link> links) {
-        return new FaultEffect(action, sort, links, List.of(), List.of(), null);
+        return new FaultEffect(action, sort, links, List.of(), List.of(), null, null);
     }
 
     public static FaultEffect onNodes(String action, Sort sort, List<String> nodes) {
-        return new FaultEffect(action, sort, List.of(), nodes, List.of(), null);
+        return new FaultEffect(action, sort, List.of(), nodes, List.of(), null, null);
     }
 
     public static FaultEffect onDisks(String action, List<String> nodes) {
-        return new FaultEffect(action, Sort.OTHER, List.of(), List.of(), nodes, null);
+        return new FaultEffect(action, Sort.OTHER, List.of(), List.of(), nodes, null, null);
     }
 
     public static FaultEffect removing(String action, String via, String node) {
         return new FaultEffect(
-                action, Sort.OTHER, List.of(), List.of(), List.of(), new Removal(via, node));
+                action, Sort.OTHER, List.of(), List.of(), List.of(), new Removal(via, node), null);
+    }
+
+    private static FaultEffect skewing(String action, Skew skew) {
+        return new FaultEffect(action, Sort.OTHER, List.of(), List.of(), List.of(), null, skew);
     }
 
     /** Whether the fault drops all messages from one node to another. */

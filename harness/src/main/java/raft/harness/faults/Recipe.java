@@ -5,6 +5,7 @@ import raft.harness.faults.FaultKind.Family;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -57,7 +58,15 @@ public enum Recipe {
     PACKETS_DUPLICATE_VOTES(
             Family.PACKETS,
             step(FaultKind.PACKETS_DUPLICATE, "time", 0, "time", 100),
-            step(FaultKind.PARTITION_MINORITY, Target.NOT_LEADER, "time", 0, "time", 100));
+            step(FaultKind.PARTITION_MINORITY, Target.NOT_LEADER, "time", 0, "time", 100)),
+    /**
+     * The leader is cut off, and then its wall clock jumps back, which prolongs a lease on that
+     * clock. This happens three times.
+     */
+    CLOCK_PAST_LEASE(Family.CLOCK, pastLease());
+
+    /** Longer than the elections of any store. */
+    private static final long JUMP_MILLIS = -60_000;
 
     /**
      * One fault of a recipe. Its earliest start and end are percentages of the recipe's length.
@@ -131,6 +140,19 @@ public enum Recipe {
         };
     }
 
+    private static Step[] pastLease() {
+        FaultKind cut = FaultKind.PARTITION_LEADER_ALONE;
+        FaultKind jump = FaultKind.CLOCK_JUMP_LEADER;
+        return new Step[] {
+            step(cut, "time", 0, "leader-elected", 20),
+            step(jump, Target.AWAY_LAST, "fault 1 started", 0, "fault 1 ended", 20),
+            step(cut, "time", 30, "leader-elected", 50),
+            step(jump, Target.AWAY_LAST, "fault 3 started", 30, "fault 3 ended", 50),
+            step(cut, "time", 60, "leader-elected", 100),
+            step(jump, Target.AWAY_LAST, "fault 5 started", 60, "fault 5 ended", 100)
+        };
+    }
+
     /** Name on the command line, for example "pause-past-lease". */
     public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -143,6 +165,11 @@ public enum Recipe {
      */
     public boolean isForPrograms() {
         return this == PARTITION_LEADER_CHASE || this == PACKETS_DUPLICATE_VOTES;
+    }
+
+    /** Returns whether the name of its family alone asks for this recipe. */
+    public boolean isUsual() {
+        return !isForPrograms() && this != CLOCK_PAST_LEASE;
     }
 
     /** The family of faults that this recipe belongs to. */
@@ -185,7 +212,11 @@ public enum Recipe {
                             Trigger.renumbered(step.until, firstId - 1),
                             Math.max(end, start + 1),
                             order,
-                            step.kind.complete(new TreeMap<>())));
+                            step.kind.complete(
+                                    new TreeMap<>(
+                                            step.kind == FaultKind.CLOCK_JUMP_LEADER
+                                                    ? Map.of(Among.JUMP.name(), JUMP_MILLIS)
+                                                    : Map.of()))));
         }
         return faults;
     }

@@ -242,10 +242,7 @@ public record Scenario(
                 losesPowerOnly(seed) ? POWER_LOSSES : kinds(Keyed.key(seed, Purpose.PLAN, 0, 0, 3));
         List<Recipe> recipes =
                 Stream.of(Recipe.values())
-                        .filter(
-                                recipe ->
-                                        !recipe.isForPrograms()
-                                                && kinds.containsAll(recipe.kinds()))
+                        .filter(recipe -> recipe.isUsual() && kinds.containsAll(recipe.kinds()))
                         .toList();
         List<PlannedFault> faults = new ArrayList<>();
         long at = 1_500;

@@ -2,6 +2,7 @@ package raft.harness.run;
 
 import raft.harness.cluster.Completion;
 import raft.harness.faults.ActiveFault;
+import raft.harness.faults.ClockSkews;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultOutcome;
@@ -195,7 +196,8 @@ final class ActiveFaults {
 
     /** Heals the faults that are due. Returns when to check again, or {@code Long.MAX_VALUE}. */
     long healDue(long nowMillis) {
-        if (!installing.isEmpty() || !healing.isEmpty()) {
+        // The proof of a skew takes seconds if the node does not read that clock.
+        if (isAnyAwaited(installing) || isAnyAwaited(healing)) {
             changedMillis = nowMillis;
         }
         if (waits().anyMatch(Wait::countsWrites)) {
@@ -230,6 +232,12 @@ final class ActiveFaults {
             }
         }
         return nextMillis;
+    }
+
+    private static boolean isAnyAwaited(Map<Long, Fault> changing) {
+        return !changing.isEmpty()
+                && !changing.values().stream()
+                        .allMatch(fault -> ClockSkews.isBesideOther(fault.planned));
     }
 
     /**

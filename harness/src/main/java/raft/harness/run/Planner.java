@@ -1,11 +1,15 @@
 package raft.harness.run;
 
+import com.google.common.collect.Sets;
+
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Cluster;
+import raft.harness.faults.ClockSkews;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
+import raft.harness.faults.Recipe;
 import raft.harness.judge.Gate;
 import raft.harness.plan.Policy;
 import raft.harness.plan.Policy.Trait;
@@ -30,8 +34,8 @@ record Planner(Settings settings, Policy policy, Cluster cluster, Consumer<Strin
     record Drawn(FaultPlan plan, FaultChoice choice) {}
 
     /**
-     * Minimum length of a run that gets the extra faults of {@link FaultChoice#forPrograms}. Those
-     * faults need time for elections.
+     * Minimum length of a run that gets the extra faults of {@link FaultChoice#forPrograms} and
+     * {@link FaultChoice#againstLeases}. Those faults need time for elections.
      */
     private static final long RECIPES_MILLIS_MIN = 30_000;
 
@@ -77,7 +81,7 @@ record Planner(Settings settings, Policy policy, Cluster cluster, Consumer<Strin
     Drawn draw(long electionMillis) {
         return settings.faults().choice().labels().contains(FaultChoice.STORM)
                 ? storm(settings.isPaced(policy) ? electionMillis : 0)
-                : generatedPlan();
+                : generatedPlan(electionMillis);
     }
 
     private Drawn storm(long electionMillis) {
@@ -97,10 +101,17 @@ record Planner(Settings settings, Policy policy, Cluster cluster, Consumer<Strin
                                 cluster.messages().hearsRaft(),
                                 cluster.whyNoLeader().isEmpty()),
                         settings.time().toMillis());
-        return new Drawn(storm, FaultChoice.ofPlan(storm));
+        // A bug that needs no wrong clock should show without one, so the first fault comes alone.
+        FaultPlan skewed =
+                new ClockSkews(
+                                settings.seed(),
+                                possible,
+                                Math.max(electionMillis, FaultPlan.USUAL_ELECTION_MILLIS))
+                        .addToStorm(storm, 1);
+        return new Drawn(skewed, FaultChoice.ofPlan(skewed));
     }
 
-    private Drawn generatedPlan() {
+    private Drawn generatedPlan(long electionMillis) {
         FaultChoice choice = settings.faults().choice();
         Set<FaultKind> aimed = FaultKind.forLeader();
         if (!cluster.whyNoLeader().isEmpty() && !Collections.disjoint(choice.kinds(), aimed)) {
@@ -110,12 +121,7 @@ record Planner(Settings settings, Policy policy, Cluster cluster, Consumer<Strin
         Map<FaultKind, String> impossible = impossible();
         choice.impossible(impossible).forEach(progress);
         choice = choice.within(impossible.keySet());
-        // Programs get extra fault recipes. These go into the plan but not into 'choice', so the
-        // gates do not require them.
-        boolean addsRecipes =
-                policy.has(Trait.ADDS_RECIPES)
-                        && settings.members().size() >= 3
-                        && settings.time().toMillis() >= RECIPES_MILLIS_MIN;
+
         if (cluster.nodes().size() + cluster.traits().spares().size() == 1) {
             List<String> lost = new ArrayList<>(choice.labels());
             choice = choice.ofOneNode();
@@ -134,10 +140,24 @@ record Planner(Settings settings, Policy policy, Cluster cluster, Consumer<Strin
                         settings.seed(),
                         Stream.concat(cluster.nodes().stream(), cluster.traits().spares().stream())
                                 .toList(),
-                        addsRecipes ? choice.forPrograms() : choice,
+                        withRecipes(choice, impossible.keySet()),
                         settings.time().toMillis(),
                         settings.faultIntervalMillis());
+        Set<FaultKind> skews = Sets.difference(choice.skews(), impossible.keySet());
+        drawn = new ClockSkews(settings.seed(), skews, electionMillis).addToSlots(drawn);
         return new Drawn(
                 cluster.whyNoLeader().isEmpty() ? drawn : drawn.withoutKnownLeader(), choice);
+    }
+
+    /** These recipes go only into the plan, so the gates do not require them. */
+    private FaultChoice withRecipes(FaultChoice choice, Set<FaultKind> impossible) {
+        if (settings.members().size() < 3 || settings.time().toMillis() < RECIPES_MILLIS_MIN) {
+            return choice;
+        }
+        FaultChoice more = policy.has(Trait.ADDS_RECIPES) ? choice.forPrograms() : choice;
+        return cluster.whyNoLeader().isEmpty()
+                        && Collections.disjoint(impossible, Recipe.CLOCK_PAST_LEASE.kinds())
+                ? more.againstLeases()
+                : more;
     }
 }

@@ -45,7 +45,7 @@ final class TransitionWatch implements AutoCloseable {
             CompletableFuture.completedFuture(List.of());
 
     /**
-     * @param utcMillis the wall clock. The nodes' clocks agree with it unless a fault changes them
+     * @param utcMillis the cluster's wall clock
      */
     TransitionWatch(Inspection nodes, Path runFolder, LongSupplier utcMillis) throws IOException {
         this.nodes = nodes;
@@ -97,7 +97,7 @@ final class TransitionWatch implements AutoCloseable {
                 newestCommitIndex = Math.max(newestCommitIndex, Long.parseLong(change.value()));
             }
             if (change.topic().equals("role") && change.value().equals("leader")) {
-                // A fault may have changed the node's clock, so clamp the time to the interval in
+                // A node's time stamps are optional, so clamp the time to the interval in
                 // which the election must have happened.
                 long nanos = nowNanos - (nowMillis - change.millis()) * 1_000_000;
                 record.elected(

@@ -6,6 +6,7 @@ import raft.checker.history.HistoryEvent;
 import raft.harness.explain.report.Explained;
 import raft.harness.explain.report.Results;
 import raft.harness.explain.why.Diagnosis;
+import raft.harness.faults.ClockSkews;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.PlannedFault;
 import raft.harness.judge.FindingKind;
@@ -66,6 +67,7 @@ public record Finding(
                                 episode ->
                                         episode.stream()
                                                 .filter(fault -> begun.contains(fault.id()))
+                                                .filter(whole::mayNeed)
                                                 .toList())
                         .toList();
         return new Finding(
@@ -159,6 +161,11 @@ public record Finding(
         return isSame(other)
                 && other.preconditions.containsAll(preconditions)
                 && changesMembers() == other.changesMembers();
+    }
+
+    /** Most episodes of a night have a skew, but the safety of Raft depends on no clock. */
+    private boolean mayNeed(PlannedFault fault) {
+        return !kind().countsAtAnySpeed() || !ClockSkews.isBesideOther(fault);
     }
 
     private boolean changesMembers() {

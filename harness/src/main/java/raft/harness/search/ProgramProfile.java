@@ -11,6 +11,7 @@ import raft.harness.faults.FaultKind;
 import raft.harness.judge.RunRecord;
 import raft.harness.plan.episodes.ClusterCapabilities;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
@@ -41,6 +42,8 @@ final class ProgramProfile {
     private boolean hasThreeVoters;
     private boolean hasSynced;
     private boolean hasMissedSync;
+    private boolean hasProvenJump;
+    private boolean hasMissedJumps;
     private boolean hasStartedWithLauncher;
     private int launcherFailures;
     private int startingCount;
@@ -96,6 +99,13 @@ final class ProgramProfile {
                 hasMissedSync |= !fault.wasInstalled();
             }
         }
+        List<RunRecord.FaultRecord> jumps =
+                record.faults().stream()
+                        .filter(fault -> fault.planned.kind() == FaultKind.CLOCK_JUMP)
+                        .toList();
+        hasProvenJump |= jumps.stream().anyMatch(RunRecord.FaultRecord::wasInstalled);
+        // A single jump may have met a node that was down.
+        hasMissedJumps |= jumps.stream().filter(jump -> !jump.wasInstalled()).count() > 1;
         isRaft |= cluster.messages().hearsRaft();
         whyNoRelay = cluster.traits().whyNoRelay();
         knowsLeader |= cluster.whyNoLeader().isEmpty();
@@ -105,6 +115,10 @@ final class ProgramProfile {
         Set<FaultKind> possible = Sets.complementOf(cluster.impossible().keySet(), FaultKind.class);
         if (!isRaft && !(hasThreeVoters && cluster.nodes().size() == 3)) {
             possible.remove(FaultKind.PARTITION_BARE_MAJORITY);
+        }
+        // The program does not read its wall clock.
+        if (hasMissedJumps && !hasProvenJump) {
+            possible.remove(FaultKind.CLOCK_JUMP);
         }
         // Each of these would wait for seconds for a sync that never comes.
         if (hasMissedSync && !hasSynced) {

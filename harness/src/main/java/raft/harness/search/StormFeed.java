@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.faults.ClockSkews;
 import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.function.Predicate;
 
 /**
@@ -52,6 +54,7 @@ final class StormFeed implements Runner.EpisodeSource {
 
     private final boolean growsOld;
     private final Scenario empty;
+    private final SplittableRandom skewSeeds;
     private EpisodeAgenda.@Nullable Storm storm;
     private Deadline stormEnd = Deadline.after(Duration.ZERO);
     private double stormEndNodeSeconds;
@@ -98,6 +101,7 @@ final class StormFeed implements Runner.EpisodeSource {
         simpleFaults.addAll(faults);
         this.cutsPower = faults.stream().anyMatch(FaultKind::cutsPower);
 
+        this.skewSeeds = new SplittableRandom(options.seed(shape.number()));
         this.growsOld = shape.number() % 8 == 3;
         this.empty = emptyCluster(options.seed(shape.number()), shape.size(), options);
     }
@@ -184,7 +188,29 @@ final class StormFeed implements Runner.EpisodeSource {
         lastEpisode = turn.episode();
         // Only work costs time in virtual time, so half the requests give a quarter more episodes.
         int requests = turn.requestsPerElection() / (progress.isVirtual() ? 2 : 1);
-        return episode(empty, turn.plan(), progress.calibration().load(requests, turn.isPatient()));
+        return episode(
+                empty,
+                withSkews(turn.plan(), progress),
+                progress.calibration().load(requests, turn.isPatient()));
+    }
+
+    /**
+     * Searches fill most of a night, so they must bring its wrong clocks. A jump disturbs an
+     * episode less than a drift.
+     */
+    private FaultPlan withSkews(FaultPlan plan, ClusterProgress progress) {
+        Set<FaultKind> possible = progress.capabilities().faults();
+        if (!options.isOfNight
+                || !faults.contains(FaultKind.CLOCK_DRIFT)
+                || !possible.contains(FaultKind.CLOCK_DRIFT)) {
+            return plan;
+        }
+        FaultKind kind =
+                possible.contains(FaultKind.CLOCK_JUMP)
+                        ? FaultKind.CLOCK_JUMP
+                        : FaultKind.CLOCK_DRIFT;
+        return new ClockSkews(skewSeeds.nextLong(), Set.of(kind), plan.electionMillis())
+                .addToStorm(plan, 0);
     }
 
     /** Returns a cluster's next scenario, with enough time for its faults. */

@@ -3,9 +3,9 @@ package raft.harness.subject;
 import raft.harness.clients.protocol.ProtocolSystem;
 import raft.harness.cluster.Cluster;
 import raft.harness.plan.Policy;
-import raft.harness.real.docker.GuestCluster;
 import raft.harness.real.docker.engine.Images;
 import raft.harness.real.docker.engine.RunningCluster;
+import raft.harness.subject.follow.FollowedCluster;
 import raft.harness.system.ImageSource;
 
 import java.io.IOException;
@@ -45,7 +45,7 @@ final class Image extends InContainers {
 
     @Override
     public Cluster attach(RunningCluster at, Path folder) {
-        return new GuestCluster(at);
+        return FollowedCluster.guest(at);
     }
 
     @Override

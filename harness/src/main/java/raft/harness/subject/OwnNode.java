@@ -5,11 +5,11 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.clients.protocol.ProtocolSystem;
 import raft.harness.cluster.Cluster;
 import raft.harness.plan.Policy;
-import raft.harness.real.docker.GuestCluster;
 import raft.harness.real.docker.engine.Images;
 import raft.harness.real.docker.engine.RunAuthority;
 import raft.harness.real.docker.engine.RunningCluster;
 import raft.harness.run.PlantedBug;
+import raft.harness.subject.follow.FollowedCluster;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -69,6 +69,6 @@ final class OwnNode extends InContainers {
 
     @Override
     public Cluster attach(RunningCluster at, Path folder) {
-        return new GuestCluster(at);
+        return FollowedCluster.guest(at);
     }
 }

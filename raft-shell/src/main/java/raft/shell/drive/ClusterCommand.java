@@ -14,7 +14,6 @@ import raft.harness.cluster.Guest;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.why.FaultSpan;
-import raft.harness.real.docker.GuestCluster;
 import raft.harness.real.docker.engine.Engine;
 import raft.harness.real.docker.engine.EngineException;
 import raft.harness.real.docker.engine.RunningCluster;
@@ -210,7 +209,9 @@ public final class ClusterCommand {
                                 options ->
                                         consent.requireToJoin(
                                                 options, record.resolve(SavedRun.TEST)));
-                return subject == null ? new GuestCluster(other) : subject.attach(other, folder);
+                return subject == null
+                        ? FollowedCluster.guest(other)
+                        : subject.attach(other, folder);
             } catch (UsageException e) {
                 err().println("you can only look at this cluster: " + e.getMessage());
                 err().flush();

@@ -66,7 +66,7 @@ final class FindingView {
                     && recorded.kind() == FindingKind.STALE_READ) {
                 say(
                         out,
-                        "One node's clock ran too slowly. Leases may assume a bound on that; if"
+                        "One node's clock was wrong. Leases may assume a bound on that; if"
                                 + " yours do, add --waive wrong-clocks.");
             }
         }

@@ -7,6 +7,7 @@ import raft.harness.cluster.Inspection;
 import raft.harness.cluster.LogLine;
 import raft.harness.cluster.LogWindow;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.cluster.ScaledClock;
 import raft.harness.cluster.Timeline;
 import raft.harness.cluster.Transition;
 import raft.harness.system.SystemUnderTest;
@@ -29,6 +30,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -48,6 +50,8 @@ public final class StatusProbe implements Inspection, AutoCloseable {
 
     private final String scheme;
     private final SampledStates sampled;
+    private final ScaledClock clock;
+    private final Map<String, TraceTimes> traceTimes = new ConcurrentHashMap<>();
 
     /** Checks whether a node's process accepts connections. Null if nodes report their status. */
     private final @Nullable Function<String, CompletableFuture<Boolean>> accepts;
@@ -61,7 +65,7 @@ public final class StatusProbe implements Inspection, AutoCloseable {
             SystemUnderTest system,
             Map<String, InetSocketAddress> addresses,
             @Nullable Credentials credentials) {
-        this(system, addresses, credentials, null, Timeline.real());
+        this(system, addresses, credentials, null, ScaledClock.TRUE);
     }
 
     /**
@@ -75,9 +79,10 @@ public final class StatusProbe implements Inspection, AutoCloseable {
             Map<String, InetSocketAddress> addresses,
             @Nullable Credentials credentials,
             @Nullable Function<String, CompletableFuture<Boolean>> accepts,
-            Timeline timeline) {
+            ScaledClock clock) {
         this.system = system;
-        this.timeline = timeline;
+        this.clock = clock;
+        this.timeline = clock.timeline();
         this.accepts = accepts;
         this.addresses = new TreeMap<>(addresses);
         this.sampled = new SampledStates(addresses.keySet(), timeline);
@@ -113,6 +118,7 @@ public final class StatusProbe implements Inspection, AutoCloseable {
             throw new IllegalArgumentException("no such node: " + node);
         }
         long askedNanos = timeline.nanoTime();
+        long askedMillis = clock.utcMillis();
         CompletableFuture<NodeStatus> answer =
                 accepts == null
                         ? system.status(http.join(), node, address, timeoutMillis)
@@ -136,7 +142,35 @@ public final class StatusProbe implements Inspection, AutoCloseable {
                                         : status)
                 .handle(
                         (status, failure) ->
-                                status == null ? NodeStatus.unreachable(node) : status);
+                                status == null
+                                        ? NodeStatus.unreachable(node)
+                                        : compareClock(status, askedMillis));
+    }
+
+    /** The lead of fast clocks is no offset, because the run has it too. */
+    private NodeStatus compareClock(NodeStatus status, long askedMillis) {
+        NodeStatus.Clock shown = status.clock();
+        if (shown == null) {
+            return status;
+        }
+        if (clock.isAdjustable()) {
+            return status.with(
+                    new NodeStatus.Clock(
+                            shown.utcMillis(),
+                            shown.monotonicNanos(),
+                            shown.utcMillis() - clock.utcMillis()));
+        }
+        times(status.node()).compare(shown.utcMillis(), askedMillis, clock.utcMillis());
+        return status;
+    }
+
+    /** Takes the settings that a node's wall clock has from now on. */
+    public void clockChanged(String node, long jumpMillis, int ratePercent) {
+        times(node).clock.set(clock.utcMillis(), jumpMillis, ratePercent);
+    }
+
+    private TraceTimes times(String node) {
+        return traceTimes.computeIfAbsent(node, _ -> new TraceTimes());
     }
 
     /**
@@ -203,6 +237,7 @@ public final class StatusProbe implements Inspection, AutoCloseable {
      */
     private CompletableFuture<List<Transition>> transitionsSince(
             String node, InetSocketAddress address, Transition last, long timeoutMillis) {
+        long askedMillis = clock.utcMillis();
         return transitions(node, address, last.number() - 1, timeoutMillis)
                 .thenCompose(
                         answer -> {
@@ -210,17 +245,28 @@ public final class StatusProbe implements Inspection, AutoCloseable {
                             if (found == null) {
                                 return CompletableFuture.completedFuture(List.of());
                             }
-                            return !found.isEmpty() && found.getFirst().equals(last)
+                            return !found.isEmpty() && times(node).isSame(found.getFirst(), last)
                                     ? CompletableFuture.completedFuture(
-                                            found.subList(1, found.size()))
+                                            place(
+                                                    node,
+                                                    found.subList(1, found.size()),
+                                                    askedMillis))
                                     : allTransitions(node, address, timeoutMillis);
                         });
     }
 
     private CompletableFuture<List<Transition>> allTransitions(
             String node, InetSocketAddress address, long timeoutMillis) {
+        long askedMillis = clock.utcMillis();
         return transitions(node, address, 0, timeoutMillis)
-                .thenApply(answer -> answer.orElse(List.of()));
+                .thenApply(
+                        answer ->
+                                answer.map(found -> place(node, found, askedMillis))
+                                        .orElse(List.of()));
+    }
+
+    private List<Transition> place(String node, List<Transition> stamped, long askedMillis) {
+        return times(node).place(stamped, askedMillis, clock.utcMillis());
     }
 
     /** The result is an empty Optional if the request fails. */

@@ -7,8 +7,10 @@ import raft.harness.support.files.NewerFormatException;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,8 +46,12 @@ public final class FaultFile {
         Map<String, FaultEffect> effects = new HashMap<>();
         try {
             for (String text : Files.readAllLines(file)) {
-                Line line =
-                        READER.readValue(FileFormat.FAULT_LINES.known(READER.readTree(text), file));
+                JsonNode json = FileFormat.FAULT_LINES.known(READER.readTree(text), file);
+                // Older runs lack this field.
+                if (json.path("effect") instanceof ObjectNode effect && !effect.has("skew")) {
+                    effect.putNull("skew");
+                }
+                Line line = READER.readValue(json);
                 if (line != null) {
                     effects.put(line.fault, line.effect);
                 }

@@ -1,5 +1,6 @@
 package raft.harness.explain.report;
 
+import raft.harness.explain.earlier.OlderTimes;
 import raft.harness.explain.why.Change;
 import raft.harness.explain.why.Facts.Thrown;
 import raft.harness.explain.why.Role;
@@ -24,6 +25,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -55,9 +57,6 @@ record NodeLane(
     private static final String CHANGES = "raft.jsonl";
     private static final int CHANGES_MAX = 6_000;
     static final int LINES_MAX = 200_000;
-
-    /** Smaller clock offsets are measurement noise, which a busy machine can cause. */
-    private static final int CLOCK_NOISE_MILLIS = 100;
 
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
@@ -237,7 +236,7 @@ record NodeLane(
             NodeOutput output =
                     new NodeOutput(
                             id,
-                            micros -> hasBegin ? runMicros(micros) : Long.MIN_VALUE,
+                            hasBegin ? runMicros() : _ -> Long.MIN_VALUE,
                             failureMicros,
                             Math.min(changesMax / 2, LINES_MAX));
             output.read(runFolder, beginMicros, problems);
@@ -268,10 +267,11 @@ record NodeLane(
 
         private List<Change> changes(List<JsonNode> reported) {
             List<Change> changes = new ArrayList<>(reported.size());
+            LongUnaryOperator runMicros = runMicros();
             for (JsonNode line : reported) {
                 changes.add(
                         new Change(
-                                runMicros(line.path("millis").asLong(0) * 1000),
+                                runMicros.applyAsLong(line.path("millis").asLong(0) * 1000),
                                 line.path("topic").asString(""),
                                 line.path("term").asLong(0),
                                 line.path("value").asString(""),
@@ -281,20 +281,12 @@ record NodeLane(
         }
 
         /**
-         * Translates a time on the node's clock to the run's time. A fault may have changed the
-         * node's clock.
+         * Returns a function that translates the stamps of one file, in their order, to the run's
+         * time.
          */
-        private long runMicros(long nodeMicros) {
-            long micros = nodeMicros - beginMicros;
-            for (int i = 0; i < clock.size(); i++) {
-                double millis = clock.get(i).millis;
-                long right = micros - Math.round(millis * 1000);
-                boolean last = i + 1 == clock.size();
-                if (last || right < clock.get(i + 1).micros) {
-                    return Math.abs(millis) < CLOCK_NOISE_MILLIS ? micros : right;
-                }
-            }
-            return micros;
+        private LongUnaryOperator runMicros() {
+            OlderTimes times = new OlderTimes(runFolder, id, beginMicros / 1000);
+            return micros -> times.next(micros / 1000) * 1000 + micros % 1000 - beginMicros;
         }
 
         private static boolean isRole(Change change) {

@@ -57,7 +57,37 @@ final class Situation {
      */
     static String of(
             Map<String, List<Role>> lanes, List<FaultSpan> faults, String node, long nanos) {
-        return new Situation(lanes, faults, node, nanos).words();
+        Situation situation = new Situation(lanes, faults, node, nanos);
+        return (situation.words() + " " + situation.clock()).strip();
+    }
+
+    /**
+     * Names the fault that made the node's clock wrong, or returns "". Its proof may have come
+     * after the answer.
+     */
+    private String clock() {
+        for (FaultSpan fault : faults.reversed()) {
+            FaultEffect.Skew skew = fault.effect().skew();
+            if (skew != null
+                    && skew.nodes().contains(node)
+                    && fault.isProven()
+                    && fault.mayBeActive(nanos, nanos)) {
+                return "%s's clock was wrong: %s %s.".formatted(node, fault.kind(), change(skew));
+            }
+        }
+        return "";
+    }
+
+    private static String change(FaultEffect.Skew skew) {
+        if (skew.ratePercent() != 100) {
+            return "made it run at " + skew.ratePercent() + " %";
+        }
+        String direction =
+                skew.isRepeated() ? "back and forth" : skew.offsetMillis() < 0 ? "back" : "ahead";
+        return "had set it "
+                + direction
+                + " by "
+                + Words.duration(Math.abs(skew.offsetMillis()) * 1_000_000);
     }
 
     private String words() {

@@ -170,7 +170,7 @@ public final class Episodes {
         return EnumSet.copyOf(Sets.union(faultsWithFastClocks(), Outline.KINDS));
     }
 
-    /** Drawn episodes make clocks jump and race, which fast clocks cannot do. */
+    /** Drawn episodes make clocks race, which fast clocks cannot do. */
     static Set<FaultKind> faultsWithFastClocks() {
         // The transfer shows that a store without readable messages may have a bare majority.
         Set<FaultKind> kinds = EnumSet.of(FaultKind.DISK_SLOW, FaultKind.RAFT_ASK_TRANSFER);

@@ -1,13 +1,20 @@
 package raft.harness.real.docker;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.clients.protocol.ProtocolClients;
 import raft.harness.clients.protocol.ProtocolSystem;
 import raft.harness.clients.protocol.StatusProbe;
+import raft.harness.cluster.Inspection;
 import raft.harness.cluster.Invocation;
+import raft.harness.cluster.Transition;
 import raft.harness.real.docker.engine.RunningCluster;
 import raft.harness.real.host.GuestOfNodes;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Access to containers that another process started, if their nodes speak our protocol. Closing
@@ -18,12 +25,21 @@ public final class GuestCluster extends GuestOfNodes {
     private final StatusProbe statuses;
     private final ProtocolClients clients;
 
-    public GuestCluster(RunningCluster host) {
-        this(host, new StatusProbe(ProtocolSystem.ofImage("attached"), host.http(), null));
+    private final Inspection traces;
+
+    /**
+     * @param recorded the changes of the nodes on the host's timeline, or null to ask the nodes
+     */
+    public GuestCluster(RunningCluster host, @Nullable Inspection recorded) {
+        this(
+                host,
+                recorded,
+                new StatusProbe(ProtocolSystem.ofImage("attached"), host.http(), null));
     }
 
-    private GuestCluster(RunningCluster host, StatusProbe statuses) {
+    private GuestCluster(RunningCluster host, @Nullable Inspection recorded, StatusProbe statuses) {
         super(statuses);
+        this.traces = Objects.requireNonNullElse(recorded, statuses);
         this.host = host;
         this.statuses = statuses;
         this.clients = new ProtocolClients(host.clients(), this::nowNanos, this::complete);
@@ -42,6 +58,12 @@ public final class GuestCluster extends GuestOfNodes {
     @Override
     public List<String> nodes() {
         return host.nodes();
+    }
+
+    @Override
+    public CompletableFuture<List<Transition>> transitions(
+            Map<String, Transition> after, long timeoutMillis) {
+        return traces.transitions(after, timeoutMillis);
     }
 
     @Override

@@ -117,7 +117,7 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
                                                     () -> listens(hosts.named(node), forwarding),
                                                     hosts.workers());
                         },
-                        settings.equipment.clock().timeline()));
+                        settings.equipment.clock()));
     }
 
     private static boolean listens(NodeHost host, @Nullable Forwarding forwarding) {

@@ -37,13 +37,9 @@ final class Launched {
 
     private FaultOutcome change(long fault, FaultAction action, boolean injects) {
         try {
-            Adjustment change =
-                    new Adjustment(
-                            host.instruments().launcher().get(),
-                            host.node(),
-                            fault,
-                            action,
-                            injects);
+            Launcher launcher = host.instruments().launcher().get();
+            launcher.onClockChange((jump, rate) -> statuses.clockChanged(host.node(), jump, rate));
+            Adjustment change = new Adjustment(launcher, host.node(), fault, action, injects);
             for (int looks = 1; !Thread.currentThread().isInterrupted(); looks++) {
                 // An idle node may read its clock only to answer.
                 if (looks % LOOKS_PER_STATUS == 0) {

@@ -21,6 +21,9 @@ public final class Adjustment {
      */
     private static final long PATIENCE_NANOS = 4_000_000_000L;
 
+    /** A node that has ignored one jump gets only this long, or its later skews would queue up. */
+    private static final long SHORT_PATIENCE_NANOS = 400_000_000L;
+
     private final Launcher launcher;
     private final String node;
     private final FaultAction action;
@@ -111,7 +114,7 @@ public final class Adjustment {
                             wall + to.monotonicReads() - from.monotonicReads(),
                             has + "; readings of them so far: ",
                             late);
-            case FaultAction.Clock _ -> counted(wall, has + "; readings of it so far: ", late);
+            case FaultAction.Clock _ -> wallReadings(wall, has + "; readings of it so far: ", late);
             case FaultAction.HeldThreads _ -> found(Status.INSTALLED, has);
             case FaultAction.HangingDisk _ ->
                     counted(
@@ -126,6 +129,17 @@ public final class Adjustment {
                             "has had syncs that failed with EIO: ",
                             late);
         };
+    }
+
+    private @Nullable FaultOutcome wallReadings(long count, String words, boolean late) {
+        long waitedNanos = launcher.nanoTime() - (deadline - PATIENCE_NANOS);
+        if (count == 0 && launcher.ignoresWallClock && waitedNanos > SHORT_PATIENCE_NANOS) {
+            return found(Status.INDETERMINATE, words + "none, as in its last jump");
+        }
+        if (count > 0 || late) {
+            launcher.ignoresWallClock = count == 0;
+        }
+        return counted(count, words, late);
     }
 
     private @Nullable FaultOutcome counted(long count, String words, boolean late) {

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -69,6 +70,12 @@ public final class Launcher {
     private final Map<Long, Integer> holds = new TreeMap<>();
     private long failure;
     private long number;
+
+    private BiConsumer<Long, Integer> clockListener = (_, _) -> {};
+
+    /** Whether the node's processes have left the last wrong wall clock unread. */
+    volatile boolean ignoresWallClock;
+
     private @Nullable String whyTrueClockAtFirst;
 
     public Launcher(Folder folder, Needs needs) {
@@ -107,7 +114,7 @@ public final class Launcher {
         return words(program, folder, needs, ScaledClock.TRUE);
     }
 
-    /** The same for a node whose clocks may run fast. Their only fault is a lower rate. */
+    /** The same for a node whose clocks may run fast. A fault cannot raise their rate. */
     public static List<String> words(
             String program, String folder, Needs needs, ScaledClock clock) {
         return List.of(
@@ -267,8 +274,14 @@ public final class Launcher {
         return byFault.values().stream().findFirst().orElse(0);
     }
 
+    /** Reports the jump in milliseconds and the rate in percent before the node gets them. */
+    public synchronized void onClockChange(BiConsumer<Long, Integer> listener) {
+        clockListener = listener;
+    }
+
     /** Sends the settings, and returns the number of this request. */
     synchronized long send() throws IOException {
+        clockListener.accept(jumpMillis(), ratePercent());
         folder.write(
                 "wanted",
                 ++number

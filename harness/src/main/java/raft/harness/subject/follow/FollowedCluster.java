@@ -6,12 +6,16 @@ import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.Outcomes.Ending;
 import raft.harness.explain.why.FaultSpan;
+import raft.harness.real.docker.GuestCluster;
+import raft.harness.real.docker.engine.RunningCluster;
 import raft.harness.real.host.GuestOfNodes;
+import raft.harness.run.TransitionFile;
 import raft.harness.system.SystemClients;
 import raft.harness.system.SystemUnderTest;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +53,19 @@ public final class FollowedCluster extends GuestOfNodes {
                 nodes,
                 new Recording(Path.of(host.record()), nodes, () -> Long.MAX_VALUE),
                 null);
+    }
+
+    /**
+     * Joins nodes that speak our protocol. Only their host knows how wrong their clocks were, so
+     * their changes come from its files.
+     */
+    public static GuestCluster guest(RunningCluster at) {
+        Path folder = Path.of(at.asHost().record());
+        return new GuestCluster(
+                at,
+                Files.isReadable(folder.resolve(TransitionFile.FILE))
+                        ? new Recording(folder, at.nodes(), () -> Long.MAX_VALUE)
+                        : null);
     }
 
     /** Plays a run that has ended. */

@@ -7,6 +7,7 @@ import raft.harness.cluster.LogLine;
 import raft.harness.cluster.LogWindow;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Transition;
+import raft.harness.explain.earlier.OlderTimes;
 import raft.harness.run.TransitionFile;
 
 import tools.jackson.databind.JsonNode;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -27,6 +29,8 @@ import java.util.function.LongSupplier;
 final class Recording implements Inspection {
     private final Map<String, Node> nodes = new TreeMap<>();
     private final GrowingFile changes;
+    private final Path folder;
+    private final Map<String, OlderTimes> olderTimes = new HashMap<>();
     private final List<Transition> unseen = new ArrayList<>();
     private final List<Transition> all = new ArrayList<>();
     private final LongSupplier untilNanos;
@@ -131,6 +135,7 @@ final class Recording implements Inspection {
      */
     Recording(Path folder, List<String> names, LongSupplier untilNanos) {
         this.untilNanos = untilNanos;
+        this.folder = folder;
         this.changes = new GrowingFile(folder.resolve(TransitionFile.FILE));
         names.forEach(name -> nodes.put(name, new Node(name, folder)));
     }
@@ -149,7 +154,7 @@ final class Recording implements Inspection {
                 }
             }
             for (String line : changes.newLines()) {
-                Transition change = TransitionFile.parse(line);
+                Transition change = onTimeline(TransitionFile.parse(line));
                 all.add(change);
                 unseen.add(change);
             }
@@ -178,6 +183,17 @@ final class Recording implements Inspection {
             unseen.addAll(later);
         }
         return nanos;
+    }
+
+    private Transition onTimeline(Transition change) {
+        if (beginMillis == null || !nodes.containsKey(change.node())) {
+            return change;
+        }
+        long begin = beginMillis;
+        return change.at(
+                olderTimes
+                        .computeIfAbsent(change.node(), node -> new OlderTimes(folder, node, begin))
+                        .next(change.millis()));
     }
 
     /** Returns a time of the changes as nanoseconds since the run began. */

@@ -38,7 +38,7 @@ public enum FileFormat {
     STATUS_LINES(1),
     CLOCK_LINES(1),
     OUTPUT_LINES(1),
-    TRANSITION_LINES(1),
+    TRANSITION_LINES(2),
     MESSAGE_LINES(1),
     ANSWER_LINES(1),
     FAULT_LINES(1),
