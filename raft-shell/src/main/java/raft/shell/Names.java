@@ -55,6 +55,8 @@ public final class Names {
         names.put("BUG", PlantedBug::ids);
         names.put("ID", PlantedBug::ids);
         names.put("RUN", () -> runs(session));
+        names.put("OFFSET", () -> List.of("+5s", "-5s"));
+        names.put("RATE", () -> List.of("rate", "0.5x", "2x"));
         names.put("WHAT", () -> List.of("leader", "no-leader", "2s", "term>=2"));
         return names;
     }

@@ -3,8 +3,10 @@ package raft.shell.drive;
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 import raft.checker.history.TxnStep;
 import raft.harness.workload.Workload;
@@ -21,6 +23,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** {@code workload}: clients that send requests in the background while the user breaks things. */
 @Command(
@@ -33,6 +36,7 @@ import java.util.Map;
             "Examples:",
             "  workload register --rate 50",
             "  workload queue",
+            "  workload --rate 50              starts 'register'",
             "  workload                        results so far",
             "  workload stop"
         })
@@ -68,10 +72,19 @@ public class WorkloadCommand extends Verb {
             description = "longest wait for an answer (default: 500ms)")
     Duration timeout = Duration.ofMillis(500);
 
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private CommandSpec command;
+
     @Override
     public Integer call() throws InterruptedException {
         LiveCluster up = cluster();
-        if (name == null) {
+        if (name == null
+                && !up.isWorkloadRunning()
+                && Stream.of("--rate", "--concurrency", "--timeout")
+                        .anyMatch(command.commandLine().getParseResult()::hasMatchedOption)) {
+            start(up, "register");
+        } else if (name == null) {
             show(up.tally(), state(up.isWorkloadRunning()));
         } else if (name.equals(STOP)) {
             // Pending requests end within their timeout.

@@ -81,7 +81,13 @@ final class OldVerbs {
             }
             case "workload" -> {
                 if (line.word(1).equals("start")) {
-                    line.rename("workload start", "workload")
+                    line.replaceStart("workload start", "workload")
+                            .isNow(
+                                    "workload start",
+                                    "workload "
+                                            + (line.parameters().isEmpty()
+                                                    ? "register"
+                                                    : line.parameters().getFirst()))
                             .option("--operation-timeout", "--timeout");
                     if (line.parameters().isEmpty()) {
                         line.add("register");

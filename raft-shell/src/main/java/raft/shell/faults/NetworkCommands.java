@@ -30,6 +30,7 @@ public final class NetworkCommands {
                 "Examples:",
                 "  partition leader              the leader alone",
                 "  partition n1,n2 n3,n4,n5      two sides",
+                "  partition n1 n2 | n3 n4 n5    the same",
                 "  partition n1 n3               only the link between n1 and n3",
                 "  partition n1->n3              only what n1 sends to n3",
                 "  partition bridge              two halves, and one node that reaches both"
@@ -51,7 +52,7 @@ public final class NetworkCommands {
                 return inject(typed, FaultKind.ofLabel("partition-" + first));
             }
             boolean oneWay = words.size() == 1 && first.contains(ONE_WAY);
-            List<String> texts = oneWay ? List.of(first.split(ONE_WAY, 2)) : words;
+            List<String> texts = oneWay ? List.of(first.split(ONE_WAY, 2)) : sides();
             List<List<String>> sides = new ArrayList<>();
             for (String text : texts) {
                 sides.add(nodes(text));
@@ -75,6 +76,18 @@ public final class NetworkCommands {
                     "partition",
                     new FaultAction.Cut(
                             oneWay ? links(sides.getFirst(), sides.getLast()) : between(sides)));
+        }
+
+        /** If a bar or a slash separates the sides, spaces separate nodes. */
+        private List<String> sides() {
+            String[] parts = String.join(" ", words).split("[|/]", -1);
+            if (parts.length == 1) {
+                return words;
+            }
+            if (Stream.of(parts).anyMatch(String::isBlank)) {
+                throw new UsageException("a side has no node; write 'partition n1 n2 | n3 n4 n5'");
+            }
+            return Stream.of(parts).map(side -> side.strip().replaceAll("[ ,]+", ",")).toList();
         }
 
         private static List<Link> between(List<List<String>> sides) {

@@ -131,7 +131,7 @@ public final class NodeFaultCommands {
                 "Examples:",
                 "  clock n2 +5s",
                 "  clock leader -200ms",
-                "  clock n2 rate 1.5",
+                "  clock n2 rate 1.5        or: clock n2 1.5x",
                 "  clock n2 +5s rate 1.5",
                 "  clock n2 reset"
             })
@@ -150,13 +150,13 @@ public final class NodeFaultCommands {
         public Integer call() throws InterruptedException {
             List<String> named = leadingNodes(word, rest);
             List<String> affected = nodes(named);
-            List<String> how = rest.subList(named.size() - 1, rest.size());
+            List<String> how = withRateWord(rest.subList(named.size() - 1, rest.size()));
             String typed = "clock " + String.join(" ", named) + " ";
             String words = String.join(" ", how);
             if (words.equals("reset")) {
                 return reset(affected);
             }
-            boolean jumps = how.getFirst().matches("[+-].+|[0-9].*");
+            boolean jumps = how.getFirst().matches("[+-].+|[0-9][^%]*");
             List<String> rate = jumps ? how.subList(1, how.size()) : how;
             boolean drifts = rate.size() == 2 && rate.getFirst().equals("rate");
             if (!(drifts || (jumps && rate.isEmpty()))) {
@@ -186,6 +186,16 @@ public final class NodeFaultCommands {
                 status = Math.max(status, jumped);
             }
             return status;
+        }
+
+        /** Turns "2x" and "x2" into "rate 2". */
+        private static List<String> withRateWord(List<String> how) {
+            return List.of(
+                    String.join(" ", how)
+                            .replaceFirst(
+                                    "(^| )(?:rate )?(?:([0-9.]+)[x×]|[x×]([0-9.]+))$",
+                                    "$1rate $2$3")
+                            .split(" ", -1));
         }
 
         private int reset(List<String> affected) throws InterruptedException {

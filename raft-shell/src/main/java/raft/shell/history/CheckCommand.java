@@ -34,6 +34,7 @@ import raft.shell.command.ProgressLine;
 import raft.shell.command.SizeOption;
 import raft.shell.live.LiveCluster;
 import raft.shell.live.Session;
+import raft.shell.view.TextLines;
 
 import tools.jackson.databind.json.JsonMapper;
 
@@ -342,7 +343,12 @@ public final class CheckCommand implements Callable<Integer>, InSession {
                         result.verdict().operationCount(),
                         result.model(),
                         result.seconds());
-        out.println(head.formatted(label(result.outcome())) + result.promiseClause());
+        String verdict = head.formatted(label(result.outcome())) + result.promiseClause();
+        // A script may expect the verdict on one line.
+        (session != null && session.isInteractive()
+                        ? TextLines.wrap("", verdict, session.columns())
+                        : List.of(verdict))
+                .forEach(out::println);
         switch (result.verdict()) {
             case Verdict.Valid ignored -> {}
             case Verdict.Unknown unknown -> out.println("  " + unknown.reason());

@@ -253,7 +253,7 @@ final class Driver implements OwnerThread.Job {
     void conclude() {
         try {
             if (simulationEnd != null) {
-                simulationEnd.returnToViolation();
+                simulationEnd.returnFromPast();
             } else if (states.witness() == null) {
                 // The session was shorter than the first request for the nodes' status.
                 states.save(List.of(), recorder.record().run());

@@ -127,7 +127,12 @@ final class SessionFolder {
             return;
         }
         try {
-            Journey journey = up.travel(travel -> Journey.of(origin.bug(), travel));
+            Journey journey =
+                    up.travel(
+                            travel -> {
+                                travel.goToFurthest();
+                                return Journey.of(origin.bug(), travel);
+                            });
             JourneyFile.write(path().resolve(Session.JOURNEY), journey);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -5,18 +5,20 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.judge.Gate;
 import raft.harness.judge.Judgment;
 import raft.harness.run.SessionRecord;
+import raft.harness.virtual.sim.travel.Decision;
 import raft.harness.virtual.sim.travel.Travel;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 
 /**
  * Ends a simulated cluster in a state that can be judged.
  *
- * <p>Going back in time deletes a part of the history. If that part had a violation, the nodes are
- * still wrong. So the cluster returns to the violation before it is judged, and the report can
- * explain it. Only the owner of the cluster may use this class.
+ * <p>A change in the past deletes the later part of the history. If that part had a violation, the
+ * nodes are still wrong. So the cluster returns to the violation before it is judged, and the
+ * report can explain it. Only the owner of the cluster may use this class.
  */
 final class SimulationEnd {
     /** The report needs a replay. Without a violation, that may take about a second. */
@@ -50,9 +52,23 @@ final class SimulationEnd {
         isUndone = true;
     }
 
-    /** Returns to the last violation if the user has left it. That rewrites the history. */
-    void returnToViolation() {
-        if (violation != null && isUndone) {
+    /** Returns whether the present run has come through a moment. */
+    private boolean includes(Session.Kept moment) {
+        List<Decision> all = travel.decisions();
+        return travel.eventCount() >= moment.event()
+                && Collections.indexOfSubList(all, moment.decisions()) == 0
+                && all.stream()
+                        .skip(moment.decisions().size())
+                        .allMatch(later -> later.afterEvent() >= moment.event());
+    }
+
+    /**
+     * Returns from a look at the past, or to a violation that a change has undone. That rewrites
+     * the history.
+     */
+    void returnFromPast() {
+        travel.goToFurthest();
+        if (violation != null && isUndone && !includes(violation)) {
             hasReturned = true;
             travel.restore(violation.decisions());
             var _ = travel.goTo(violation.event());

@@ -168,6 +168,10 @@ public final class Completions implements Completer {
             files(begun, found);
             return;
         }
+        // A label such as "WORKLOAD|stop" has both words and names.
+        Stream.of(label.split("\\|", -1))
+                .filter(word -> word.matches("[a-z]+"))
+                .forEach(word -> found.add(new Named(word, null)));
         for (String word : label.split("[^A-Z-]+", -1)) {
             Supplier<List<String>> names = byLabel.get(word);
             if (names != null) {

@@ -118,13 +118,14 @@ public final class TravelCommands {
                 "Examples:",
                 "  goto violation       a broken Raft rule or an impossible answer",
                 "  goto #41",
-                "  goto 1.5s"
+                "  goto 1.5s",
+                "  goto end             return from a look at the past"
             })
     public static class Goto extends TravelCommand {
         @Parameters(
                 index = "0",
-                paramLabel = "violation|EVENT|TIME",
-                description = "'violation', an event such as #41, or a time")
+                paramLabel = "violation|start|end|EVENT|TIME",
+                description = "'violation', 'start', 'end', an event such as #41, or a time")
         String place = "";
 
         @Override
@@ -133,11 +134,18 @@ public final class TravelCommands {
                 return violation();
             }
             boolean reached = true;
-            if (namesEvent()) {
+            if (place.equals("end")) {
+                cluster()
+                        .travel(
+                                travel -> {
+                                    travel.goToEnd();
+                                    return true;
+                                });
+            } else if (namesEvent()) {
 
                 reached = cluster().travel(travel -> travel.goTo(event()));
             } else {
-                goToTime(new DurationOption().convert(place).toNanos());
+                goToTime(nanos());
             }
             here();
             return status(reached);
@@ -149,10 +157,12 @@ public final class TravelCommands {
                 return recordedViolation(cursor);
             }
             boolean reached = true;
-            if (namesEvent()) {
+            if (place.equals("end")) {
+                cursor.goTo(Long.MAX_VALUE);
+            } else if (namesEvent()) {
                 reached = cursor.goTo(event());
             } else {
-                cursor.goToTime(new DurationOption().convert(place).toNanos());
+                cursor.goToTime(nanos());
             }
             here(cursor);
             return status(reached);
@@ -174,6 +184,20 @@ public final class TravelCommands {
             }
             sayInText("'why' explains it; 'back' goes to the event before");
             return statusAtViolation();
+        }
+
+        private long nanos() {
+            if (place.equals("start")) {
+                return 0;
+            }
+            if (place.matches("[\\p{L}#].*")) {
+                throw new UsageException(
+                        "there is no place '"
+                                + place
+                                + "'; write violation, start, end, an event such as #41, or a time"
+                                + " such as 1.5s");
+            }
+            return new DurationOption().convert(place).toNanos();
         }
 
         private boolean namesEvent() {

@@ -15,13 +15,18 @@ import raft.shell.watch.Snapshot.Fault;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /** Reads the requests and faults from a history that another process is still writing. */
 final class HistoryTail {
+    /** The start or the end of a fault, at a time since the start of the run. */
+    record FaultChange(long nanos, String name, boolean isInjected) {}
+
     private final Path folder;
+    private final List<FaultChange> changes = new ArrayList<>();
     private final GrowingFile file;
 
     /** Events that were read, but lie after the moment that is shown. */
@@ -77,9 +82,19 @@ final class HistoryTail {
                 effects = FaultFile.read(folder);
             }
             faults.put(name, new Fault(name, FaultSpan.effectOf(event, effects)));
+            changes.add(new FaultChange(event.timeNanos(), name, true));
         } else if (inject ? event.type() == Type.FAIL : event.type() == Type.OK) {
-            faults.remove(name);
+            if (faults.remove(name) != null) {
+                changes.add(new FaultChange(event.timeNanos(), name, false));
+            }
         }
+    }
+
+    /** Returns the changes of faults since the last call. */
+    List<FaultChange> takeChanges() {
+        List<FaultChange> taken = List.copyOf(changes);
+        changes.clear();
+        return taken;
     }
 
     private static String text(Value value) {

@@ -17,6 +17,7 @@ import raft.harness.virtual.sim.Steppable.Occurrence;
 import raft.harness.virtual.sim.travel.Decision;
 import raft.harness.virtual.sim.travel.Decision.Act;
 import raft.harness.virtual.sim.travel.Travel;
+import raft.shell.live.FaultInForce;
 import raft.shell.live.LiveCluster;
 import raft.shell.watch.Snapshot.Event;
 import raft.shell.watch.Snapshot.Fault;
@@ -38,6 +39,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -66,8 +68,14 @@ final class Reader {
     private @Nullable HistoryTail test;
     private long shownNanos;
     private final Map<String, Transition> last = new HashMap<>();
-    private final ArrayDeque<Event> events = new ArrayDeque<>();
-    private List<Fault> lastFaults = List.of();
+    private final List<TimedEvent> events = new ArrayList<>();
+    private List<FaultInForce> lastFaults = List.of();
+
+    /** When the followed run began, on the clock of the nodes' changes. */
+    private OptionalLong beginMillis = OptionalLong.empty();
+
+    /** An event with its time on that clock. */
+    private record TimedEvent(long millis, Event event) {}
 
     Reader(LiveCluster up) {
         this.up = up;
@@ -123,40 +131,18 @@ final class Reader {
                                                         status.node(),
                                                         LogWindow.missing(status.node(), "-"))))
                         .toList();
-        List<Transition> changes = up.transitions(last);
-        changes.forEach(change -> last.put(change.node(), change));
-        for (Transition change :
-                changes.stream().sorted(Comparator.comparingLong(Transition::millis)).toList()) {
-            Event event =
-                    event(
-                            played == null
-                                    ? CLOCK.format(Instant.ofEpochMilli(change.millis()))
-                                    : seconds(
-                                            Math.max(0, played.sinceBegin(change.millis())) / 1e9),
-                            change);
-            if (event != null) {
-                add(events, event);
-            }
-        }
-        String time = playhead == null ? CLOCK.format(Instant.now()) : seconds(nanos / 1e9);
-        for (Fault fault : faults) {
-            if (!lastFaults.contains(fault)) {
-                add(events, new Event(time, "injected: " + fault.name(), ""));
-            }
-        }
-        for (Fault fault : lastFaults) {
-            if (!faults.contains(fault)) {
-                add(events, new Event(time, "healed: " + fault.name(), ""));
-            }
-        }
-        lastFaults = faults;
+        readEvents();
+        ArrayDeque<Event> shown = new ArrayDeque<>();
+        events.forEach(one -> add(shown, one.event));
         return new Snapshot(
                 host == null
                         ? up.nodes().size() + " nodes, " + up.kind()
                         : playhead != null
                                 ? "recorded run " + host.run()
                                 : "cluster " + host.run() + ", started by process " + host.pid(),
-                playhead == null ? "" : time + " of " + seconds(playhead.endNanos() / 1e9),
+                playhead == null
+                        ? ""
+                        : seconds(nanos / 1e9) + " of " + seconds(playhead.endNanos() / 1e9),
                 playhead == null ? null : playhead.speed(),
                 host != null,
                 nodes,
@@ -165,8 +151,72 @@ final class Reader {
                         ? ownTraffic()
                         : playhead == null ? test.traffic() : test.traffic(nanos),
                 faults,
-                List.copyOf(events),
+                List.copyOf(shown),
                 "");
+    }
+
+    /** Adds the new events at their places. A node that was paused reports its changes late. */
+    private void readEvents() throws InterruptedException {
+        for (Transition change : up.transitions(last)) {
+            last.put(change.node(), change);
+            Event event = event(time(change.millis()), change);
+            if (event != null) {
+                events.add(new TimedEvent(change.millis(), event));
+            }
+        }
+        if (test == null || host == null) {
+            readOwnFaults();
+        } else {
+            readFaults(test, Path.of(host.record()));
+        }
+        events.sort(Comparator.comparingLong(TimedEvent::millis));
+        // Repeated events take only one line, so more must stay than the screen shows.
+        events.subList(0, Math.max(0, events.size() - MOMENTS)).clear();
+    }
+
+    private void readFaults(HistoryTail history, Path run) {
+        if (beginMillis.isEmpty()) {
+            beginMillis = new SavedRun(run).beginMillis();
+        }
+        if (beginMillis.isPresent() || played != null) {
+            for (HistoryTail.FaultChange change : history.takeChanges()) {
+                long millis = beginMillis.orElse(0) + change.nanos() / 1_000_000;
+                addFault(
+                        millis,
+                        played == null ? time(millis) : seconds(change.nanos() / 1e9),
+                        change.name(),
+                        change.isInjected());
+            }
+        }
+    }
+
+    private void readOwnFaults() {
+        long nowMillis = System.currentTimeMillis();
+        List<FaultInForce> faults = up.faults();
+        for (FaultInForce fault : faults) {
+            if (!lastFaults.contains(fault)) {
+                long millis =
+                        nowMillis - Math.max(0, up.seenNanos() - fault.sinceNanos()) / 1_000_000;
+                addFault(millis, time(millis), fault.words(), true);
+            }
+        }
+        lastFaults.stream()
+                .filter(fault -> !faults.contains(fault))
+                .forEach(fault -> addFault(nowMillis, time(nowMillis), fault.words(), false));
+        lastFaults = faults;
+    }
+
+    private void addFault(long millis, String when, String name, boolean isInjected) {
+        events.add(
+                new TimedEvent(
+                        millis,
+                        new Event(when, (isInjected ? "injected: " : "healed: ") + name, "")));
+    }
+
+    private String time(long millis) {
+        return played == null
+                ? CLOCK.format(Instant.ofEpochMilli(millis))
+                : seconds(Math.max(0, played.sinceBegin(millis)) / 1e9);
     }
 
     private static Node node(NodeStatus status, List<Fault> faults, LogWindow log) {

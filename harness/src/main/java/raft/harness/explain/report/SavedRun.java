@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -191,6 +192,15 @@ public final class SavedRun {
         } catch (JacksonException e) {
             return null;
         }
+    }
+
+    /**
+     * Returns when the run began, on the clock of its nodes' changes; empty if it has no status
+     * yet.
+     */
+    public OptionalLong beginMillis() {
+        long micros = NodeLane.beginUtcMicros(folder);
+        return micros == Long.MIN_VALUE ? OptionalLong.empty() : OptionalLong.of(micros / 1000);
     }
 
     /** Returns whether the run has a verdict. */

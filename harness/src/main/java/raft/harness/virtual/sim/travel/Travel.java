@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -158,6 +159,12 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     private record Waypoint(long event, CompletableFuture<Steppable> world) {}
 
     private @Nullable Waypoint waypoint;
+
+    /** A place in a run, after so many of its decisions. */
+    private record Position(List<Decision> decisions, int madeCount, long event, long nanos) {}
+
+    /** The furthest place from which the user has gone back; null after a change by hand. */
+    private @Nullable Position furthest;
 
     /**
      * What the listener received, and the skipped decisions, in order. Going back removes the later
@@ -475,6 +482,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     public boolean decide(String words, Act act) {
         // The user's later decisions belong to a future that no longer exists.
         future.removeIf(Decision::byHand);
+        furthest = null;
         return carryOut(new Decision(world.eventCount(), world.nowNanos(), true, words, act));
     }
 
@@ -678,6 +686,41 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     public void restore(List<Decision> decisions) {
         goBack(0);
         future = new ArrayDeque<>(decisions);
+        if (furthest != null && Collections.indexOfSubList(furthest.decisions, decisions) != 0) {
+            furthest = null;
+        }
+    }
+
+    /** Undoes all steps back that no change has followed. */
+    public void goToFurthest() {
+        Position end = furthest;
+        if (end == null || hasReached(end)) {
+            return;
+        }
+        if (!decisions().equals(end.decisions)) {
+            restore(end.decisions);
+        }
+        repeating = true;
+        try {
+            run(() -> hasReached(end), end.nanos);
+        } finally {
+            repeating = false;
+        }
+    }
+
+    private boolean hasReached(Position place) {
+        return past.size() >= place.madeCount
+                && eventCount() >= place.event
+                && nowNanos() >= place.nanos;
+    }
+
+    /** Goes to the end of a loaded run, or else as far as the session has come. */
+    public void goToEnd() {
+        goToFurthest();
+        long endNanos = Math.max(scriptEndNanos(), original == null ? 0 : original.endNanos());
+        if (endNanos > nowNanos()) {
+            goToTime(endNanos);
+        }
     }
 
     /**
@@ -696,6 +739,9 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
             throw new OtherRunException(number);
         }
         List<Decision> all = decisions();
+        if (furthest == null || hasReached(furthest)) {
+            furthest = new Position(all, past.size(), eventCount(), nowNanos());
+        }
         world.close();
         world = earlier;
         diverged = !taken.isEmpty() && taken.getLast().diverged;
@@ -938,7 +984,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
 
     /** Returns all events that happened, newest last. */
     public List<Moment> moments() {
-        return java.util.Collections.unmodifiableList(moments);
+        return Collections.unmodifiableList(moments);
     }
 
     /** Returns an event that happened; null for 0 and for future events. */
