@@ -11,6 +11,7 @@ import picocli.CommandLine.Parameters;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.SavedFinding;
+import raft.harness.search.nightly.SavedNight;
 import raft.harness.virtual.sim.ScenarioFile;
 import raft.shell.command.Consent;
 import raft.shell.command.DurationOption;
@@ -132,8 +133,20 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
         }
     }
 
-    /** A search stands for its most serious finding. */
+    /** A search or a night stands for its first finding. */
     private Path find() throws IOException {
+        SavedNight night = SavedNight.find(histories.root(), run);
+        if (night != null) {
+            return night.findings().stream()
+                    .findFirst()
+                    .orElseThrow(
+                            () ->
+                                    new UsageException(
+                                            "the night "
+                                                    + run
+                                                    + " has no saved finding to replay; name one of"
+                                                    + " its runs"));
+        }
         Path search = histories.runs().findSearch(run);
         if (search == null) {
             return histories.find(run);

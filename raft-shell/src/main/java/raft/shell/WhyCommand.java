@@ -25,9 +25,12 @@ import raft.harness.explain.report.ShortPath;
 import raft.harness.explain.why.Diagnosis;
 import raft.harness.explain.why.Failure;
 import raft.harness.judge.Outcome;
+import raft.harness.judge.Rule;
+import raft.harness.judge.Rules;
 import raft.harness.plan.NodeChoice;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.SavedFinding;
+import raft.harness.search.nightly.SavedNight;
 import raft.harness.virtual.sim.ScenarioFile;
 import raft.harness.virtual.sim.Showed;
 import raft.shell.command.Candidates;
@@ -76,7 +79,7 @@ public final class WhyCommand implements Callable<Integer> {
             paramLabel = "RUN",
             arity = "0..1",
             description =
-                    "a recorded run or search, a history file or folder, or a file from 'sim"
+                    "a recorded run, search or night, a history file or folder, or a file from 'sim"
                             + " shrink' or 'save' (default: the newest violation)")
     private @Nullable String run;
 
@@ -142,6 +145,10 @@ public final class WhyCommand implements Callable<Integer> {
                 return explain(input.file().toString());
             }
         }
+        SavedNight night = run == null ? null : SavedNight.find(histories.root(), run);
+        if (night != null) {
+            return explainNight(night);
+        }
         String name = run;
         Path search =
                 run == null
@@ -167,35 +174,68 @@ public final class WhyCommand implements Callable<Integer> {
         }
 
         if (name == null) {
-            List<RunSummary> runs =
-                    histories.runs().newest(RUNS_SEARCHED).runs().stream()
-                            .filter(one -> !one.isSearch())
-                            .toList();
-            RunSummary newest =
-                    runs.stream()
-                            .filter(one -> one.verdict().equals(Outcome.VIOLATION.label()))
-                            // A search makes its most serious finding the latest run.
-                            .min(Comparator.comparing(one -> !isLatest(one)))
-                            .orElse(null);
-            CampaignFolder.Found searched = CampaignFolder.newestFailure(histories.root());
-            // --model, --initial and --save need a history, but a search may have recorded none.
-            if (searched != null
-                    && !checksAgain()
-                    && save == null
-                    && (newest == null || isNewer(searched, newest))) {
-                return replays.ofSearch(searched);
-            }
-            name = newest == null ? "latest" : newest.name();
-            if (newest != null
-                    && !histories.json()
-                    && !newest.equals(runs.getFirst())
-                    && !isLatest(newest)) {
-                histories.out().println("The newest violation is in " + name + ".");
-                histories.out().println();
-            }
+            return explainNewest(replays);
         }
-        List<Path> inFolder = run == null ? List.of() : histories.inFolder(name);
+        List<Path> inFolder = histories.inFolder(name);
         return inFolder.size() > 1 ? explainFirst(inFolder) : explain(name);
+    }
+
+    /**
+     * Explains the newest violation. If the newest run belongs to a night, only that night counts.
+     */
+    private int explainNewest(WhyReplays replays) throws IOException, InterruptedException {
+        List<RunSummary> runs =
+                histories.runs().newest(RUNS_SEARCHED).runs().stream()
+                        .filter(one -> !one.isSearch())
+                        .toList();
+        SavedNight night =
+                runs.isEmpty()
+                        ? null
+                        : SavedNight.around(histories.root().resolve(runs.getFirst().name()));
+        RunSummary newest =
+                night != null
+                        ? runs.getFirst()
+                        : SavedNight.withoutCanaries(histories.root(), runs).stream()
+                                .filter(one -> one.verdict().equals(Outcome.VIOLATION.label()))
+                                // A search makes its most serious finding the latest run.
+                                .min(Comparator.comparing(one -> !isLatest(one)))
+                                .orElse(null);
+        CampaignFolder.Found searched = CampaignFolder.newestFailure(histories.root());
+        // --model, --initial and --save need a history, but a search may have recorded none.
+        if (searched != null
+                && !checksAgain()
+                && save == null
+                && (newest == null || isNewer(searched, newest))) {
+            return replays.ofSearch(searched);
+        }
+        if (night != null) {
+            return explainNight(night);
+        }
+        if (newest != null
+                && !histories.json()
+                && !newest.equals(runs.getFirst())
+                && !isLatest(newest)) {
+            histories.out().println("The newest violation is in " + newest.name() + ".");
+            histories.out().println();
+        }
+        return explain(newest == null ? "latest" : newest.name());
+    }
+
+    private int explainNight(SavedNight night) throws IOException {
+        List<Path> findings = night.findings();
+        if (findings.isEmpty()) {
+            return nothing(night.verdict(), night.whyNoFinding(), night.remarks());
+        }
+        findings.stream()
+                .skip(1)
+                .forEach(
+                        other ->
+                                histories
+                                        .err()
+                                        .println(
+                                                "Another finding: "
+                                                        + RepeatCommand.explaining(other)));
+        return explain(findings.getFirst().toString());
     }
 
     /** Explains the first violation among the histories of a folder. */
@@ -233,6 +273,9 @@ public final class WhyCommand implements Callable<Integer> {
     private int explain(String name) throws IOException {
         Path found = histories.find(name);
         SavedRun files = new SavedRun(Files.isDirectory(found) ? found : found.resolveSibling("-"));
+        if (files.parameters().plantedBug() != null && !histories.json()) {
+            say(files.parameters().plantedWords());
+        }
         if (!Files.exists(files.history()) && hasReasons(files)) {
             return printReasons(files);
         }
@@ -422,7 +465,19 @@ public final class WhyCommand implements Callable<Integer> {
         // The failure of a search in virtual time has the same fields with and without its run.
         boolean isOfSeed = digest != null && files.parameters().fromSearch();
         object.put("rules", isOfSeed ? names : failures.stream().map(Failure::rule).toList());
-        object.put("ruleNames", names);
+        // A failure of the history has no rule of its own.
+        Rule ofHistory =
+                why != null && why.anomaly() != null ? Rules.ISOLATION : Rules.LINEARIZABILITY;
+        String checked =
+                promise.equals("linearizable") || ofHistory.equals(Rules.ISOLATION)
+                        ? ofHistory.name()
+                        : promise;
+        object.put(
+                "ruleNames",
+                names.stream().map(name -> name.isEmpty() ? checked : name).distinct().toList());
+        if (files.parameters().plantedBug() != null) {
+            object.put("plantedBug", files.parameters().plantedBug());
+        }
         if (why != null) {
             object.put("promise", promise);
         }

@@ -24,6 +24,9 @@ public record Gate(String name, boolean passed, String words) {
     /** Name of the gate that tells which planned faults never started. */
     public static final String FAULTS_STARTED = "faults-started";
 
+    /** Name of the gate that fails if the search before a test was inconclusive. */
+    public static final String SEARCH = "search";
+
     /** Below this share of the requested rate, the run no longer tests what was requested. */
     private static final double RATE_SHARE_MIN = 0.5;
 
@@ -238,7 +241,12 @@ public record Gate(String name, boolean passed, String words) {
                                 : "")
                         + (onlySkipped ? ", skipped: " + reason(faults.getFirst()) : "");
         boolean enough = met || mayLackEffect(request);
-        return new Gate(request.label() + "-proven", enough && unhealed == 0, words);
+        return new Gate(proofOf(request.label()), enough && unhealed == 0, words);
+    }
+
+    /** Returns the name of the gate for one item of {@code --faults}. */
+    public static String proofOf(String label) {
+        return label + "-proven";
     }
 
     /** A program need not read its clocks. */

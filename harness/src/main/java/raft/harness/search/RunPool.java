@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** Runs scenarios side by side, and owns their folders. Only one thread may call it. */
 final class RunPool implements AutoCloseable {
@@ -140,15 +141,13 @@ final class RunPool implements AutoCloseable {
             Playback playback, Runner.Conditions conditions, Deadline end, String progress)
             throws IOException, InterruptedException {
         Job job = play(playback, conditions, _ -> {});
-        return await(job, end, progress);
+        return await(job, end::hasPassed, progress);
     }
 
-    /**
-     * Waits for a run, and aborts it at the deadline. Returns null unless it has come to its end.
-     */
-    @Nullable RunResult await(Job job, Deadline end, String progress)
+    /** Waits for a run, and aborts it if it is late. Returns null unless it has come to its end. */
+    @Nullable RunResult await(Job job, BooleanSupplier isLate, String progress)
             throws IOException, InterruptedException {
-        while (isRunning(job) && !end.hasPassed() && !observer.isStopped()) {
+        while (isRunning(job) && !isLate.getAsBoolean() && !observer.isStopped()) {
             observer.progress(progress);
             poll();
         }

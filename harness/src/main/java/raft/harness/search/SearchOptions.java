@@ -79,7 +79,7 @@ public final class SearchOptions {
     /** Whether it is one of a night's searches, each of which continues the one before it. */
     public boolean isOfNight;
 
-    public SubjectRun.Context context = new SubjectRun.Context("", null, false);
+    public SubjectRun.Context context = new SubjectRun.Context("", null, false, "");
 
     public String labCommit = "";
 

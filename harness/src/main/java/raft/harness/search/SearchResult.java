@@ -56,7 +56,7 @@ public record SearchResult(
                 .map(
                         one ->
                                 new Gate(
-                                        "search",
+                                        Gate.SEARCH,
                                         false,
                                         "seed "
                                                 + one.seed()

@@ -111,6 +111,14 @@ public final class SearchStatistics {
         return provenFaults;
     }
 
+    boolean hasVirtualEpisode() {
+        return virtualEpisodeCount > 0;
+    }
+
+    boolean hasRealEpisode() {
+        return episodeCount > virtualEpisodeCount;
+    }
+
     boolean hasCompleteStorm() {
         return hasCompleteStorm;
     }

@@ -67,6 +67,6 @@ public record SearchVerdict(Outcome outcome, String caveat) {
 
     /** Returns the gates that a test fails because it began with this search. */
     public List<Gate> failedGates() {
-        return isInconclusive() ? List.of(new Gate("search", false, caveat)) : List.of();
+        return isInconclusive() ? List.of(new Gate(Gate.SEARCH, false, caveat)) : List.of();
     }
 }

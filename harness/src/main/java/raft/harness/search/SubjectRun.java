@@ -65,10 +65,12 @@ public final class SubjectRun {
      *
      * @param optionsFile see {@link Parameters.Source#optionsFile}
      * @param fromSearch see {@link Parameters.Source#fromSearch}
+     * @param commit see {@link Parameters.Source#commit}
      */
-    public record Context(String labVersion, @Nullable Path optionsFile, boolean fromSearch) {
+    public record Context(
+            String labVersion, @Nullable Path optionsFile, boolean fromSearch, String commit) {
         Context inSearch() {
-            return new Context(labVersion, optionsFile, true);
+            return new Context(labVersion, optionsFile, true, commit);
         }
     }
 
@@ -241,7 +243,8 @@ public final class SubjectRun {
                         context.fromSearch,
                         subject.policy().has(Policy.Trait.IS_SCHEDULED)
                                 ? Variables.lengths()
-                                : Map.of()));
+                                : Map.of(),
+                        context.commit));
     }
 
     private Parameters.Command command() {

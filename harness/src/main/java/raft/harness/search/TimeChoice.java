@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /** Decides whether the new storms of a search run in virtual time, and tells the user why. */
 final class TimeChoice {
@@ -29,6 +30,9 @@ final class TimeChoice {
 
     /** Only real time has parallel threads, so it gets the last part of a night's search. */
     private static final double REAL_SHARE_OF_NIGHT = 0.25;
+
+    /** On a busy machine, a trial may wait this many times as long as it may work. */
+    private static final int WAIT_FACTOR = 4;
 
     private static final double SLOWDOWN_MAX = 2;
 
@@ -65,7 +69,7 @@ final class TimeChoice {
         if (obstacle.isEmpty()) {
             return subject.inVirtualTime(listener::tell);
         }
-        tellReal(obstacle, listener);
+        listener.usesRealTime(obstacle);
         return null;
     }
 
@@ -91,33 +95,31 @@ final class TimeChoice {
         Scenario empty = StormFeed.emptyCluster(options.seed(0), size, options);
         RunPool.Job job = pool.start(empty, oneRestart(empty), conditions, _ -> {});
         job.mayFail = true;
-        Deadline end = Deadline.after(Duration.ofMillis(millis));
-        RunResult first = pool.await(job, end, PROGRESS);
+        WorkTimer timer = new WorkTimer(listener::load);
+        BooleanSupplier isLate = limit(timer, millis, budget);
+        RunResult first = pool.await(job, isLate, PROGRESS);
+        double seconds = timer.seconds();
         String obstacle;
         if (first == null) {
             obstacle =
-                    end.hasPassed()
+                    isLate.getAsBoolean()
                             ? "a short run took more than %d s in virtual time"
                                     .formatted(millis / 1_000)
                             : "the nodes did not start in virtual time";
         } else if (first.outcome() == Outcome.ERROR) {
             obstacle = failure(first);
-        } else if (isSlow(first)) {
+        } else if (isSlow(first, seconds)) {
             obstacle =
                     String.format(
                             Locale.ROOT,
                             "a run of %.0f s took %.0f s in virtual time",
                             first.results().seconds(),
-                            first.cost().seconds());
+                            seconds);
         } else {
+            RunPool.Job replay = pool.play(Playback.of(first), conditions, _ -> {});
             obstacle =
                     difference(
-                            first,
-                            pool.playToEnd(
-                                    Playback.of(first),
-                                    conditions,
-                                    end.plus(Duration.ofMillis(2 * millis)),
-                                    PROGRESS));
+                            first, pool.await(replay, limit(timer, 3 * millis, budget), PROGRESS));
         }
         if (!obstacle.isEmpty()) {
             leave(obstacle);
@@ -128,9 +130,20 @@ final class TimeChoice {
         return first;
     }
 
+    /** Returns a test of whether the trials have used up this much work. */
+    private BooleanSupplier limit(WorkTimer timer, long millis, Deadline budget) {
+        Deadline end = Deadline.after(Duration.ofMillis(WAIT_FACTOR * millis));
+        return () -> 1e3 * timer.seconds() > millis || end.hasPassed() || isLastPartOfNight(budget);
+    }
+
+    private boolean isLastPartOfNight(Deadline budget) {
+        return options.isOfNight
+                && budget.secondsLeft() < REAL_SHARE_OF_NIGHT * options.budget.toSeconds();
+    }
+
     /** A quick trial is mostly the lab's own start, so it shows nothing. */
-    private static boolean isSlow(RunResult trial) {
-        return trial.cost().seconds()
+    private static boolean isSlow(RunResult trial, double seconds) {
+        return seconds
                 > Math.max(TRIAL_TIME.toSeconds() / 2.0, SLOWDOWN_MAX * trial.results().seconds());
     }
 
@@ -175,9 +188,7 @@ final class TimeChoice {
     }
 
     void look(Deadline budget) {
-        if (options.isOfNight
-                && pool.isVirtual()
-                && budget.secondsLeft() < REAL_SHARE_OF_NIGHT * options.budget.toSeconds()) {
+        if (pool.isVirtual() && !options.demandsVirtualTime() && isLastPartOfNight(budget)) {
             leave("a night also tests parallel threads");
         }
     }
@@ -185,11 +196,7 @@ final class TimeChoice {
     private void leave(String reason) {
         pool.setVirtual(false);
         if (!listener.isStopped()) {
-            tellReal(reason, listener);
+            listener.usesRealTime(reason);
         }
-    }
-
-    private static void tellReal(String reason, SearchListener listener) {
-        listener.tell("the search uses real time, because " + reason);
     }
 }

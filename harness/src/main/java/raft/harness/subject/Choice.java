@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -51,6 +52,13 @@ public record Choice(
             List<String> builtIn,
             @Nullable String port,
             @Nullable String leader) {
+        /** Returns the files that its commands name. */
+        List<Path> files() {
+            return ProgramParts.namedIn(
+                    Path.of("").toAbsolutePath(),
+                    Stream.of(program, leader).filter(Objects::nonNull).toList());
+        }
+
         boolean isGiven() {
             return !words().isEmpty();
         }

@@ -46,6 +46,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -423,5 +424,20 @@ final class Command implements Subject {
 
     private String written() {
         return Objects.requireNonNull(choice.run());
+    }
+
+    @Override
+    public ProgramParts parts() {
+        List<Path> paths = new ArrayList<>(List.of(workingFolder));
+        paths.addAll(ProgramParts.namedIn(workingFolder, List.of(written())));
+        paths.addAll(choice.client().files());
+        if (build != null) {
+            paths.addAll(build.solution().files());
+        }
+        return new ProgramParts(
+                workingFolder,
+                paths,
+                Stream.ofNullable(choice.image()).toList(),
+                files.texts().collect(Collectors.joining()));
     }
 }

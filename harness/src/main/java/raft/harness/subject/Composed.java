@@ -171,4 +171,15 @@ final class Composed extends InContainers {
     public String identity() {
         return "compose " + file.toAbsolutePath().normalize() + " " + String.join(",", nodes());
     }
+
+    @Override
+    public ProgramParts parts() {
+        List<Path> paths = new ArrayList<>(services.file().sources());
+        paths.addAll(choice().client().files());
+        return new ProgramParts(
+                projects().getFirst(),
+                paths,
+                services.file().readyImages(),
+                services.file().settings());
+    }
 }

@@ -10,6 +10,7 @@ import raft.harness.system.ImageSource;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** The user's image of a node that speaks our protocol. */
@@ -51,5 +52,10 @@ final class Image extends InContainers {
     @Override
     public String identity() {
         return "image " + image;
+    }
+
+    @Override
+    public ProgramParts parts() {
+        return new ProgramParts(Path.of("").toAbsolutePath(), List.of(), List.of(image), "");
     }
 }

@@ -6,7 +6,9 @@ import raft.harness.clients.program.Abilities;
 import raft.harness.clients.program.Contact;
 import raft.harness.clients.program.JsonOperations;
 import raft.harness.clients.program.Program;
+import raft.harness.clients.program.ProgramFiles;
 import raft.harness.cluster.Cluster;
+import raft.harness.explain.why.Project;
 import raft.harness.faults.FaultKind.Family;
 import raft.harness.plan.Chapter;
 import raft.harness.plan.Policy;
@@ -18,7 +20,10 @@ import raft.harness.virtual.sim.NodeCode;
 import raft.harness.workload.Workloads;
 
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 /** The user's program that speaks JSON lines, in virtual time if it supports that. */
@@ -152,5 +157,17 @@ public final class Programs implements Subject {
     @Override
     public String identity() {
         return "bin " + String.join(" ", program.command());
+    }
+
+    /** A script may load the files beside it. */
+    @Override
+    public ProgramParts parts() {
+        List<Path> paths = new ArrayList<>(ProgramFiles.of(program).files());
+        Path folder =
+                Project.ofProgram(
+                                Path.of("").toAbsolutePath(), Objects.requireNonNull(choice.bin()))
+                        .folder();
+        paths.add(folder);
+        return new ProgramParts(folder, paths, List.of(), "");
     }
 }

@@ -6,14 +6,18 @@ import raft.harness.plan.Policy;
 import raft.harness.real.docker.engine.Images;
 import raft.harness.real.docker.engine.RunningCluster;
 import raft.harness.subject.follow.FollowedCluster;
+import raft.harness.system.ImageSource;
 import raft.harness.system.SystemUnderTest;
 import raft.harness.workload.Workload;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** A store with a driver: a built-in one, or one from the user's jar. */
 final class Store extends InContainers {
@@ -85,5 +89,26 @@ final class Store extends InContainers {
     @Override
     public boolean needsUserFiles() {
         return Files.exists(Path.of(name.split(":", 2)[0]));
+    }
+
+    @Override
+    public ProgramParts parts() {
+        Path here = Path.of("").toAbsolutePath();
+        List<Path> paths = new ArrayList<>();
+        if (needsUserFiles()) {
+            Stream.of(name.split(":"))
+                    .filter(part -> !part.isEmpty())
+                    .map(here::resolve)
+                    .forEach(paths::add);
+        }
+        ImageSource source = driver.image();
+        if (source instanceof ImageSource.Folder built) {
+            paths.add(built.folder());
+        }
+        return new ProgramParts(
+                needsUserFiles() ? here : null,
+                paths,
+                source instanceof ImageSource.Named(String image) ? List.of(image) : List.of(),
+                "");
     }
 }

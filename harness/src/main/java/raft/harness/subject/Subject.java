@@ -6,6 +6,7 @@ import raft.harness.faults.FaultKind.Family;
 import raft.harness.plan.Policy;
 import raft.harness.real.docker.engine.Cleaner;
 import raft.harness.real.docker.engine.RunningCluster;
+import raft.harness.run.PlantedBug;
 import raft.harness.subject.follow.FollowedCluster;
 import raft.harness.virtual.sim.NodeCode;
 
@@ -163,5 +164,13 @@ public sealed interface Subject permits InContainers, Simulated, Programs, Comma
      */
     default String identity() {
         return choice().bug() == null ? "" : "bug " + choice().bug();
+    }
+
+    /** Returns the user's files and images that it runs. */
+    default ProgramParts parts() {
+        String bug = choice().bug();
+        return bug != null && PlantedBug.isFile(bug)
+                ? new ProgramParts(null, List.of(Path.of(bug)), List.of(), "")
+                : ProgramParts.NONE;
     }
 }

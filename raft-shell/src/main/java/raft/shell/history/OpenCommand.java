@@ -9,6 +9,7 @@ import picocli.CommandLine.Parameters;
 
 import raft.harness.explain.report.ReportPage;
 import raft.harness.search.SearchPage;
+import raft.harness.search.nightly.SavedNight;
 import raft.harness.support.os.OperatingSystem;
 import raft.shell.command.DurationOption;
 
@@ -31,7 +32,7 @@ final class OpenCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "RUN",
             defaultValue = "latest",
-            description = "a recorded run or search (default: latest)")
+            description = "a recorded run, search or night (default: latest)")
     private String run = "latest";
 
     @Option(
@@ -61,8 +62,12 @@ final class OpenCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Path search = histories.runs().findSearch(run);
-        Path target = search == null ? writeReport() : writePage(search);
+        SavedNight night = SavedNight.find(histories.root(), run);
+        Path search = night == null ? histories.runs().findSearch(run) : null;
+        Path target =
+                night != null
+                        ? writePage(night)
+                        : search != null ? writePage(search) : writeReport();
 
         Path shown = target.toAbsolutePath().normalize();
         if (histories.json()) {
@@ -82,7 +87,16 @@ final class OpenCommand implements Callable<Integer> {
 
     private Path writePage(Path search) throws IOException {
         Path target = file == null ? search.resolve("index.html") : file;
-        String html = SearchPage.html(search, target.toAbsolutePath().resolveSibling(""), "");
+        return write(
+                target, SearchPage.html(search, target.toAbsolutePath().resolveSibling(""), ""));
+    }
+
+    private Path writePage(SavedNight night) throws IOException {
+        Path target = file == null ? night.page() : file;
+        return write(target, night.html(target.toAbsolutePath().resolveSibling("")));
+    }
+
+    private static Path write(Path target, String html) throws IOException {
         try {
             return Files.writeString(target, html);
         } catch (IOException e) {

@@ -21,6 +21,7 @@ import raft.harness.search.nightly.NightOptions;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Subject;
 import raft.harness.subject.Subjects;
+import raft.harness.support.files.FileWarnings;
 import raft.harness.support.files.ShellWords;
 import raft.harness.workload.Workload;
 import raft.harness.workload.Workloads;
@@ -95,8 +96,7 @@ final class MatrixOptions {
             description = "number of clients (default: as in 'test')")
     private @Nullable String concurrency;
 
-    @Option(names = "--no-virtual-time", description = "with --run: search only in real time")
-    private boolean staysInRealTime;
+    @Mixin private TimeOptions time = new TimeOptions();
 
     @Mixin private WaiveOption waive = new WaiveOption();
 
@@ -126,8 +126,24 @@ final class MatrixOptions {
                                 : clusters.isEmpty() ? null : ClusterKind.DOCKER,
                         List.of());
         Subject subject = SubjectOptions.subject(choice);
+        if (time.demandsVirtual()) {
+            requireVirtualTime(
+                    clusters.contains(ClusterKind.DOCKER)
+                            ? SubjectOptions.subject(
+                                    choice.withCluster(ClusterKind.DOCKER.toString()))
+                            : subject);
+        }
         subject.prepare(List.of("n1", "n2", "n3"));
         return subject;
+    }
+
+    /** Refuses the option once, instead of in each test. */
+    private void requireVirtualTime(Subject subject) {
+        try {
+            var _ = subject.inVirtualTime(FileWarnings::warn);
+        } catch (IOException e) {
+            throw usage(String.valueOf(e.getMessage()));
+        }
     }
 
     /** Returns what the night's tests have in common. */
@@ -135,8 +151,8 @@ final class MatrixOptions {
         List<String> arguments = new ArrayList<>(subject.arguments());
         ShellWords.add(arguments, "--timeout", timeout == null ? null : timeout.toMillis() + "ms");
         ShellWords.add(arguments, "--concurrency", concurrency);
-        if (staysInRealTime) {
-            arguments.add("--no-virtual-time");
+        if (time.isVirtual != null) {
+            arguments.add(time.demandsVirtual() ? "--virtual-time" : "--no-virtual-time");
         }
         ShellWords.add(
                 arguments,

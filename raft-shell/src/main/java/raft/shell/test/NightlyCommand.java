@@ -15,9 +15,12 @@ import raft.harness.search.nightly.NightMerge;
 import raft.harness.search.nightly.NightOptions;
 import raft.harness.search.nightly.NightRun;
 import raft.harness.search.nightly.NightSummary;
+import raft.harness.search.nightly.ProgramVersion;
 import raft.harness.search.nightly.Retention;
 import raft.harness.search.shards.Shard;
 import raft.harness.search.shards.ShardFolders;
+import raft.harness.subject.ProgramDigest;
+import raft.harness.subject.ProgramParts;
 import raft.harness.subject.Subject;
 import raft.harness.support.files.SecretVariables;
 import raft.harness.support.files.ShellWords;
@@ -46,6 +49,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 
 /**
  * {@code ./raft nightly}: runs a matrix of tests within a time budget. One such series of tests is
@@ -60,7 +64,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
             "Run searches and tests, round after round with new seeds, until the budget is used"
                     + " up.",
             "One such series of tests is called a night.",
-            "To resume an interrupted night, run the same command again within 12 hours."
+            "To resume an interrupted night, run the same command again within 12 hours.",
+            "A changed program starts a new night."
         },
         footer = {
             "--workload, --faults, --cluster and --nodes take comma-separated lists.",
@@ -191,7 +196,8 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
                     new Night.Start(
                             fresh,
                             !combinations.isGiven("--time-limit"),
-                            Duration.ofNanos(System.nanoTime() - begunNanos));
+                            Duration.ofNanos(System.nanoTime() - begunNanos),
+                            () -> version(subject));
             NightSummary summary = run(subject, options, start, new Screen(line));
             line.clear();
             status = summary.exitStatus();
@@ -345,6 +351,19 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
                 combinations.tested(subject));
     }
 
+    private ProgramVersion version(Subject subject) {
+        ProgramParts parts = subject.parts();
+        if (!subject.choice().isOwnNode()) {
+            return new ProgramVersion(parts.commit(), ProgramDigest.of(parts, this::tell));
+        }
+        List<Path> paths =
+                Stream.concat(Stream.of(Home.nodeJar()), parts.paths().stream()).toList();
+        String commit = Home.commit();
+        return new ProgramVersion(
+                commit.equals(Home.UNKNOWN) ? "" : commit,
+                ProgramDigest.of(new ProgramParts(null, paths, List.of(), ""), this::tell));
+    }
+
     /** Returns the time for the score that is not taken from the budget. */
     protected Duration addedScoreTime() {
         return Duration.ZERO;
@@ -468,11 +487,18 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
                                             : "");
             String line =
                     String.format(
-                            Locale.ROOT, "%-12s %4.0f s  %s", result, run.wallSeconds(), test);
+                            Locale.ROOT,
+                            "%-12s %4.0f s  %s",
+                            result,
+                            run.wallSeconds(),
+                            test + (run.repetition() > 0 ? ", repeated" : ""));
             out.println(ListCommand.cut(line, histories.width()));
             if (!run.passed()) {
                 String known = run.known() ? "Known failure: " : "";
                 out.println(ListCommand.cut("  " + known + run.why(), histories.width()));
+                if (run.firstSeen() != null) {
+                    out.println("  First seen in " + run.firstSeen().words() + ".");
+                }
                 out.println("  " + run.explain());
             }
         }
@@ -490,6 +516,7 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
         out.println(Outcome.of(summary.verdict()).heading());
         out.println(summary.line());
         summary.problems().forEach(out::println);
+        SimOutput.printWrapped(out, summary.remarks());
         if (!summary.advice().isEmpty()) {
             SimOutput.printWrapped(out, List.of(summary.advice()));
         }

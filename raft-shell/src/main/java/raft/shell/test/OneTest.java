@@ -72,7 +72,10 @@ final class OneTest {
     static SubjectRun.Context context(Subject subject) {
         OwnPrograms.ofUser().add(subject);
         return new SubjectRun.Context(
-                VERSION.get(), SavedSubject.optionsFileOf(subject.choice()), false);
+                VERSION.get(),
+                SavedSubject.optionsFileOf(subject.choice()),
+                false,
+                subject.parts().commit());
     }
 
     /**

@@ -25,6 +25,7 @@ import raft.harness.search.Search;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.SearchResult;
+import raft.harness.search.SearchTime;
 import raft.harness.search.SearchTotals;
 import raft.harness.search.course.Course;
 import raft.harness.subject.Choice;
@@ -155,6 +156,8 @@ public final class TestCommand
     private @Nullable SavedRun original;
     private boolean isLastTest;
     private @Nullable SearchTotals searched;
+
+    private @Nullable SearchTime searchTime;
     private List<Gate> searchGates = List.of();
     private volatile int status = ExitStatus.FAILURE;
 
@@ -369,6 +372,7 @@ public final class TestCommand
         SearchResult result;
         try (var console = new SearchConsole(spec.commandLine(), stopped, output)) {
             result = Search.run(subject, options, console);
+            searchTime = SearchTime.of(result, console.whyReal());
         }
         searched = result.totals();
         List<SavedFinding> findings =
@@ -552,7 +556,7 @@ public final class TestCommand
     }
 
     private TestOutput printer() {
-        return new TestOutput(spec.commandLine(), session, output);
+        return new TestOutput(spec.commandLine(), session, output, searchTime);
     }
 
     /** Adds the names of all faults to a command's help. */

@@ -20,6 +20,7 @@ import raft.harness.plan.coverage.Coverage;
 import raft.harness.plan.coverage.CoverageSummary;
 import raft.harness.search.CoverageAdvisor;
 import raft.harness.search.SavedFinding;
+import raft.harness.search.SearchTime;
 import raft.harness.search.SearchTotals;
 import raft.harness.subject.Subject;
 import raft.harness.support.files.FileFormat;
@@ -41,8 +42,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What {@code ./raft test} prints: results on standard output, and all else on standard error. */
-record TestOutput(CommandLine command, @Nullable Session session, OutputForm form) {
+/**
+ * What {@code ./raft test} prints: results on standard output, and all else on standard error.
+ *
+ * @param searchTime of the search before the test, if there was one
+ */
+record TestOutput(
+        CommandLine command,
+        @Nullable Session session,
+        OutputForm form,
+        @Nullable SearchTime searchTime) {
     void tell(String line) {
         say(command.getErr(), line);
     }
@@ -212,8 +221,12 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
     /**
      * @param ofTest what the messages have shown after the search
      */
-    private static void addTotals(
+    private void addTotals(
             ObjectNode json, @Nullable SearchTotals searched, CoverageTotals ofTest) {
+        if (searched != null) {
+            json.putPOJO("searchedTime", searchTime);
+            json.put("searchedFailures", searched.failureCount());
+        }
         if (searched != null && searched.coverage() != null) {
             json.put("searchedSeeds", searched.seedCount());
             json.putPOJO("searchedSituations", searched.coverage().goals().byLabel());

@@ -18,14 +18,12 @@ import raft.harness.explain.why.Experiment;
 import raft.harness.explain.why.Facts;
 import raft.harness.explain.why.Failure;
 import raft.harness.explain.why.Inquiry;
-import raft.harness.explain.why.Project;
 import raft.harness.explain.why.Role;
 import raft.harness.explain.why.Sent;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultKind;
 import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
-import raft.harness.real.mit.MitSolution;
 import raft.harness.support.files.FileFormat;
 
 import java.io.IOException;
@@ -242,7 +240,7 @@ public record Explained(
                                                         > 0),
                         lanes.stream().allMatch(lane -> lane.logs().size() < NodeLane.LINES_MAX),
                         raw.isFull(messages)),
-                project(run.parameters().source()));
+                ProjectLocator.of(run));
     }
 
     private static List<WrongAnswer> wrongAnswers(List<HistoryEvent> events, HistoryHeader header) {
@@ -254,36 +252,6 @@ public record Explained(
         } catch (IllegalArgumentException e) {
             return List.of(); // The model is the user's own, or the history is damaged.
         }
-    }
-
-    /** Returns null unless the nodes are a program of the user. */
-    static @Nullable Project project(Parameters.@Nullable Source source) {
-        if (source == null) {
-            return null;
-        }
-        List<String> arguments = source.arguments();
-        Path folder = Path.of(source.folder().replace("\0", ""));
-        if (arguments.contains("--bin")) {
-            return Project.ofProgram(folder, value(arguments, "--bin"));
-        }
-        if (!arguments.contains("--run") && !arguments.contains("--compose")) {
-            return null;
-        }
-        Path work = folder.resolve(value(arguments, "--workdir"));
-        String command = value(arguments, "--run");
-        try {
-            MitSolution solution = MitSolution.namedIn(command, work);
-            return solution == null
-                    ? Project.of(work, command, value(arguments, "--client"))
-                    : Project.ofFiles(work, solution.files());
-        } catch (IOException e) {
-            return Project.ofFiles(work, List.of()); // The source is gone.
-        }
-    }
-
-    private static String value(List<String> arguments, String option) {
-        int at = arguments.indexOf(option);
-        return at < 0 || at + 1 == arguments.size() ? "" : arguments.get(at + 1).replace("\0", "");
     }
 
     /** Returns the faults that were meant for the leader, but began while no leader was known. */

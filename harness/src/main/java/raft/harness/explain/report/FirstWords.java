@@ -38,7 +38,7 @@ public record FirstWords(List<Diagnosis.Trace> exceptions, List<String> beginnin
             beginning = beginning.isEmpty() ? firstLines(runFolder, lane.id()) : beginning;
         }
         thrown.sort(Comparator.comparingLong(Facts.Thrown::nanos));
-        Project project = Explained.project(new SavedRun(runFolder).parameters().source());
+        Project project = ProjectLocator.of(new SavedRun(runFolder));
         return new FirstWords(
                 Exceptions.withoutVerdict(thrown, project),
                 project == null ? List.of() : beginning);

@@ -3,6 +3,7 @@ package raft.harness.explain.report;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 
 /** Helpers for the HTML pages: escaping, verdict labels, resources and templates. */
 public final class Html {
@@ -85,7 +86,30 @@ public final class Html {
 
     /** Returns a command with a button that copies it. */
     public static String command(String command) {
-        return "<div class=\"command\"><pre>%1$s</pre><button type=\"button\" class=\"noprint\" data-copy=\"%1$s\">Copy</button></div>"
-                .formatted(text(command));
+        return command(command, "");
+    }
+
+    /**
+     * The same for a command that names a path. If the page and that path move together, the page
+     * corrects the command.
+     */
+    public static String command(String command, Path named, Path pageFolder) {
+        Path link =
+                pageFolder
+                        .toAbsolutePath()
+                        .normalize()
+                        .relativize(named.toAbsolutePath().normalize());
+        return command(
+                command,
+                " data-link=\"./%s\" data-name=\"%s\" data-word=\"%s\""
+                        .formatted(
+                                text(link.toString()),
+                                text(String.valueOf(named.getFileName())),
+                                text(ShortPath.argument(named))));
+    }
+
+    private static String command(String command, String attributes) {
+        return "<div class=\"command\"%2$s><pre>%1$s</pre><button type=\"button\" class=\"noprint\" data-copy=\"%1$s\">Copy</button></div>"
+                .formatted(text(command), attributes);
     }
 }

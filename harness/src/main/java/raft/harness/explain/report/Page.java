@@ -48,7 +48,7 @@ public final class Page {
                         "BODY", body,
                         "DATA", script(data),
                         "UPLOT_JS", Html.resource("uplot/uPlot.iife.min.js"),
-                        "JS", Html.resource("page.js")));
+                        "JS", Html.resource("page.js") + Html.resource("moved.js")));
     }
 
     /** Escapes {@code <}, so that the JSON cannot end the script element around it. */

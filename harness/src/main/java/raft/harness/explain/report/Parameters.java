@@ -74,6 +74,7 @@ public record Parameters(
      * @param fromSearch whether a search has steered the run, or {@code raft search} has recorded
      *     it
      * @param variableLengths only under the scheduler, where the environment can change a run
+     * @param commit of the user's project, with a "+" if files were changed; "" if it is unknown
      */
     public record Source(
             List<String> arguments,
@@ -83,10 +84,11 @@ public record Parameters(
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> programArguments,
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String optionsFile,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean fromSearch,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Long> variableLengths) {
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Long> variableLengths,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) String commit) {
         /** Returns the source of a run of this process. */
         public static Source here(List<String> arguments) {
-            return here(arguments, List.of(), null, false, Map.of());
+            return here(arguments, List.of(), null, false, Map.of(), "");
         }
 
         public static Source here(
@@ -94,7 +96,8 @@ public record Parameters(
                 List<String> programArguments,
                 @Nullable Path optionsFile,
                 boolean fromSearch,
-                Map<String, Long> variableLengths) {
+                Map<String, Long> variableLengths,
+                String commit) {
             ProcessHandle self = ProcessHandle.current();
             return new Source(
                     arguments,
@@ -104,7 +107,8 @@ public record Parameters(
                     programArguments,
                     optionsFile == null ? null : optionsFile.toString(),
                     fromSearch,
-                    variableLengths);
+                    variableLengths,
+                    commit);
         }
 
         public static boolean isAlive(long pid, long processStart) {
@@ -233,5 +237,12 @@ public record Parameters(
     @JsonIgnore
     public boolean isImported() {
         return cluster.equals("import");
+    }
+
+    /** Says that the lab itself has made the nodes wrong, or returns "". */
+    public String plantedWords() {
+        return plantedBug == null
+                ? ""
+                : "This run tested the lab's own node with the planted bug " + plantedBug + ".";
     }
 }

@@ -205,7 +205,7 @@ public final class ReportPage {
                                         + " file and loads nothing from the network."),
                         Map.entry("DATA", packed),
                         Map.entry("UPLOT_JS", Html.resource("uplot/uPlot.iife.min.js")),
-                        Map.entry("JS", script())));
+                        Map.entry("JS", script() + Html.resource("moved.js"))));
     }
 
     private static String script() {
@@ -274,6 +274,8 @@ public final class ReportPage {
                         : "not recorded");
         fact(out, "seed", text(test, "seed"));
         fact(out, "planted bug", text(test, "plantedBug"));
+        Parameters.Source source = run.parameters().source();
+        fact(out, "commit", source == null ? "" : source.commit());
         fact(out, "image", text(test, "image"));
         fact(out, "system", Objects.requireNonNullElse(run.results().system(), ""));
         return out.append("</ul></div><div style=\"flex:0 0 auto\">")
@@ -312,6 +314,11 @@ public final class ReportPage {
 
     private String why() {
         StringBuilder out = new StringBuilder();
+        if (run.parameters().plantedBug() != null) {
+            out.append("<p class=\"muted\">")
+                    .append(Html.text(run.parameters().plantedWords()))
+                    .append("</p>");
+        }
         out.append("<h2>").append(Html.text(headline())).append("</h2>");
         if (explained != null) {
             failure(out, explained);
@@ -672,7 +679,7 @@ public final class ReportPage {
         if (command.isEmpty()) {
             out.append("<p class=\"muted\">The run's command was not recorded.</p>");
         } else {
-            out.append(Html.command(command));
+            out.append(Html.command(command, run.folder(), run.folder()));
         }
         out.append("<details><summary>All parameters</summary><dl class=\"kv\">");
         for (Map.Entry<String, JsonNode> entry : run.test().properties()) {
@@ -689,7 +696,9 @@ public final class ReportPage {
                         violated
                                 ? RepeatCommand.explaining(run.folder())
                                 : ShellWords.lab("history show --stats ")
-                                        + ShortPath.argument(run.folder())));
+                                        + ShortPath.argument(run.folder()),
+                        run.folder(),
+                        run.folder()));
 
         return out.toString();
     }

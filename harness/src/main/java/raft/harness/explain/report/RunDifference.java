@@ -97,7 +97,7 @@ public record RunDifference(long nanos, String change, String variable, boolean 
     private static String change(SavedRun original, SavedRun replay) {
         Parameters.Source before = original.parameters().source();
         Parameters.Source now = replay.parameters().source();
-        Project project = Explained.project(now);
+        Project project = ProjectLocator.of(replay);
         // The times of a copy's files say nothing.
         if (before == null
                 || now == null

@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
  */
 public final class RunList {
     private static final String INDEX = ".runs.index";
-    private static final int DEPTH_MAX = 6;
+    private static final int DEPTH_MAX = 8;
     private final Path root;
 
     /**
@@ -229,6 +229,10 @@ public final class RunList {
         if (ending.size() == 1) {
             return root.resolve(ending.getFirst());
         }
+        Path moved = names.isEmpty() ? findMoved(path) : null;
+        if (moved != null) {
+            return moved;
+        }
         if (names.isEmpty() && findSearch(word) != null) {
             throw new IOException(
                     "'"
@@ -267,6 +271,28 @@ public final class RunList {
         return names.size() == 1 && namesWith(word, false).isEmpty()
                 ? root.resolve(names.getFirst())
                 : null;
+    }
+
+    /**
+     * Finds a run by the path that it had elsewhere, as the commands of an artifact of CI name it.
+     * The time and seed in its name identify it.
+     */
+    private @Nullable Path findMoved(Path old) throws IOException {
+        int count = old.getNameCount();
+        if (count < 3
+                || Files.exists(old)
+                || !SavedRun.isDated(old.getName(count - 1).toString())) {
+            return null;
+        }
+        Path tail = old.subpath(count - 2, count);
+        for (RunList list : List.of(this, new RunList(Path.of("").toAbsolutePath()))) {
+            for (String name : list.namesWith(tail.toString(), false)) {
+                if (Path.of(name).endsWith(tail)) {
+                    return list.root.resolve(name);
+                }
+            }
+        }
+        return null;
     }
 
     private List<String> namesWith(String word, boolean ofSearches) throws IOException {

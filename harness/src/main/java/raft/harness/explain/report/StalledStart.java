@@ -88,6 +88,6 @@ public final class StalledStart {
                 List.of(),
                 new Facts.Coverage(
                         !messages.startsLate(), false, true, true, false, raw.isFull(messages)),
-                Explained.project(new SavedRun(raw.folder()).parameters().source()));
+                ProjectLocator.of(new SavedRun(raw.folder())));
     }
 }

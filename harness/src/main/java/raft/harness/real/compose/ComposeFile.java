@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -489,5 +490,45 @@ public final class ComposeFile {
             }
         }
         return file;
+    }
+
+    /** Returns the whole file as Compose has resolved it. It may hold secrets. */
+    public String settings() {
+        return tree.toString();
+    }
+
+    /** Returns the folders from which the started services are built, and what they mount. */
+    public List<Path> sources() {
+        List<Path> sources = new ArrayList<>();
+        for (ObjectNode service : started()) {
+            JsonNode build = service.path("build");
+            if (!build.isMissingNode()) {
+                Path context =
+                        Path.of((build.isString() ? build : build.path("context")).asString("."));
+                sources.add(context);
+                sources.add(context.resolve(build.path("dockerfile").asString("Dockerfile")));
+            }
+            sources.addAll(Mounts.sources(service));
+        }
+        return sources;
+    }
+
+    /** Returns the images of the started services, except those that Compose builds. */
+    public List<String> readyImages() {
+        Set<JsonNode> built =
+                started().stream()
+                        .filter(service -> service.has("build"))
+                        .map(service -> service.path("image"))
+                        .collect(Collectors.toSet());
+        return started().stream()
+                .map(service -> service.path("image"))
+                .filter(image -> image.isString() && !built.contains(image))
+                .map(JsonNode::asString)
+                .distinct()
+                .toList();
+    }
+
+    private List<ObjectNode> started() {
+        return Stream.concat(hosts.keySet().stream(), helpers.stream()).map(this::service).toList();
     }
 }

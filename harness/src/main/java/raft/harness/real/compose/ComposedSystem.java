@@ -82,6 +82,10 @@ public final class ComposedSystem extends ClientSystem implements Deployment {
         remarks = progress;
     }
 
+    public ComposeFile file() {
+        return file;
+    }
+
     /** Gives each tested service a volume at this path, unless it has one. */
     public void keepsFilesIn(String path) {
         file.addVolume(path);

@@ -51,6 +51,16 @@ final class Mounts {
         }
     }
 
+    /** Returns the files and folders of the host that a service mounts. */
+    static List<Path> sources(ObjectNode service) {
+        return service.path("volumes")
+                .valueStream()
+                .map(Mounts::longForm)
+                .filter(mount -> mount.path("type").asString("").equals("bind"))
+                .map(mount -> Path.of(mount.path("source").asString("")))
+                .toList();
+    }
+
     /** Mounts a volume at a path, in place of what was there. */
     static void replace(ObjectNode service, String path, String volume) {
         ArrayNode volumes = service.withArrayProperty("volumes");

@@ -1,11 +1,13 @@
 package raft.harness.search.nightly;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,7 +17,7 @@ import java.util.Set;
  * still exist count.
  */
 final class EarlierNights {
-    private final Set<Finding> failures = new HashSet<>();
+    private final Map<Finding, Sighting.Span> failures = new LinkedHashMap<>();
 
     // The name of the last night that has done this for each cell.
     private final Map<String, String> lastTest = new HashMap<>();
@@ -34,7 +36,17 @@ final class EarlierNights {
     }
 
     private void add(String night, List<NightRun> runs) {
-        failures.addAll(Finding.byFailure(runs).keySet());
+        Finding.byFailure(runs)
+                .forEach(
+                        (failure, same) ->
+                                failures.merge(
+                                        failure,
+                                        Sighting.span(night, failure, same),
+                                        (old, now) ->
+                                                new Sighting.Span(
+                                                        now.finding(),
+                                                        old.firstSeen(),
+                                                        now.lastSeen())));
         for (NightRun run : runs) {
             lastTest.put(run.cell(), night);
             if (run.searchedSeeds() > 0) {
@@ -43,11 +55,26 @@ final class EarlierNights {
         }
     }
 
-    /** Returns whether an earlier night had the failure of this test. */
-    boolean know(NightRun run) {
+    /** Returns when an earlier night first had the failure of this test, or null. */
+    @Nullable Sighting firstSighting(NightRun run) {
         Finding failure = run.failure();
-        return failure != null
-                && (failures.contains(failure) || failures.contains(OlderNight.named(failure)));
+        Sighting.Span span =
+                failure == null
+                        ? null
+                        : failures.getOrDefault(OlderNight.named(failure), failures.get(failure));
+        return span == null ? null : span.firstSeen();
+    }
+
+    /** Returns the earlier violations that these tests have not shown. */
+    List<Sighting.Span> notSeenIn(List<NightRun> runs) {
+        Set<Finding> seen = Finding.byFailure(runs).keySet();
+        return failures.entrySet().stream()
+                .filter(
+                        one ->
+                                one.getKey() instanceof Finding.Violation
+                                        && !seen.contains(one.getKey()))
+                .map(Map.Entry::getValue)
+                .toList();
     }
 
     /** Returns the cells, beginning with those that have waited longest for a test or a search. */

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Reports the results of the nightly tests to GitHub Actions: an annotation for each failure, and a
@@ -74,12 +75,15 @@ public final class GitHubActions {
         if (!summary.advice().isEmpty()) {
             text.append(plain(summary.advice())).append("\n\n");
         }
-        summary.problems()
+        Stream.concat(summary.problems().stream(), summary.remarks().stream())
                 .forEach(problem -> text.append("* ").append(plain(problem)).append('\n'));
         failures.forEach(
                 (_, runs) -> {
                     text.append("\n**").append(plain(title(runs))).append("**\\\n");
                     text.append(plain(runs.getFirst().why())).append("\n\n");
+                    runs.getFirst()
+                            .details()
+                            .forEach(line -> text.append(plain(line)).append("\n\n"));
                     runs.stream()
                             .map(NightRun::explain)
                             .distinct()

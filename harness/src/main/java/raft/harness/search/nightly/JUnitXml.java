@@ -4,6 +4,7 @@ import raft.harness.explain.report.Html;
 import raft.harness.judge.Outcome;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -14,9 +15,9 @@ import java.util.stream.Stream;
  *
  * <p>Each combination of workload, faults and cluster ({@link Cell}) is one test case. It has the
  * same name every night, so that CI can compare its results over time. The test case reports the
- * combination's worst result of the night: a JUnit failure for a violation, or a JUnit error for a
- * harness error. A combination counts as skipped if it was not tested, its verdict is unknown, or
- * it has too little evidence.
+ * combination's verdict (see {@link NightEvidence}): a JUnit failure for a violation, or a JUnit
+ * error for a harness error. A combination counts as skipped if it was not tested, its verdict is
+ * unknown, or it has too little evidence.
  *
  * <p>A last test case stands for the whole night. It has an error until the night has ended as
  * valid or with a violation, so the file is green only if the exit status is 0.
@@ -28,11 +29,12 @@ final class JUnitXml {
 
     static String of(NightSummary summary, NightOptions options, List<NightRun> runs) {
         List<String> cases = new ArrayList<>();
+        NightEvidence evidence = new NightEvidence(runs);
         Stream.concat(
                         runs.stream().filter(NightRun::isCanary).map(NightRun::cell),
                         options.cells().stream().map(Cell::id))
                 .distinct()
-                .forEach(name -> cases.add(testCase(name, runs)));
+                .forEach(name -> cases.add(testCase(name, runs, evidence, summary.night())));
         cases.add(wholeNight(summary));
 
         return "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"
@@ -63,7 +65,8 @@ final class JUnitXml {
                 + "</testcase>\n";
     }
 
-    private static String testCase(String name, List<NightRun> all) {
+    private static String testCase(
+            String name, List<NightRun> all, NightEvidence evidence, String night) {
         List<NightRun> runs = all.stream().filter(run -> run.cell().equals(name)).toList();
         String start =
                 String.format(
@@ -75,15 +78,40 @@ final class JUnitXml {
             return start + "<skipped message=\"not tested in this nightly run\"/></testcase>\n";
         }
         NightRun worst = NightRun.worst(runs);
+        boolean passed =
+                worst.isCanary() ? worst.passed() : evidence.verdict(name) == Outcome.VALID;
+        String listed =
+                runs.stream()
+                        .filter(run -> !run.passed())
+                        .sorted(Comparator.comparing(NightRun::isInconclusive))
+                        .limit(RUNS_SHOWN_MAX)
+                        .map(run -> paragraph(run, night))
+                        .collect(Collectors.joining("\n\n"));
         return start
                 + "<properties><property name=\"seed\" value=\""
                 + worst.seed()
                 + "\"/></properties>"
-                + (worst.passed() ? "" : problem(worst, runs))
+                + (passed ? "" : problem(worst, listed))
+                + (passed && worst.isInconclusive()
+                        ? "<system-out>Inconclusive tests:\n" + Html.text(listed) + "</system-out>"
+                        : "")
                 + "</testcase>\n";
     }
 
-    private static String problem(NightRun worst, List<NightRun> runs) {
+    private static String paragraph(NightRun run, String night) {
+        List<String> lines =
+                new ArrayList<>(List.of(run.label() + ", seed " + run.seed(), run.why()));
+        lines.addAll(run.details());
+        Finding failure = run.failure();
+        if (failure != null) {
+            lines.add(Sighting.span(night, failure, List.of(run)).words());
+        }
+        lines.add("To repeat: " + run.repeat());
+        lines.add("To explain: " + run.explain());
+        return String.join("\n", lines);
+    }
+
+    private static String problem(NightRun worst, String body) {
         Finding failure = worst.failure();
         String element =
                 worst.isCanary() || worst.isViolation()
@@ -95,24 +123,7 @@ final class JUnitXml {
                         : failure == null
                                 ? worst.verdict()
                                 : (worst.known() ? "known: " : "new: ") + failure.title();
-        String body =
-                runs.stream()
-                        .filter(run -> !run.passed())
-                        .limit(RUNS_SHOWN_MAX)
-                        .map(
-                                run ->
-                                        run.label()
-                                                + ", seed "
-                                                + run.seed()
-                                                + "\n"
-                                                + (run.reasons().isEmpty()
-                                                        ? run.why()
-                                                        : String.join("\n", run.reasons()))
-                                                + "\nTo repeat: "
-                                                + run.repeat()
-                                                + "\nTo explain: "
-                                                + run.explain())
-                        .collect(Collectors.joining("\n\n"));
+
         return String.format(
                 "<%s type=\"%s\" message=\"%s\">%s</%s>",
                 element,

@@ -2,6 +2,7 @@ package raft.harness.search.nightly;
 
 import raft.harness.explain.report.Durations;
 import raft.harness.explain.report.SavedRun;
+import raft.harness.judge.Gate;
 import raft.harness.support.files.ShellWords;
 
 import tools.jackson.core.JacksonException;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -22,9 +24,9 @@ import java.util.stream.Collectors;
  * <p>The canaries (planted bugs that must be found) run first. Then every {@link Cell} (a
  * combination of workload, faults and cluster) runs once per round, with a new seed, until the time
  * budget or the round limit is reached; the {@link TimePlanner} decides how long. A test that
- * crashes, hangs or cannot start counts as an error, and the night continues. Every result is saved
- * immediately, so a night that was killed can be resumed. Before each test, the HTML page with the
- * night's results is updated.
+ * crashes, hangs or cannot start counts as an error, and the night continues. An inconclusive test
+ * is repeated. Every result is saved immediately, so a night that was killed can be resumed. Before
+ * each test, the HTML page with the night's results is updated.
  */
 public final class Night {
     /** Extra time for a test to start and stop the cluster, check the history and save the run. */
@@ -32,6 +34,13 @@ public final class Night {
 
     /** A test that outlasts the budget by this much is stopped. */
     private static final long OVERTIME_MILLIS = 10_000;
+
+    /**
+     * A long night plans to end this much early, so that a slow last test stays within the budget.
+     */
+    private static final long MARGIN_MILLIS_MAX = 40_000;
+
+    private static final int BUDGET_PER_MARGIN = 100;
 
     /** The canaries run with these faults, which cut off the leader. */
     private static final String CANARY_FAULTS = "partition-leader-minority+partition-leader-alone";
@@ -99,8 +108,10 @@ public final class Night {
      * @param fresh whether to start a new night even if one with the same options was interrupted
      * @param mayShorten false if the user has named the length of the tests
      * @param spent the part of the budget that preparations have taken
+     * @param program reads the present state of what is tested
      */
-    public record Start(boolean fresh, boolean mayShorten, Duration spent) {}
+    public record Start(
+            boolean fresh, boolean mayShorten, Duration spent, Supplier<ProgramVersion> program) {}
 
     private final NightOptions options;
     private final NightFolder folder;
@@ -110,6 +121,7 @@ public final class Night {
     private final EarlierNights earlier;
     private final TimePlanner planner;
     private final long endNanos;
+    private final Supplier<ProgramVersion> program;
 
     private Night(
             Path root,
@@ -123,9 +135,10 @@ public final class Night {
         this.folder = folder;
         this.launcher = launcher;
         this.observer = observer;
-        this.results = new NightResults(root, options, folder);
+        this.program = start.program;
         this.earlier =
                 new EarlierNights(root, folder.path().getFileName().toString(), options.subject());
+        this.results = new NightResults(root, options, folder, earlier);
         this.planner = new TimePlanner(options, start.mayShorten);
 
         this.endNanos =
@@ -144,7 +157,8 @@ public final class Night {
     public static NightSummary run(
             Path root, NightOptions options, Start start, Launcher launcher, Observer observer)
             throws IOException, InterruptedException {
-        NightFolder interrupted = start.fresh ? null : NightFolder.unfinished(root, options);
+        NightFolder interrupted =
+                start.fresh ? null : NightFolder.unfinished(root, options, start.program.get());
         NightFolder folder =
                 interrupted != null
                         ? interrupted
@@ -170,10 +184,19 @@ public final class Night {
         for (int round = 0; round < options.roundsMax() && goesOn; round++) {
             int number = round;
             List<Cell> waiting =
-                    order.stream().filter(cell -> !results.has(cell.id(), number)).toList();
+                    order.stream()
+                            .filter(
+                                    cell ->
+                                            !results.has(cell.id(), number)
+                                                    || results.toRepeat(cell, number) != null)
+                            .toList();
             goesOn = waiting.isEmpty();
             for (int i = 0; i < waiting.size() && !observer.stopRequested(); i++) {
-                goesOn |= testIfItFits(waiting.subList(i, waiting.size()), round);
+                Cell cell = waiting.get(i);
+                goesOn |=
+                        results.has(cell.id(), round)
+                                || testIfItFits(waiting.subList(i, waiting.size()), round);
+                repeatIfInconclusive(cell, round);
             }
         }
     }
@@ -204,27 +227,56 @@ public final class Night {
         if (lengths == null) {
             return false;
         }
-        Cell cell = waiting.getFirst();
+        test(
+                waiting.getFirst(),
+                round,
+                0,
+                lengths,
+                isFirst && lengths.searchMillis() == 0
+                        ? Long.MAX_VALUE
+                        : Math.max(leftMillis, isFirst ? 2 * lengths.expectedMillis() : 0)
+                                + OVERTIME_MILLIS);
+        return true;
+    }
+
+    private void repeatIfInconclusive(Cell cell, int round)
+            throws IOException, InterruptedException {
+        for (int i = 0; i < NightResults.REPETITIONS_MAX && !observer.stopRequested(); i++) {
+            NightRun last = results.toRepeat(cell, round);
+            if (last == null) {
+                return;
+            }
+            boolean needsSearch = last.gap() != null && last.gap().unproven().contains(Gate.SEARCH);
+            TimePlanner.Lengths lengths = planner.repetition(cell, leftMillis(), needsSearch);
+            if (lengths == null) {
+                return;
+            }
+            test(cell, round, last.repetition() + 1, lengths, leftMillis() + OVERTIME_MILLIS);
+        }
+    }
+
+    private void test(
+            Cell cell, int round, int repetition, TimePlanner.Lengths lengths, long allowedMillis)
+            throws IOException, InterruptedException {
         long begun = System.nanoTime();
+        long seed = cell.seed(nightSeed() + ((long) repetition << Integer.SIZE), round);
         List<NightRun> runs =
-                test(
+                runAndKeep(
                         new PlannedTest(
                                 cell,
                                 cell.id(),
                                 round,
-                                cell.seed(nightSeed(), round),
+                                repetition,
+                                seed,
                                 null,
-                                lengths),
-                        isFirst && lengths.searchMillis() == 0
-                                ? Long.MAX_VALUE
-                                : Math.max(leftMillis, isFirst ? 2 * lengths.expectedMillis() : 0)
-                                        + OVERTIME_MILLIS);
+                                lengths,
+                                program.get()),
+                        allowedMillis);
         planner.took(
                 cell,
                 lengths,
                 (System.nanoTime() - begun) / 1_000_000,
                 runs.stream().noneMatch(NightRun::isViolation));
-        return true;
     }
 
     /** Returns the seed from the options, or else one derived from the night's start time. */
@@ -233,12 +285,16 @@ public final class Night {
     }
 
     private long leftMillis() {
-        return (endNanos - System.nanoTime()) / 1_000_000;
+        return (endNanos - System.nanoTime()) / 1_000_000 - marginMillis();
+    }
+
+    private long marginMillis() {
+        return Math.min(MARGIN_MILLIS_MAX, options.budgetMillis() / BUDGET_PER_MARGIN);
     }
 
     /** Tells the user and the night's page what happens next. */
     private void starts(String test, double expectedSeconds) throws IOException {
-        double left = (Math.max(0, leftMillis()) + options.scoreMillis()) / 1e3;
+        double left = (Math.max(0, leftMillis() + marginMillis()) + options.scoreMillis()) / 1e3;
         Now now = new Now(test, Instant.now(), expectedSeconds, left);
         observer.starts(now, results.save(false, now));
     }
@@ -257,14 +313,16 @@ public final class Night {
                     round++) {
                 if (!results.found(canary) && !results.has(name, round)) {
                     var _ =
-                            test(
+                            runAndKeep(
                                     new PlannedTest(
                                             cell,
                                             name,
                                             round,
+                                            0,
                                             cell.seed(nightSeed(), round),
                                             canary.bug(),
-                                            lengths),
+                                            lengths,
+                                            program.get()),
                                     Long.MAX_VALUE);
                 }
             }
@@ -276,13 +334,14 @@ public final class Night {
      *
      * @param allowedMillis when the budget stops the test
      */
-    private List<NightRun> test(PlannedTest planned, long allowedMillis)
+    private List<NightRun> runAndKeep(PlannedTest planned, long allowedMillis)
             throws IOException, InterruptedException {
         starts(planned.name(), planned.lengths().expectedMillis() / 1e3);
         List<NightRun> runs = launch(planned, allowedMillis);
         for (NightRun run : runs) {
             NightRun kept =
-                    Retention.afterTest(folder, run.known(earlier.know(run)), results.runs());
+                    Retention.afterTest(
+                            folder, run.seenBefore(earlier.firstSighting(run)), results.runs());
             results.add(kept);
             observer.ends(kept);
         }
@@ -295,7 +354,7 @@ public final class Night {
         List<String> all = new ArrayList<>(arguments);
         all.addAll(List.of("--store", folder.runs().toString(), "--output", "json"));
         String repeat = ShellWords.lab(ShellWords.line(arguments));
-        Path log = folder.log(planned.name(), planned.round());
+        Path log = folder.log(planned.name(), planned.round(), planned.repetition());
         long hangsMillis =
                 3 * (planned.lengths().testMillis() + planned.lengths().searchMillis())
                         + GRACE_MILLIS;

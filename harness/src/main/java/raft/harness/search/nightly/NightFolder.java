@@ -81,11 +81,12 @@ public final class NightFolder {
     }
 
     /**
-     * Returns the newest night that has the same options and can be resumed, or null.
+     * Returns the newest night that has the same options and program and can be resumed, or null.
      *
      * @throws IOException if the folder cannot be listed
      */
-    static @Nullable NightFolder unfinished(Path root, NightOptions options) throws IOException {
+    static @Nullable NightFolder unfinished(Path root, NightOptions options, ProgramVersion program)
+            throws IOException {
         for (Path night : nights(root).reversed()) {
             Path progress = night.resolve("progress.jsonl");
             Path changed = Files.exists(progress) ? progress : night.resolve("night.json");
@@ -94,7 +95,7 @@ public final class NightFolder {
                 continue;
             }
             try {
-                if (!at(night).isFinished() && at(night).isContinuedBy(options)) {
+                if (!at(night).isFinished() && at(night).isContinuedBy(options, program)) {
                     endLastLine(progress);
                     return new NightFolder(night);
                 }
@@ -193,8 +194,11 @@ public final class NightFolder {
         return !OlderNight.isOne(document("night.json", FileFormat.NIGHT));
     }
 
-    private boolean isContinuedBy(NightOptions now) throws IOException {
-        return knowsMatrix() ? options().equals(now) : OlderNight.isContinuedBy(options(), now);
+    private boolean isContinuedBy(NightOptions now, ProgramVersion program) throws IOException {
+        return knowsMatrix()
+                ? options().equals(now)
+                        && done().stream().allMatch(run -> run.program().equals(program))
+                : OlderNight.isContinuedBy(options(), now);
     }
 
     /** Returns the options that are equal for all shards of a night. */
@@ -236,9 +240,54 @@ public final class NightFolder {
     }
 
     /** Returns the file that receives the standard error of a test. */
-    Path log(String cell, int round) {
+    Path log(String cell, int round, int repetition) {
         return path.resolve("logs")
-                .resolve(cell.replaceAll("[^A-Za-z0-9]+", "-") + "-" + round + ".log");
+                .resolve(
+                        cell.replaceAll("[^A-Za-z0-9]+", "-")
+                                + "-"
+                                + round
+                                + (repetition == 0 ? "" : "." + repetition)
+                                + ".log");
+    }
+
+    Path log(NightRun run) {
+        return log(run.cell(), run.round(), run.repetition());
+    }
+
+    /**
+     * Returns where a test's run is in this folder, or null. The recorded path may be from another
+     * machine.
+     */
+    @Nullable Path folderOf(NightRun run) {
+        int inside = run.run().lastIndexOf("/runs/") + 1;
+        Path below = Path.of(run.run().substring(inside)).normalize();
+        return below.startsWith("runs") && below.getNameCount() > 1 ? path.resolve(below) : null;
+    }
+
+    /**
+     * Returns a test with the paths and commands that fit this folder.
+     *
+     * @param before the earlier tests, of which one may stand for a run that was not kept
+     */
+    NightRun located(NightRun run, List<NightRun> before) {
+        Path folder = folderOf(run);
+        if (folder != null) {
+            return run.movedTo(folder.toString(), log(run));
+        }
+        return before.stream()
+                .filter(other -> !run.isValid() && !other.run().isEmpty() && run.endedLike(other))
+                .findFirst()
+                .map(run::representedBy)
+                .orElse(run.movedTo("", log(run)));
+    }
+
+    /** Like {@link #done}, for a night that may have been moved. */
+    List<NightRun> doneHere() throws IOException {
+        List<NightRun> runs = new ArrayList<>();
+        for (NightRun run : done()) {
+            runs.add(located(run, runs));
+        }
+        return runs;
     }
 
     void append(NightRun run) throws IOException {
@@ -265,7 +314,7 @@ public final class NightFolder {
         for (String line : text.lines().toList()) {
             try {
                 JsonNode run = FileFormat.NIGHT_LINES.known(JSON.readTree(line), file);
-                OlderNight.upgradeRun(run, this::log);
+                OlderNight.upgradeRun(run, (cell, round) -> log(cell, round, 0));
                 if (run.isObject()) {
                     runs.add(JSON.treeToValue(run, NightRun.class));
                 }

@@ -53,7 +53,11 @@ public final class NightMerge {
                     first.path(), first.sharedOptions(), folder.path(), folder.sharedOptions());
             for (NightRun run : folder.done()) {
                 worst.merge(
-                        List.of(run.cell(), run.round(), Objects.toString(run.finding(), "")),
+                        List.of(
+                                run.cell(),
+                                run.round(),
+                                run.repetition(),
+                                Objects.toString(run.finding(), "")),
                         new Source(run, folder),
                         (one, other) -> isWorse(other.run(), one.run()) ? other : one);
             }
@@ -66,12 +70,17 @@ public final class NightMerge {
         }
         for (Source source : List.copyOf(worst.values())) {
             if (source.run().finding() != null) {
-                worst.remove(List.of(source.run().cell(), source.run().round(), ""));
+                worst.remove(
+                        List.of(
+                                source.run().cell(),
+                                source.run().round(),
+                                source.run().repetition(),
+                                ""));
             }
         }
         NightFolder night = NightFolder.create(root, whole, first.begin());
         var earlier = new EarlierNights(root, first.begin(), whole.subject());
-        NightResults results = new NightResults(root, whole, night);
+        NightResults results = new NightResults(root, whole, night, earlier);
         for (Source source : inOrder(worst.values(), whole)) {
             NightRun run = copy(source, night, earlier, results.runs());
             results.add(run);
@@ -121,24 +130,12 @@ public final class NightMerge {
             Source source, NightFolder night, EarlierNights earlier, List<NightRun> copied)
             throws IOException {
         NightRun run = source.run();
-        Path log = night.log(run.cell(), run.round());
-        FileTools.copyTree(source.folder().log(run.cell(), run.round()), log);
-        // The path may be from another machine. Use only the part from "runs/" on.
-        int inside = run.run().lastIndexOf("/runs/") + 1;
-        NightRun moved = run.movedTo("", log);
-        if (inside > 0) {
-            Path folder = night.path().resolve(run.run().substring(inside));
-            FileTools.copyTree(source.folder().path().resolve(run.run().substring(inside)), folder);
-            moved = run.movedTo(folder.toString(), log);
-        } else if (run.isViolation()) {
-            moved =
-                    copied.stream()
-                            .filter(other -> Objects.equals(other.failure(), run.failure()))
-                            .findFirst()
-                            .map(run::representedBy)
-                            .orElse(moved);
+        FileTools.copyTree(source.folder().log(run), night.log(run));
+        Path from = source.folder().folderOf(run);
+        if (from != null) {
+            FileTools.copyTree(from, Objects.requireNonNull(night.folderOf(run)));
         }
-        return moved.known(run.known() || earlier.know(run));
+        return night.located(run, copied).explained().seenBefore(earlier.firstSighting(run));
     }
 
     private static NightOptions whole(List<NightFolder> shards) throws IOException {

@@ -23,6 +23,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The HTML page of a night (one nightly run of many tests). The most important parts come first:
@@ -35,9 +37,16 @@ public final class NightPage {
     private final Path night;
     private final NightSummary summary;
     private final List<NightRun> runs;
+    private final NightEvidence evidence;
+
+    /** The folder from which its links start. */
+    private final Path pageFolder;
+
     private final StringBuilder body = new StringBuilder();
 
-    private NightPage(Path night, NightSummary summary, List<NightRun> runs) {
+    private NightPage(Path night, Path pageFolder, NightSummary summary, List<NightRun> runs) {
+        this.evidence = new NightEvidence(runs);
+        this.pageFolder = pageFolder.toAbsolutePath().normalize();
         this.night = night.toAbsolutePath().normalize();
         this.summary = summary;
         this.runs = runs;
@@ -57,7 +66,7 @@ public final class NightPage {
             Night.@Nullable Now now)
             throws IOException {
         List<NightSummary> nights = summaries(root);
-        NightPage page = new NightPage(folder.path(), summary, runs);
+        NightPage page = new NightPage(folder.path(), folder.path(), summary, runs);
         folder.write(
                 "index.html",
                 page.html(
@@ -65,6 +74,25 @@ public final class NightPage {
                         summaries(root, night -> night.hasSubject(options.subject())),
                         now));
         NightFolder.at(root.resolve("nightly")).write("index.html", list(nights));
+    }
+
+    /** Returns the page of a saved night, for a file in {@code pageFolder}. */
+    static String of(NightFolder folder, List<NightRun> runs, Path pageFolder) throws IOException {
+        NightOptions options = folder.options();
+        NightSummary summary = folder.summary();
+        List<NightSummary> nights =
+                Stream.concat(
+                                summaries(
+                                                folder.path().resolve("../..").normalize(),
+                                                night -> night.hasSubject(options.subject()))
+                                        .stream()
+                                        .filter(
+                                                night ->
+                                                        night.night().compareTo(summary.night())
+                                                                < 0),
+                                Stream.of(summary))
+                        .toList();
+        return new NightPage(folder.path(), pageFolder, summary, runs).html(options, nights, null);
     }
 
     /** Returns the summaries of the newest nights, oldest first. Unreadable ones are left out. */
@@ -93,8 +121,8 @@ public final class NightPage {
                 .append(summary.tested())
                 .append(" of ")
                 .append(summary.combinations());
-        if (!summary.source().isEmpty()) {
-            body.append("</b></li><li>Tested <b>").append(Html.text(summary.source()));
+        if (!summary.testedWords().isEmpty()) {
+            body.append("</b></li><li>Tested <b>").append(Html.text(summary.testedWords()));
         }
         body.append("</b></li><li>Night <b>").append(Html.text(summary.night()));
         body.append("</b></li></ul></div><div style=\"flex:0 0 auto\">");
@@ -108,7 +136,11 @@ public final class NightPage {
         }
         summary.problems().forEach(this::notice);
         failures();
-        undecided();
+        if (!summary.remarks().isEmpty()) {
+            notice(String.join(" ", summary.remarks()));
+        }
+        inconclusive();
+        earlierFindings();
         if (!summary.advice().isEmpty() && now == null) {
             notice(summary.advice());
         }
@@ -131,8 +163,8 @@ public final class NightPage {
         everything();
         return Page.of(
                 "Night " + summary.night(),
-                "<a href=\"../index.html\">← All nights</a><a href=\"#matrix\">Matrix</a>"
-                        + "<a href=\"#all\">All tests</a>",
+                "<a href=\"../index.html\" data-parent=\"nightly\">← All nights</a><a"
+                        + " href=\"#matrix\">Matrix</a><a href=\"#all\">All tests</a>",
                 body.toString(),
                 Map.of("trends", trends(nights)));
     }
@@ -192,21 +224,52 @@ public final class NightPage {
     }
 
     /** Adds the tests that neither passed nor failed, by combination. */
-    private void undecided() {
-        Map<String, List<NightRun>> byCell = new LinkedHashMap<>();
-        for (NightRun run : runs) {
-            if (!run.isCanary() && !run.isValid() && run.failure() == null) {
-                byCell.computeIfAbsent(run.cell(), cell -> new ArrayList<>()).add(run);
-            }
-        }
+    private void inconclusive() {
+        Map<String, List<NightRun>> byCell =
+                runs.stream()
+                        .filter(NightRun::isInconclusive)
+                        .collect(
+                                Collectors.groupingBy(
+                                        NightRun::cell, LinkedHashMap::new, Collectors.toList()));
         if (byCell.isEmpty()) {
             return;
         }
-        body.append("<section id=\"undecided\"><h2>Undecided</h2><details>");
-        body.append("<summary>").append(byCell.size()).append(" of ").append(summary.tested());
-        body.append(" tested combinations</summary>");
-        byCell.values().forEach(same -> finding(same.getFirst().cell(), same));
+        List<String> undecided = evidence.undecided();
+        body.append("<section id=\"undecided\"><h2>Inconclusive tests</h2><details><summary>In ");
+        body.append(byCell.size())
+                .append(" of ")
+                .append(summary.tested())
+                .append(" tested combinations</summary>");
+        byCell.forEach(
+                (cell, same) ->
+                        finding(
+                                (undecided.contains(cell)
+                                                ? "Undecided: "
+                                                : "Decided by other tests: ")
+                                        + cell,
+                                same));
         body.append("</details></section>");
+    }
+
+    private void earlierFindings() {
+        if (summary.earlierFindings().isEmpty()) {
+            return;
+        }
+        body.append("<section id=\"earlier\"><h2>Not seen in this night</h2><ul>");
+        for (Sighting.Span span : summary.earlierFindings()) {
+            body.append("<li><b>")
+                    .append(Html.text(span.finding()))
+                    .append("</b>. ")
+                    .append(Html.text(span.words()))
+                    .append("</li>");
+        }
+        body.append(
+                "</ul><p class=\"legend\">That proves no fix. A replay of the finding checks"
+                        + " one.</p></section>");
+    }
+
+    private void paragraph(String text) {
+        body.append("<p>").append(Html.text(text)).append("</p>");
     }
 
     /**
@@ -216,11 +279,15 @@ public final class NightPage {
     private void finding(String title, List<NightRun> same) {
         NightRun first = same.getFirst();
         body.append("<div class=\"finding\"><h3>").append(Html.verdict(first.verdict(), true));
-        body.append(' ').append(Html.text(title)).append("</h3><p>");
-        body.append(Html.text(first.why()))
-                .append("</p><p>")
-                .append(frequency(same))
-                .append("</p>");
+        body.append(' ').append(Html.text(title)).append("</h3>");
+        paragraph(first.why());
+        first.details().forEach(this::paragraph);
+        Finding failure = first.failure();
+        paragraph(
+                frequency(same)
+                        + (failure == null
+                                ? ""
+                                : " " + Sighting.span(summary.night(), failure, same).words()));
         for (NightRun run : same) {
             String href = page(run);
             String name = Html.text("seed " + run.seed() + ": " + run.label());
@@ -234,8 +301,10 @@ public final class NightPage {
                 body.append("<p>The test of ").append(name).append("</p>");
             }
         }
-        body.append(Html.command(first.explain()))
-                .append(Html.command(first.repeat()))
+        Path named =
+                first.run().isEmpty() ? NightFolder.at(night).log(first) : Path.of(first.run());
+        body.append(Html.command(first.explain(), named, pageFolder))
+                .append(Html.command(first.repeat(), named, pageFolder))
                 .append("</div>");
     }
 
@@ -255,7 +324,7 @@ public final class NightPage {
     private static long testCount(List<NightRun> records) {
         return records.stream()
                 .filter(run -> !run.isCanary())
-                .map(run -> List.of(run.cell(), run.round()))
+                .map(run -> List.of(run.cell(), run.round(), run.repetition()))
                 .distinct()
                 .count();
     }
@@ -310,25 +379,30 @@ public final class NightPage {
         body.append(" run &nbsp; ? undecided &nbsp; · not tested</p></section>");
     }
 
-    /** Adds the worst result of a combination, with a link to its report. */
+    /** Adds the verdict of a combination, with a link to its report. */
     private void cell(Cell cell) {
         List<NightRun> tests = runs.stream().filter(run -> run.cell().equals(cell.id())).toList();
         if (tests.isEmpty()) {
             body.append("<span class=\"cell\" title=\"not tested\">·</span>");
             return;
         }
-        NightRun worst = NightRun.worst(tests);
+        Outcome verdict = evidence.verdict(cell.id());
+        NightRun shown =
+                tests.stream()
+                        .filter(test -> test.verdict().equals(verdict.label()))
+                        .findFirst()
+                        .orElse(tests.getFirst());
         String sign =
-                switch (Outcome.of(worst.verdict())) {
+                switch (verdict) {
                     case VALID -> "✓";
                     case VIOLATION -> "✗";
                     case ERROR -> "!";
                     case UNKNOWN, INSUFFICIENT_EVIDENCE -> "?";
                 };
         long valid = tests.stream().filter(NightRun::isValid).count();
-        String href = page(worst);
+        String href = page(shown);
         body.append(href.isEmpty() ? "<span" : "<a href=\"" + href + "\"");
-        body.append(" class=\"cell ").append(Html.text(worst.verdict())).append("\" title=\"");
+        body.append(" class=\"cell ").append(verdict.label()).append("\" title=\"");
         body.append(Html.text(cell.id())).append(": ").append(valid).append(" of ");
         body.append(tests.size()).append(" valid\">").append(sign);
         body.append(href.isEmpty() ? "</span>" : "</a>");
@@ -340,7 +414,7 @@ public final class NightPage {
         return !run.run().isEmpty()
                         && folder.startsWith(night)
                         && Files.exists(folder.resolve("report.html"))
-                ? Html.text(night.relativize(folder) + "/report.html")
+                ? Html.text(pageFolder.relativize(folder) + "/report.html")
                 : "";
     }
 
@@ -381,6 +455,12 @@ public final class NightPage {
                     Html.text(run.isCanary() ? run.cell() + ", " + run.plantedBug() : run.label());
             body.append("<tr><td>");
             body.append(href.isEmpty() ? name : "<a href=\"" + href + "\">" + name + "</a>");
+            body.append(run.repetition() > 0 ? ", repeated" : "");
+            if (run.searchedTime() != null) {
+                body.append("<div class=\"small muted\">Search: ")
+                        .append(Html.text(run.searchedTime().words()))
+                        .append("</div>");
+            }
             body.append("</td><td>").append(verdict(run));
             body.append(
                     String.format(

@@ -18,7 +18,11 @@ final class NightResults {
      */
     static final int CANARY_TRIES = 3;
 
+    /** An inconclusive test is repeated at most this often, each time with another seed. */
+    static final int REPETITIONS_MAX = 2;
+
     private final Path root;
+    private final EarlierNights earlier;
     private final NightOptions options;
     private final NightFolder folder;
     private final List<NightRun> runs;
@@ -38,11 +42,13 @@ final class NightResults {
     /**
      * @param root the folder of all runs
      */
-    NightResults(Path root, NightOptions options, NightFolder folder) throws IOException {
+    NightResults(Path root, NightOptions options, NightFolder folder, EarlierNights earlier)
+            throws IOException {
+        this.earlier = earlier;
         this.root = root;
         this.options = options;
         this.folder = folder;
-        this.runs = folder.done();
+        this.runs = folder.doneHere();
     }
 
     /** Returns all finished tests, in the order in which they ended. */
@@ -64,6 +70,15 @@ final class NightResults {
      */
     boolean has(String name, int round) {
         return runs.stream().anyMatch(run -> run.cell().equals(name) && run.round() == round);
+    }
+
+    /** Returns the last test of a combination in a round if it must be repeated, otherwise null. */
+    @Nullable NightRun toRepeat(Cell cell, int round) {
+        return runs.reversed().stream()
+                .filter(run -> run.round() == round && run.cell().equals(cell.id()))
+                .findFirst()
+                .filter(last -> last.isInconclusive() && last.repetition() < REPETITIONS_MAX)
+                .orElse(null);
     }
 
     static String name(NightOptions.Canary canary) {
@@ -163,6 +178,7 @@ final class NightResults {
                 score,
                 missing,
                 all,
-                stoppedTest);
+                stoppedTest,
+                earlier.notSeenIn(runs));
     }
 }

@@ -11,6 +11,7 @@ import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.FaultTotals;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
+import raft.harness.search.SearchTime;
 
 import java.nio.file.Path;
 import java.util.Collections;
@@ -49,6 +50,12 @@ import java.util.Objects;
  * @param preconditions those of a search's finding
  * @param count how many runs of the test and its search have shown the violation
  * @param provenFaults those of the test and its search
+ * @param repetition 0, or the number of inconclusive tests of this combination and round before it
+ * @param gap null unless the test is inconclusive
+ * @param searchedTime null without a search
+ * @param diagnosis null without a violation
+ * @param program as it was when the test began
+ * @param firstSeen null unless an earlier night had the same failure
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record NightRun(
@@ -79,7 +86,13 @@ public record NightRun(
         @Nullable FindingSignature signature,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> preconditions,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) long count,
-        FaultTotals provenFaults) {
+        FaultTotals provenFaults,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int repetition,
+        @Nullable EvidenceGap gap,
+        @Nullable SearchTime searchedTime,
+        @Nullable DiagnosisSummary diagnosis,
+        ProgramVersion program,
+        @Nullable Sighting firstSeen) {
     private static final int FAMILIES_NAMED_MAX = 3;
 
     public NightRun {
@@ -87,6 +100,7 @@ public record NightRun(
         preconditions = Objects.requireNonNullElse(preconditions, List.of());
         provenFaults = Objects.requireNonNullElse(provenFaults, FaultTotals.NONE);
         situations = Objects.requireNonNullElse(situations, Map.of());
+        program = Objects.requireNonNullElse(program, ProgramVersion.UNKNOWN);
         reasons = List.copyOf(reasons);
     }
 
@@ -101,6 +115,11 @@ public record NightRun(
 
     public boolean isViolation() {
         return verdict.equals(Outcome.VIOLATION.label());
+    }
+
+    /** Returns whether the test has too little evidence, or the checker has given up. */
+    boolean isInconclusive() {
+        return !isCanary() && !isValid() && failure() == null;
     }
 
     /** Returns whether the test ended as it should: valid, or with the planted bug found. */
@@ -126,8 +145,18 @@ public record NightRun(
                 : RepeatCommand.explaining(Path.of(run));
     }
 
-    NightRun known(boolean isKnown) {
-        return with(run, repeat, explain, isKnown);
+    /**
+     * @param first in an earlier night, or null
+     */
+    NightRun seenBefore(@Nullable Sighting first) {
+        return first == null ? this : with(run, repeat, explain, first, diagnosis);
+    }
+
+    /** Adds the diagnosis, which the records of older nights lack. */
+    NightRun explained() {
+        return diagnosis != null || !isViolation() || isCanary() || run.isEmpty()
+                ? this
+                : with(run, repeat, explain, firstSeen, DiagnosisSummary.of(Path.of(run)));
     }
 
     /** Returns a copy of this record that points to the test's new folder, or to none. */
@@ -138,15 +167,21 @@ public record NightRun(
                 folder,
                 canReplay ? RepeatCommand.of(Path.of(folder)) : repeat,
                 explain(folder, log),
-                known);
+                firstSeen,
+                diagnosis);
     }
 
     /** Returns this record without its folder, and with the commands of a run that failed alike. */
     NightRun representedBy(NightRun kept) {
-        return with("", kept.repeat, kept.explain, known);
+        return with("", kept.repeat, kept.explain, firstSeen, diagnosis);
     }
 
-    private NightRun with(String folder, String newRepeat, String newExplain, boolean isKnown) {
+    private NightRun with(
+            String folder,
+            String newRepeat,
+            String newExplain,
+            @Nullable Sighting first,
+            @Nullable DiagnosisSummary newDiagnosis) {
         return new NightRun(
                 verdict,
                 operations,
@@ -165,7 +200,7 @@ public record NightRun(
                 longestUnavailableMillis,
                 explanation,
                 reasons,
-                isKnown,
+                known || first != null,
                 newRepeat,
                 newExplain,
                 searchedSeeds,
@@ -175,7 +210,13 @@ public record NightRun(
                 signature,
                 preconditions,
                 count,
-                provenFaults);
+                provenFaults,
+                repetition,
+                gap,
+                searchedTime,
+                newDiagnosis,
+                program,
+                first);
     }
 
     /** Describes the run that was saved, as {@link Cell#id} describes the one that was planned. */
@@ -210,9 +251,30 @@ public record NightRun(
         if (isCanary() && !verdict.equals(Outcome.ERROR.label())) {
             return "The planted bug " + plantedBug + " was not found.";
         }
+        if (diagnosis != null) {
+            return diagnosis.words();
+        }
         if (explanation != null) {
             return explanation.lines().findFirst().orElse("");
         }
         return reasons.isEmpty() ? "" : reasons.getFirst();
+    }
+
+    /** Returns what follows {@link #why}: the step and the place, or else the other reasons. */
+    public List<String> details() {
+        return diagnosis != null
+                ? diagnosis.details()
+                : reasons.stream().filter(reason -> !reason.equals(why())).toList();
+    }
+
+    /**
+     * Returns whether the other test has the same failure, or else the same combination and
+     * verdict.
+     */
+    boolean endedLike(NightRun other) {
+        Finding failure = failure();
+        return failure != null
+                ? failure.equals(other.failure())
+                : cell.equals(other.cell) && verdict.equals(other.verdict);
     }
 }

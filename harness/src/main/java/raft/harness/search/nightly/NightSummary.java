@@ -8,20 +8,22 @@ import raft.harness.explain.report.Durations;
 import raft.harness.faults.GoalCounts;
 import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.FaultTotals;
+import raft.harness.judge.Gate;
 import raft.harness.judge.Outcome;
 import raft.harness.search.shards.Shard;
 import raft.harness.search.shards.ShardFolders;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /**
  * The results of a nightly run (a "night"), saved in summary.json and compared with later nights.
@@ -29,7 +31,7 @@ import java.util.stream.Stream;
  * <p>A night tests a matrix: all combinations of workload, faults and cluster ({@link Cell}). It
  * also tests canaries: planted bugs that the lab must find.
  *
- * @param verdict the worst {@link Outcome} of the tests. An entry in {@code problems} counts as an
+ * @param verdict that of the {@link NightEvidence}. An entry in {@code problems} counts as an
  *     error, and an incomplete night as too little evidence
  * @param night the name of the night's folder
  * @param source what was tested, for example "commit 1a2b3c4", or "" if unknown
@@ -58,6 +60,12 @@ import java.util.stream.Stream;
  * @param situations how often each hard situation was reached
  * @param provenFaults those of all tests and searches, by the kind of cluster
  * @param stoppedTest the test that had no verdict yet at the end of the budget, or ""
+ * @param programs the states of the program that were tested; several if it changed during the
+ *     night or between shards
+ * @param undecided the combinations that stayed inconclusive
+ * @param neverProven see {@link NightEvidence#neverProven}
+ * @param findings the failures of this night
+ * @param earlierFindings the violations of earlier nights that this one has not shown
  */
 public record NightSummary(
         String verdict,
@@ -85,13 +93,23 @@ public record NightSummary(
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CoverageTotals messageTotals,
         Map<String, Long> situations,
         Map<String, FaultTotals> provenFaults,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) String stoppedTest) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) String stoppedTest,
+        List<ProgramVersion> programs,
+        List<String> undecided,
+        Map<String, Set<String>> neverProven,
+        List<Sighting.Span> findings,
+        List<Sighting.Span> earlierFindings) {
     public NightSummary {
         // Summaries of older versions do not have these fields.
         situations = Objects.requireNonNullElse(situations, Map.of());
         missing = Objects.requireNonNullElse(missing, List.of());
         provenFaults = Objects.requireNonNullElse(provenFaults, Map.of());
         stoppedTest = Objects.requireNonNullElse(stoppedTest, "");
+        programs = Objects.requireNonNullElse(programs, List.of());
+        undecided = Objects.requireNonNullElse(undecided, List.of());
+        neverProven = Objects.requireNonNullElse(neverProven, Map.of());
+        findings = Objects.requireNonNullElse(findings, List.of());
+        earlierFindings = Objects.requireNonNullElse(earlierFindings, List.of());
     }
 
     static NightSummary of(
@@ -104,7 +122,9 @@ public record NightSummary(
             int[] score,
             List<Shard> missing,
             List<String> problems,
-            String stoppedTest) {
+            String stoppedTest,
+            List<Sighting.Span> earlierFindings) {
+        NightEvidence evidence = new NightEvidence(all);
         List<NightRun> tests = all.stream().filter(run -> !run.isCanary()).toList();
         var failures = Finding.byFailure(tests).values();
         int known = (int) failures.stream().filter(same -> same.getFirst().known()).count();
@@ -124,12 +144,7 @@ public record NightSummary(
                                 ? Outcome.INSUFFICIENT_EVIDENCE
                                 : Outcome.VALID;
         return new NightSummary(
-                Stream.concat(
-                                Stream.of(atLeast),
-                                tests.stream().map(run -> Outcome.of(run.verdict())))
-                        .max(Comparator.naturalOrder())
-                        .get()
-                        .label(),
+                Collections.max(List.of(atLeast, evidence.verdict())).label(),
                 night,
                 options.source(),
                 finished,
@@ -154,7 +169,18 @@ public record NightSummary(
                 messageTotals(tests).orNull(),
                 goals.byLabel(),
                 faults,
-                stoppedTest);
+                stoppedTest,
+                all.stream()
+                        .map(NightRun::program)
+                        .filter(program -> !program.equals(ProgramVersion.UNKNOWN))
+                        .distinct()
+                        .toList(),
+                evidence.undecided(),
+                evidence.neverProven(),
+                Finding.byFailure(tests).entrySet().stream()
+                        .map(one -> Sighting.span(night, one.getKey(), one.getValue()))
+                        .toList(),
+                earlierFindings);
     }
 
     private static CoverageTotals messageTotals(List<NightRun> tests) {
@@ -183,7 +209,62 @@ public record NightSummary(
                 newFailures,
                 newFailures == 1 ? "" : "s",
                 knownFailures,
-                source.isEmpty() ? "" : "; " + source);
+                testedWords().isEmpty() ? "" : "; " + testedWords());
+    }
+
+    /** Says what was tested, or returns "". The source of our own node already has its commit. */
+    String testedWords() {
+        String versions =
+                programs.stream()
+                        .map(ProgramVersion::words)
+                        .distinct()
+                        .collect(Collectors.joining(" and "));
+        return source.endsWith(versions) ? source : versions + ": " + source;
+    }
+
+    /**
+     * Returns sentences about the evidence: what is missing, and what has not changed the verdict.
+     */
+    public List<String> remarks() {
+        List<String> remarks = new ArrayList<>();
+        int inconclusive =
+                counts.getOrDefault(Outcome.INSUFFICIENT_EVIDENCE.label(), 0)
+                        + counts.getOrDefault(Outcome.UNKNOWN.label(), 0);
+        if (inconclusive > 0) {
+            remarks.add(
+                    "%d of %d tests %s inconclusive%s."
+                            .formatted(
+                                    inconclusive,
+                                    runs,
+                                    inconclusive == 1 ? "was" : "were",
+                                    verdict.equals(Outcome.VALID.label())
+                                            ? ", but other tests have the missing evidence"
+                                            : ""));
+        }
+        if (!undecided.isEmpty()) {
+            remarks.add("Still undecided: " + String.join("; ", undecided) + ".");
+        }
+        neverProven.forEach(
+                (cluster, labels) ->
+                        labels.stream()
+                                .sorted()
+                                .forEach(
+                                        label ->
+                                                remarks.add(
+                                                        label.equals(Gate.SEARCH)
+                                                                ? "No search on the cluster '%s' was conclusive."
+                                                                        .formatted(cluster)
+                                                                : "No %s fault was proven on the cluster '%s'."
+                                                                        .formatted(
+                                                                                label, cluster))));
+        if (programs.size() > 1) {
+            remarks.add(
+                    "The tests ran "
+                            + programs.size()
+                            + " different builds of the program, so each verdict holds only for its"
+                            + " own.");
+        }
+        return remarks;
     }
 
     /** Returns what the messages between nodes have shown in all tests. */
@@ -227,12 +308,11 @@ public record NightSummary(
                     + " its files.";
         }
         List<String> reasons = new ArrayList<>(problems);
-        counts.forEach(
-                (label, count) -> {
-                    if (!label.equals(Outcome.VALID.label())) {
-                        reasons.add(count + " of " + runs + " tests ended as '" + label + "'.");
-                    }
-                });
+        if (counts.containsKey(Outcome.ERROR.label())) {
+            reasons.add(
+                    counts.get(Outcome.ERROR.label()) + " of " + runs + " tests ended as 'error'.");
+        }
+        reasons.addAll(remarks());
         reasons.add(advice());
         return String.join(" ", reasons).strip();
     }

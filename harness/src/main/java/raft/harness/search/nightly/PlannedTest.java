@@ -29,9 +29,11 @@ record PlannedTest(
         Cell cell,
         String name,
         int round,
+        int repetition,
         long seed,
         @Nullable String plantedBug,
-        TimePlanner.Lengths lengths) {
+        TimePlanner.Lengths lengths,
+        ProgramVersion program) {
 
     /**
      * Returns the arguments for {@code ./raft}, except for the folder in which the run is saved.
@@ -142,6 +144,12 @@ record PlannedTest(
                         results.verdict().equals(Outcome.VIOLATION.label()) ? 1 : 0),
                 isOfSearch
                         ? search.searchedFaults()
-                        : search.searchedFaults().plus(results.provenFaults()));
+                        : search.searchedFaults().plus(results.provenFaults()),
+                repetition,
+                EvidenceGap.of(results, search),
+                search.searchedTime(),
+                DiagnosisSummary.of(printed.path("diagnosis")),
+                program,
+                null);
     }
 }

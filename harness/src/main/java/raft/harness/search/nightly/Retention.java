@@ -54,7 +54,7 @@ public final class Retention {
         }
         List<NightRun> alike =
                 before.stream()
-                        .filter(other -> !other.run().isEmpty() && endedAlike(run, other))
+                        .filter(other -> !other.run().isEmpty() && run.endedLike(other))
                         .toList();
         if (run.isValid() && !alike.isEmpty()) {
             thin(Path.of(run.run()));
@@ -90,13 +90,6 @@ public final class Retention {
         if (isInside(run, night.path())) {
             FileTools.deleteTree(Path.of(run.run()));
         }
-    }
-
-    private static boolean endedAlike(NightRun run, NightRun other) {
-        Finding failure = run.failure();
-        return failure != null
-                ? failure.equals(other.failure())
-                : run.cell().equals(other.cell()) && run.verdict().equals(other.verdict());
     }
 
     /**

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.FaultTotals;
 import raft.harness.judge.FindingSignature;
+import raft.harness.search.SearchTime;
 import raft.harness.support.files.LenientRecords;
 
 import tools.jackson.databind.JsonNode;
@@ -26,7 +27,9 @@ public record SearchFields(
         @Nullable String finding,
         @Nullable FindingSignature signature,
         List<String> preconditions,
-        long count) {
+        long count,
+        @Nullable SearchTime searchedTime,
+        long searchedFailures) {
     private static final LenientRecords READER =
             new LenientRecords(
                     0,

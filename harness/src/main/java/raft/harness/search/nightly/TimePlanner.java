@@ -31,6 +31,9 @@ final class TimePlanner {
     /** The first search on a kind of cluster may take a quarter of the night from the tests. */
     private static final int NIGHT_PER_FIRST_SEARCH = 4;
 
+    /** At most this part of a night is kept free to repeat its last test. */
+    private static final int NIGHT_PER_RESERVE = 10;
+
     /**
      * @param testMillis how long clients send requests
      * @param searchMillis 0 for a test without a search
@@ -62,14 +65,15 @@ final class TimePlanner {
      */
     @Nullable Lengths next(List<Cell> waiting, long leftMillis, boolean isNeeded) {
         Cell cell = waiting.getFirst();
-        long share = leftMillis / waiting.size();
+        long plannedMillis = leftMillis - reserveMillis(waiting.getLast());
+        long share = plannedMillis / waiting.size();
         long testMillis = testMillis(cell, share);
         long cost = cost(cell, testMillis);
         if (cost >= leftMillis && !isNeeded) {
             return null;
         }
         long slack =
-                leftMillis
+                plannedMillis
                         - waiting.stream()
                                 .mapToLong(one -> cost(one, testMillis(one, share)) + MARGIN_MILLIS)
                                 .sum();
@@ -78,6 +82,33 @@ final class TimePlanner {
                         ? searchMillis(cell, slack, waiting.size(), leftMillis)
                         : 0;
         return new Lengths(testMillis, searchMillis, cost + searchMillis);
+    }
+
+    /**
+     * Returns the lengths for the repetition of an inconclusive test, or null if it does not fit.
+     */
+    @Nullable Lengths repetition(Cell cell, long leftMillis, boolean needsSearch) {
+        long testMillis =
+                testMillis(
+                        cell,
+                        Math.min(leftMillis, options.budgetMillis() / options.cells().size()));
+        long cost = cost(cell, testMillis);
+        if (cost >= leftMillis) {
+            return null;
+        }
+        long searchMillis =
+                needsSearch && cost + usualSearchMillis(cell) < leftMillis
+                        ? usualSearchMillis(cell)
+                        : 0;
+        return new Lengths(testMillis, searchMillis, cost + searchMillis);
+    }
+
+    private long reserveMillis(Cell last) {
+        long cost = cost(last, testMillis(last, 0)) + MARGIN_MILLIS;
+        return cost
+                * Math.min(
+                        NightResults.REPETITIONS_MAX,
+                        options.budgetMillis() / NIGHT_PER_RESERVE / cost);
     }
 
     private long testMillis(Cell cell, long share) {

@@ -13,6 +13,7 @@ import raft.harness.explain.report.RunsPage;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.SearchSummary;
 import raft.harness.search.SearchPage;
+import raft.harness.search.nightly.SavedNight;
 
 import tools.jackson.databind.json.JsonMapper;
 
@@ -127,7 +128,11 @@ public final class RunServer implements AutoCloseable {
         switch (raw) {
             case "/" -> {
                 boolean nights = Files.exists(root.resolve("nightly/index.html"));
-                page(exchange, RunsPage.html(new RunList(root).read(), nights));
+                page(
+                        exchange,
+                        RunsPage.html(
+                                SavedNight.withoutCanaries(root, new RunList(root).read()),
+                                nights));
             }
             case "/api/runs" ->
                     send(

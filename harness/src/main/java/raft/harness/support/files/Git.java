@@ -2,9 +2,11 @@ package raft.harness.support.files;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Asks Git about the user's files. The settings of a repository can name programs, so never start
@@ -37,5 +39,37 @@ public final class Git {
     /** Returns whether the repository of a folder has a file. */
     public static boolean tracks(Path folder, Path file) {
         return !ask(folder, "ls-files", "--", file.toString()).isEmpty();
+    }
+
+    /** Returns the files below a folder that its repository has. */
+    public static List<Path> files(Path folder) {
+        try {
+            return Stream.of(ask(folder, "ls-files", "-z").split("\0"))
+                    .filter(name -> !name.isEmpty())
+                    .map(folder::resolve)
+                    .toList();
+        } catch (InvalidPathException e) {
+            return List.of(); // This locale cannot spell a name.
+        }
+    }
+
+    /**
+     * Returns the commit of a folder, with a "+" if files were changed; "" if Git has none of its
+     * files.
+     */
+    public static String commit(Path folder) {
+        String commit =
+                tracks(folder, Path.of(".")) ? ask(folder, "rev-parse", "--short=8", "HEAD") : "";
+        // Without the first option, Git would write its index.
+        return commit.isEmpty()
+                        || ask(
+                                        folder,
+                                        "--no-optional-locks",
+                                        "status",
+                                        "--porcelain",
+                                        "--untracked-files=no")
+                                .isEmpty()
+                ? commit
+                : commit + "+";
     }
 }

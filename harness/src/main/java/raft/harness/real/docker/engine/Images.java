@@ -164,6 +164,20 @@ public final class Images {
         }
     }
 
+    /**
+     * Returns the ID of an image, which is pulled if it is missing. Returns "" if that fails; a run
+     * then says why.
+     */
+    public static String id(String image, Consumer<String> progress) {
+        try (Engine engine = Engine.connect()) {
+            ImageStore store = new Images(engine, progress).store;
+            store.fetch(image);
+            return store.id(image);
+        } catch (EngineException | RuntimeException e) {
+            return "";
+        }
+    }
+
     /** If RAFT_NET_IMAGE is set, uses that image for the network containers. */
     private static Ready withOtherNet(Ready made) {
         String told = System.getenv("RAFT_NET_IMAGE");

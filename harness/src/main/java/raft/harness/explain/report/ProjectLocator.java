@@ -1,0 +1,129 @@
+package raft.harness.explain.report;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.explain.why.Project;
+import raft.harness.real.mit.MitSolution;
+import raft.harness.support.files.UserText;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Finds the source code of a saved run's nodes. If the run was recorded elsewhere, as in CI, its
+ * project may be around the run's folder or the working folder.
+ */
+final class ProjectLocator {
+    private static final int OPTIONS_BYTES_MAX = 100_000;
+
+    private final Parameters.Source source;
+    private final @Nullable Path optionsFile;
+    private final Path workingFolder;
+
+    /** The top folder of the project when the run was recorded. */
+    private final Path recorded;
+
+    private ProjectLocator(Parameters.Source source) {
+        this.source = source;
+        this.workingFolder = Path.of(source.folder().replace("\0", "")).toAbsolutePath();
+        String file = Objects.requireNonNullElse(source.optionsFile(), "").replace("\0", "");
+        this.optionsFile = file.isEmpty() ? null : Path.of(file).toAbsolutePath();
+        this.recorded =
+                optionsFile == null
+                        ? workingFolder
+                        : optionsFile.resolveSibling("").toAbsolutePath();
+    }
+
+    /** Returns null unless the nodes are a program of the user. */
+    static @Nullable Project of(SavedRun run) {
+        Parameters.Source source = run.parameters().source();
+        if (source == null
+                || Stream.of("--bin", "--run", "--compose")
+                        .noneMatch(source.arguments()::contains)) {
+            return null;
+        }
+        ProjectLocator locator = new ProjectLocator(source);
+        return locator.at(locator.top(run.folder()));
+    }
+
+    private Path top(Path runFolder) {
+        if (Files.exists(optionsFile == null ? recorded : optionsFile)) {
+            return recorded;
+        }
+        return Stream.of(runFolder, Path.of(""))
+                .flatMap(
+                        start ->
+                                Stream.iterate(
+                                        start.toAbsolutePath().normalize(),
+                                        Objects::nonNull,
+                                        Path::getParent))
+                .filter(this::holdsProject)
+                .findFirst()
+                .orElse(recorded);
+    }
+
+    /**
+     * A place in another project's source would mislead, so the folder must have the run's program
+     * or command.
+     */
+    private boolean holdsProject(Path top) {
+        if (top.getParent() == null) {
+            return false;
+        }
+        if (Files.isRegularFile(folder(top).resolve(value("--compose", top)))
+                || at(top).named().stream().anyMatch(file -> file.startsWith(top))) {
+            return true;
+        }
+        Path file = optionsFile == null ? top : top.resolve(recorded.relativize(optionsFile));
+        try {
+            String command = value("--run", recorded) + value("--bin", recorded);
+            return Files.isRegularFile(file)
+                    && !command.isEmpty()
+                    && UserText.readWords(file, OPTIONS_BYTES_MAX).contains(command);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private Path folder(Path top) {
+        return top.resolve(recorded.relativize(workingFolder)).normalize();
+    }
+
+    private Project at(Path top) {
+        if (source.arguments().contains("--bin")) {
+            return Project.ofProgram(folder(top), value("--bin", top));
+        }
+        Path work = folder(top).resolve(value("--workdir", top));
+        String command = value("--run", top);
+        try {
+            MitSolution solution = MitSolution.namedIn(command, work);
+            return solution == null
+                    ? Project.of(work, command, value("--client", top))
+                    : Project.ofFiles(work, solution.files());
+        } catch (IOException e) {
+            return Project.ofFiles(work, List.of()); // The source is gone.
+        }
+    }
+
+    /** Returns an option's value, with its absolute paths moved to another top folder. */
+    private String value(String option, Path top) {
+        List<String> arguments = source.arguments();
+        int at = arguments.indexOf(option);
+        return at < 0 || at + 1 == arguments.size()
+                ? ""
+                : arguments
+                        .get(at + 1)
+                        .replace("\0", "")
+                        .replaceAll(
+                                "(?<![\\w./-])"
+                                        + Pattern.quote(recorded.toString())
+                                        + "(?![\\w.-])",
+                                Matcher.quoteReplacement(top.toString()));
+    }
+}

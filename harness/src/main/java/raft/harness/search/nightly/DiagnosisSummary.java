@@ -1,0 +1,62 @@
+package raft.harness.search.nightly;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.explain.report.Explained;
+import raft.harness.explain.why.Diagnosis;
+
+import tools.jackson.databind.JsonNode;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The part of a {@link Diagnosis} that a night shows.
+ *
+ * @param step the first wrong step, or ""
+ * @param place the most likely one in the user's source, or ""
+ */
+public record DiagnosisSummary(String words, String step, String place) {
+    /** Returns null if the run is gone or cannot be explained. */
+    static @Nullable DiagnosisSummary of(Path run) {
+        try {
+            Explained explained = Explained.of(run);
+            return explained == null
+                    ? null
+                    : of(NightFolder.JSON.<JsonNode>valueToTree(explained.diagnosis()));
+        } catch (RuntimeException e) {
+            // A bug in the explanation must not hide the violation.
+            return null;
+        }
+    }
+
+    /** Reads a diagnosis that a test has printed. Returns null if there is none. */
+    static @Nullable DiagnosisSummary of(JsonNode diagnosis) {
+        if (!diagnosis.isObject()) {
+            return null;
+        }
+        String step = "";
+        if (diagnosis.hasNonNull("step")) {
+            var wrong =
+                    NightFolder.JSON.treeToValue(diagnosis.path("step"), Diagnosis.WrongStep.class);
+            step = (wrong.title() + ". " + wrong.words()).strip();
+        }
+        JsonNode pointer = diagnosis.path("pointers").path(0);
+        return new DiagnosisSummary(
+                diagnosis.path("words").asString(""),
+                step,
+                pointer.isObject()
+                        ? NightFolder.JSON.treeToValue(pointer, Diagnosis.Pointer.class).place()
+                        : "");
+    }
+
+    /** Returns what follows the first sentence. */
+    List<String> details() {
+        return Stream.of(
+                        step,
+                        place.isEmpty() ? "" : "Where to look (a pointer, not a proof): " + place)
+                .filter(line -> !line.isEmpty())
+                .toList();
+    }
+}

@@ -1,0 +1,33 @@
+package raft.harness.search.nightly;
+
+import java.util.List;
+import java.util.Objects;
+
+/** A night in which a finding has shown, and the program that it tested. */
+public record Sighting(String night, ProgramVersion program) {
+    /** The first and the last sighting of one finding. */
+    public record Span(String finding, Sighting firstSeen, Sighting lastSeen) {
+        public String words() {
+            return firstSeen.equals(lastSeen)
+                    ? "First and last seen in " + lastSeen.words() + "."
+                    : "First seen in " + firstSeen.words() + ", last in " + lastSeen.words() + ".";
+        }
+    }
+
+    /**
+     * @param same the tests of one night that have this finding
+     */
+    static Span span(String night, Finding finding, List<NightRun> same) {
+        NightRun first = same.getFirst();
+        return new Span(
+                finding.title(),
+                Objects.requireNonNullElse(first.firstSeen(), new Sighting(night, first.program())),
+                new Sighting(night, same.getLast().program()));
+    }
+
+    public String words() {
+        return program.words().isEmpty()
+                ? "night " + night
+                : program.words() + " (night " + night + ")";
+    }
+}

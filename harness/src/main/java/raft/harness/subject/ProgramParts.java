@@ -1,0 +1,59 @@
+package raft.harness.subject;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.support.files.FileTools;
+import raft.harness.support.files.Git;
+
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * What a subject runs, as far as the user can change it.
+ *
+ * @param project the folder whose Git commit names the program; null if it is not the user's
+ * @param paths files, and folders with sources or build results
+ * @param settings any other text that defines the nodes
+ */
+public record ProgramParts(
+        @Nullable Path project, List<Path> paths, List<String> images, String settings) {
+    public static final ProgramParts NONE = new ProgramParts(null, List.of(), List.of(), "");
+
+    /** Returns the project's commit, with a "+" if files were changed, or "". */
+    public String commit() {
+        return project == null ? "" : Git.commit(project);
+    }
+
+    /** Returns the files that the words of a command name, also in a class path or after "=". */
+    static List<Path> namedIn(Path folder, List<String> words) {
+        return words.stream()
+                .flatMap(
+                        word ->
+                                Stream.concat(
+                                        Stream.of(word), Stream.of(word.split("[\\s'\";:=]+"))))
+                .filter(word -> !word.isEmpty() && word.indexOf('\0') < 0)
+                .flatMap(word -> named(folder, word))
+                .distinct()
+                .toList();
+    }
+
+    private static Stream<Path> named(Path folder, String word) {
+        try {
+            Path path = folder.resolve(word.replaceFirst("/\\*$", "")).normalize();
+            // An absolute folder is more often one for data than one of code.
+            boolean isCode =
+                    Files.isDirectory(path) && (word.startsWith("../") || word.endsWith("/*"));
+            if (isCode || Files.isRegularFile(path)) {
+                return Stream.of(path);
+            }
+            return word.contains("/")
+                    ? Stream.empty()
+                    : FileTools.program(word, System.getenv().getOrDefault("PATH", "")).stream();
+        } catch (InvalidPathException e) {
+            return Stream.empty();
+        }
+    }
+}
