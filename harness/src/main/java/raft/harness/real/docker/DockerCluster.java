@@ -59,7 +59,7 @@ public final class DockerCluster extends HostCluster {
             Images.Ready images = Images.ensure(engine, options.system().image(), progress);
             containers = new Containers(engine, options, equipment, images, runFolder);
             try (var _ = new SlowStep("starting the containers", progress)) {
-                containers.start();
+                containers.start(forwarding != null);
             }
             DockerCluster cluster = new DockerCluster(containers, options, equipment, forwarding);
             cluster.awaitStart(progress);

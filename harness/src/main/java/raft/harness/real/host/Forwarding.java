@@ -24,6 +24,24 @@ public final class Forwarding implements AutoCloseable {
                     "net.ipv4.ip_local_port_range",
                     OpenPort.FIRST_TEMPORARY + " 65535");
 
+    /**
+     * The kernel would remember a datagram that was sent before its port is forwarded, and treat
+     * all later ones alike.
+     */
+    private static final String UNTRACKED =
+            """
+            -A RAFTUDP -d 127.0.0.11 -j RETURN
+            -A RAFTUDP -s 127.0.0.11 -j RETURN
+            -A RAFTUDP -d 127.0.0.0/8 -p udp --dport 1:%s -j CT --notrack
+            """
+                    .formatted(OpenPort.FIRST_TEMPORARY - 1);
+
+    /** The command for a host whose node starts before the forwarding does. */
+    public static final String PREPARATION =
+            "iptables-restore -w --noflush <<'RULES'\n*raw\n:RAFTUDP - [0:0]\n"
+                    + UNTRACKED
+                    + "-A OUTPUT -j RAFTUDP\nCOMMIT\nRULES";
+
     /** How nodes address each other. */
     public enum Mode {
         /**
@@ -183,16 +201,7 @@ public final class Forwarding implements AutoCloseable {
         nat.append("-A RAFTFROM -s 127.0.0.0/8 ! -d 127.0.0.0/8 -j SNAT --to-source ")
                 .append(address)
                 .append('\n');
-        // The kernel would remember a datagram that was sent before its port is forwarded, and
-        // treat all later ones alike.
-        raw.append(
-"""
--A RAFTUDP -d 127.0.0.11 -j RETURN
--A RAFTUDP -s 127.0.0.11 -j RETURN
--A RAFTUDP -d 127.0.0.0/8 -p udp --dport 1:\
-""")
-                .append(OpenPort.FIRST_TEMPORARY - 1)
-                .append(" -j CT --notrack\n");
+        raw.append(UNTRACKED);
         if (forwarded.isEmpty()) {
             nat.append(
 """

@@ -84,7 +84,7 @@ final class NightTest {
         return Night.run(
                 root,
                 options,
-                new Night.Start(false, true, Duration.ZERO),
+                new Night.Start(false, true, Duration.ZERO, () -> ProgramVersion.UNKNOWN),
                 launcher,
                 new Night.Observer() {
                     @Override
@@ -501,7 +501,13 @@ final class NightTest {
                 null,
                 List.of(),
                 0,
-                FaultTotals.NONE);
+                FaultTotals.NONE,
+                0,
+                null,
+                null,
+                null,
+                ProgramVersion.UNKNOWN,
+                null);
     }
 
     @Test

@@ -44,7 +44,7 @@ final class NightTrustTest {
         return Night.run(
                 root,
                 options,
-                new Night.Start(true, true, Duration.ZERO),
+                new Night.Start(true, true, Duration.ZERO, () -> ProgramVersion.UNKNOWN),
                 launcher,
                 new Night.Observer() {
                     @Override

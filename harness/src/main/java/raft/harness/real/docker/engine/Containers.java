@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.faults.Needs;
 import raft.harness.real.host.Eavesdropper;
 import raft.harness.real.host.Equipment;
+import raft.harness.real.host.Forwarding;
 import raft.harness.real.host.Instruments;
 import raft.harness.real.host.Tool;
 import raft.harness.system.Deployment;
@@ -149,8 +150,10 @@ public final class Containers implements AutoCloseable {
     /**
      * Creates the network and the pods. The nodes' processes are then running, but may not answer
      * yet.
+     *
+     * @param isForwarded whether the nodes need {@link Forwarding}
      */
-    public void start() throws IOException {
+    public void start(boolean isForwarded) throws IOException {
 
         String subnet = createNetwork();
         List<String> nodes = new ArrayList<>(options.members());
@@ -165,6 +168,11 @@ public final class Containers implements AutoCloseable {
         Map<String, PodShell> shells = onEach(this::startNet);
         routes.putAll(onEach(node -> route(node, Objects.requireNonNull(shells.get(node)))));
         listen(subnet, shells);
+        if (isForwarded) {
+            for (PodShell shell : shells.values()) {
+                shell.check(Forwarding.PREPARATION, 10_000);
+            }
+        }
         fittings.setClocks(shells.values(), workers);
         Deployment deployment = options.deployment();
         if (deployment != null) {
