@@ -27,12 +27,12 @@ public final class ClockSkews {
     private static final long ELECTION_MILLIS_MIN = 1_000;
 
     /**
-     * Jumps in elections. The heal of a jump ahead stops timers on the wall clock for as long, so
-     * such jumps must stay far below the time after which a cluster has stalled.
+     * Jumps in elections. A jump or its heal can stop timers on the wall clock for as long, so it
+     * must stay below the time after which a cluster has stalled.
      */
-    private static final List<Long> JUMPS = List.of(2L, 4L, -2L, -4L, -16L, -288L);
+    private static final List<Long> JUMPS = List.of(2L, 4L, -2L, -4L, -8L);
 
-    private static final long LEASE_JUMP_ELECTIONS = -60;
+    private static final long LEASE_JUMP_ELECTIONS = -8;
     private static final long HALF_SPEED_PERCENT = 50;
 
     private static final List<FaultKind> DRAWN =

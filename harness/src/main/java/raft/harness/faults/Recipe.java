@@ -65,8 +65,8 @@ public enum Recipe {
      */
     CLOCK_PAST_LEASE(Family.CLOCK, pastLease());
 
-    /** Longer than the elections of any store. */
-    private static final long JUMP_MILLIS = -60_000;
+    /** Longer than most elections, and shorter than a stall. */
+    private static final long JUMP_MILLIS = -10_000;
 
     /**
      * One fault of a recipe. Its earliest start and end are percentages of the recipe's length.

@@ -21,7 +21,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.function.Predicate;
 
 /**
@@ -54,7 +53,7 @@ final class StormFeed implements Runner.EpisodeSource {
 
     private final boolean growsOld;
     private final Scenario empty;
-    private final SplittableRandom skewSeeds;
+
     private EpisodeAgenda.@Nullable Storm storm;
     private Deadline stormEnd = Deadline.after(Duration.ZERO);
     private double stormEndNodeSeconds;
@@ -101,7 +100,6 @@ final class StormFeed implements Runner.EpisodeSource {
         simpleFaults.addAll(faults);
         this.cutsPower = faults.stream().anyMatch(FaultKind::cutsPower);
 
-        this.skewSeeds = new SplittableRandom(options.seed(shape.number()));
         this.growsOld = shape.number() % 8 == 3;
         this.empty = emptyCluster(options.seed(shape.number()), shape.size(), options);
     }
@@ -209,8 +207,8 @@ final class StormFeed implements Runner.EpisodeSource {
                 possible.contains(FaultKind.CLOCK_JUMP)
                         ? FaultKind.CLOCK_JUMP
                         : FaultKind.CLOCK_DRIFT;
-        return new ClockSkews(skewSeeds.nextLong(), Set.of(kind), plan.electionMillis())
-                .addToStorm(plan, 0);
+        long seed = (empty.options().seed() << Short.SIZE) + episodeCount;
+        return new ClockSkews(seed, Set.of(kind), plan.electionMillis()).addToStorm(plan, 0);
     }
 
     /** Returns a cluster's next scenario, with enough time for its faults. */
