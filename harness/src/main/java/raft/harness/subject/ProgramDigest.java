@@ -77,7 +77,7 @@ public final class ProgramDigest {
         Deque<File> waiting = new ArrayDeque<>(entries(folder.toFile()));
         for (int visits = 0; visits < VISITS_MAX && !waiting.isEmpty(); visits++) {
             File entry = waiting.remove();
-            if (entry.isFile() && (entry.canExecute() || CODE.matcher(entry.getName()).matches())) {
+            if (entry.isFile() && isCode(entry)) {
                 files.add(entry.toPath());
             } else if (mayHoldCode(entry)) {
                 waiting.addAll(entries(entry));
@@ -87,6 +87,13 @@ public final class ProgramDigest {
             add(folder.relativize(file).toString());
             addContent(file);
         }
+    }
+
+    /** Some filesystems mark every file as executable. */
+    private static boolean isCode(File file) {
+        return CODE.matcher(file.getName()).matches()
+                || (file.canExecute()
+                        && !file.getName().matches(".*\\.(?:log|txt|jsonl?|html|index)"));
     }
 
     private static List<File> entries(File folder) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 import raft.harness.explain.earlier.OlderActions;
+import raft.harness.faults.FaultAction;
+import raft.harness.faults.FaultEffect;
 
 import java.util.List;
 import java.util.Map;
@@ -117,5 +119,29 @@ final class SituationTest {
         assertThat(at(3.4, "n1", fault("pause [n1]", 2, 2.5))).doesNotContain("pause");
         assertThat(at(3.4, "n1", fault("pause [n1]", 2, -1)))
                 .endsWith("n1 did not know, because fault had paused n1 1.4 s earlier.");
+    }
+
+    @Test
+    void wrongClockIsNamedOnlyForItsNodeAndTime() {
+        FaultEffect effect = FaultEffect.of(new FaultAction.ClockJump(List.of("n1"), -60_000));
+        long second = 1_000_000_000;
+        FaultSpan jump =
+                new FaultSpan(
+                        "clock-jump #1",
+                        "",
+                        "installed",
+                        second,
+                        second,
+                        5 * second,
+                        5 * second,
+                        List.of(),
+                        true,
+                        List.of(),
+                        false,
+                        effect);
+
+        assertThat(at(4, "n1", jump))
+                .endsWith("n1's clock was wrong: clock-jump had set it back by 60.0 s.");
+        assertThat(at(4, "n2", jump) + at(6, "n1", jump)).doesNotContain("clock");
     }
 }

@@ -118,7 +118,7 @@ final class NightTrustTest {
         assertThat(summary.exitStatus()).isEqualTo(2);
         assertThat(folder.resolve("junit.xml"))
                 .content()
-                .contains("errors=\"1\"", "1 of 4 tests ended as");
+                .contains("errors=\"1\"", "3 of 6 tests were inconclusive", "Still undecided: set");
     }
 
     @Test

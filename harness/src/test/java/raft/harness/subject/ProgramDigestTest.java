@@ -1,0 +1,62 @@
+package raft.harness.subject;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+final class ProgramDigestTest {
+    @TempDir private Path folder;
+
+    private void write(String name, String text) throws IOException {
+        Files.createDirectories(folder.resolve(name).getParent());
+        Files.writeString(folder.resolve(name), text);
+    }
+
+    private String digest(String project) {
+        Path top = folder.resolve(project);
+        List<Path> paths = new ArrayList<>(List.of(top));
+        paths.addAll(ProgramParts.namedIn(top, List.of("../outside --peers=peers.txt")));
+        return ProgramDigest.of(new ProgramParts(top, paths, List.of(), ""), _ -> {});
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "a/lib/log.py",
+                "a/target/node.jar",
+                "a/node.toml",
+                "a/peers.txt",
+                "outside"
+            })
+    void codeAndSettingsCount(String file) throws IOException {
+        write(file, "1");
+        String before = digest("a");
+        write(file, "2");
+
+        assertThat(digest("a")).isNotEqualTo(before);
+    }
+
+    @Test
+    void logsRunsAndThePlaceDoNotCount() throws IOException {
+        for (String file :
+                List.of(
+                        "a/node.py",
+                        "b/node.py",
+                        "b/nightly.log",
+                        "b/out.json",
+                        "b/runs/nightly/20270102T120000/mounts/node.py")) {
+            write(file, "1");
+        }
+
+        assertThat(digest("b")).isEqualTo(digest("a"));
+    }
+}
