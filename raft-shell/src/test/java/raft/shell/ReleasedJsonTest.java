@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.Writer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -57,6 +58,10 @@ final class ReleasedJsonTest {
 
     private List<String> breaks(Path release) throws IOException {
         Path files = Releases.copy(release, folder);
+        // The releases did not find the source of a moved run, so their shapes have a remark on
+        // that.
+        Files.deleteIfExists(files.resolve("project/node.py"));
+        Files.deleteIfExists(files.resolve("project/raft.options"));
         List<String> breaks = new ArrayList<>();
         StringWriter out = new StringWriter();
         try (Session session = new Session(folder.resolve("runs"), _ -> {})) {

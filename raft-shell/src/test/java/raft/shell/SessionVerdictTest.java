@@ -113,11 +113,13 @@ final class SessionVerdictTest {
     }
 
     @Test
-    void whatTheUserWentBackFromIsNotInTheResults() {
+    void whatAChangeInThePastHasReplacedIsNotInTheResults() {
         SavedRun run =
-                after("up sim --seed 7; put x 1; branch a; step; kill n1; put x 2; branch a");
+                after(
+                        "up sim --seed 7; put x 1; branch a; step; kill n1; put x 2; branch a; get"
+                                + " x");
 
-        assertThat(run.resultsJson().path("operations").asLong()).isOne();
+        assertThat(run.resultsJson().path("operations").asLong()).isEqualTo(2);
         assertThat(run.test().path("faults")).isEmpty();
     }
 
