@@ -3,7 +3,10 @@ package raft.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import raft.harness.explain.report.FaultFile;
 import raft.harness.explain.report.SavedRun;
+import raft.harness.faults.ActiveFault;
+import raft.harness.faults.FaultEffect;
 import raft.harness.real.docker.engine.Engine;
 import raft.harness.real.docker.engine.EngineException;
 
@@ -15,7 +18,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -94,8 +99,8 @@ final class CommandRun {
     }
 
     /**
-     * Checks that each fault is proven active and proven healed. The only exception is a pause of a
-     * node that is already dead.
+     * Checks that each fault is proven active and proven healed. The exceptions are a pause of a
+     * node that is already dead, and a wrong clock that a dead or frozen node could not read.
      */
     static void assertEachFaultIsProven(JsonNode results) {
         for (JsonNode fault : results.get("faults")) {
@@ -105,9 +110,38 @@ final class CommandRun {
                 assertThat(fault.get("injected").asString()).as("%s", fault).isEqualTo("skipped");
                 continue;
             }
-            assertThat(fault.get("injected").asString()).as("%s", fault).isEqualTo("installed");
+            if (!isSkewOfAbsentNode(fault, results)) {
+                assertThat(fault.get("injected").asString()).as("%s", fault).isEqualTo("installed");
+            }
             assertThat(fault.get("healed").asString()).as("%s", fault).isEqualTo("installed");
         }
+    }
+
+    /** Returns whether another fault held a node of this skew while it waited for its proof. */
+    private static boolean isSkewOfAbsentNode(JsonNode fault, JsonNode results) {
+        Map<String, FaultEffect> effects = FaultFile.read(Path.of(results.get("run").asString()));
+        FaultEffect own = effects.get(name(fault));
+        return own != null
+                && own.skew() != null
+                && results.get("faults")
+                        .valueStream()
+                        .filter(
+                                other ->
+                                        other.get("askedMillis").asLong()
+                                                <= fault.get("installedMillis").asLong())
+                        .filter(
+                                other ->
+                                        other.get("healedMillis").asLong()
+                                                >= fault.get("askedMillis").asLong())
+                        .anyMatch(
+                                other ->
+                                        !Collections.disjoint(
+                                                effects.get(name(other)).nodes(),
+                                                own.skew().nodes()));
+    }
+
+    private static String name(JsonNode fault) {
+        return ActiveFault.name(fault.get("kind").asString(), fault.get("id").asLong());
     }
 
     /** Returns the containers of this run only, because other runs may be active. */

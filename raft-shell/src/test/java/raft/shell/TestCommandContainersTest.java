@@ -85,6 +85,7 @@ final class TestCommandContainersTest {
                         folder, 0, "--seed 7 --time-limit 25s --rate 100 --concurrency 30");
         assertThat(results.get("verdict").asString()).isEqualTo("valid");
         assertThat(results.get("operations").asLong()).isGreaterThan(1_000);
+        assertThat(results.at("/provenFaults/clock/count").asLong(0)).isPositive();
         Path run = Path.of(results.get("run").asString());
         assertThat(run).isDirectoryContaining(path -> path.endsWith("test.json"));
         assertThat(run).isDirectoryContaining(path -> path.endsWith("plan.json"));
