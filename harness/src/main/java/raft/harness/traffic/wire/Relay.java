@@ -36,8 +36,14 @@ import java.util.function.Consumer;
  * <p>The lock of the messages guards everything here.
  */
 final class Relay implements Source, Carrier {
-    /** The run answers a cue within this true time, unless it is busy with something else. */
-    private static final long STILL_NANOS_MAX = 50_000_000;
+    /** The packets wait so much true time for the run's answer to a cue. */
+    private static final long STILL_NANOS = 50_000_000;
+
+    /**
+     * In real time, they also wait so long on the nodes' clocks. A busy machine needs about 100 ms
+     * for the first fault of a run.
+     */
+    private static final long BUSY_STILL_NANOS = 500_000_000;
 
     private static final long MARK_SECONDS = 60;
 
@@ -248,8 +254,7 @@ final class Relay implements Source, Carrier {
         boolean meets = false;
         for (Said said : run == null || !messages.showsLeaders() ? List.<Said>of() : all) {
             for (Completion.Heard heard : said.heard(awaited)) {
-                isStill = true;
-                stillUntilNanos = clock.nanoTime() + STILL_NANOS_MAX * clock.speed();
+                standStill();
                 meets |= heard.cue().meetsFault();
                 if (run != null) {
                     run.accept(heard);
@@ -257,6 +262,12 @@ final class Relay implements Source, Carrier {
             }
         }
         return meets;
+    }
+
+    private void standStill() {
+        isStill = true;
+        long busyNanos = timeline.equals(Timeline.real()) ? BUSY_STILL_NANOS : 0;
+        stillUntilNanos = clock.nanoTime() + Math.max(busyNanos, STILL_NANOS * clock.speed());
     }
 
     // ---- What the run asks for ----
@@ -297,8 +308,7 @@ final class Relay implements Source, Carrier {
             }
             // The run may answer this with another fault, which must leave no gap.
             if (listener != null) {
-                isStill = true;
-                stillUntilNanos = clock.nanoTime() + STILL_NANOS_MAX * clock.speed();
+                standStill();
             }
             advance();
             return Findings.of(FaultOutcome.Status.INSTALLED, words);
