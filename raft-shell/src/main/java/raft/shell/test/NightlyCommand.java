@@ -33,6 +33,7 @@ import raft.shell.command.ShutdownHook;
 import raft.shell.history.Histories;
 import raft.shell.history.ListCommand;
 import raft.shell.subject.ProjectFile;
+import raft.shell.view.TextLines;
 
 import tools.jackson.databind.json.JsonMapper;
 
@@ -496,6 +497,14 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
             if (!run.passed()) {
                 String known = run.known() ? "Known failure: " : "";
                 out.println(ListCommand.cut("  " + known + run.why(), histories.width()));
+                if (run.diagnosis() != null) {
+                    run.details().stream()
+                            .flatMap(
+                                    detail ->
+                                            TextLines.wrap("  ", detail, histories.width())
+                                                    .stream())
+                            .forEach(out::println);
+                }
                 if (run.firstSeen() != null) {
                     out.println("  First seen in " + run.firstSeen().words() + ".");
                 }
