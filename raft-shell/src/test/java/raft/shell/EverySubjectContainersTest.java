@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -19,6 +20,7 @@ import raft.testing.Size;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** Walks through all subjects and all three uses. */
@@ -124,5 +126,39 @@ final class EverySubjectContainersTest {
             assertThat(files.map(file -> file.getFileName().toString()))
                     .contains("junit.xml", "index.html", "results.json", "report.html");
         }
+    }
+
+    /** These nodes send from their first moment on, and serve only after a datagram has come. */
+    @Test
+    void datagramsToLoopbackReachAnotherContainer() throws Exception {
+        Files.copy(EXAMPLES.resolve("system/image/server"), folder.resolve("server"));
+        Files.writeString(
+                folder.resolve("node.pl"),
+                """
+                use Socket;
+                my $index = shift;
+                socket(my $peer, PF_INET, SOCK_DGRAM, 0) or die $!;
+                bind($peer, pack_sockaddr_in(7000 + $index, INADDR_LOOPBACK)) or die $!;
+                if (fork) {
+                    recv($peer, my $datagram, 1, 0);
+                    exec 'perl', 'server', 8000 + $index, 9000 + $index, '/tmp';
+                }
+                while (1) {
+                    send($peer, 'x', 0, pack_sockaddr_in(7001 - $index, INADDR_LOOPBACK));
+                    select(undef, undef, undef, 0.01);
+                }
+                """);
+        String up =
+                "up --run 'perl node.pl {index}' --port '{8000+index}' --nodes 2 --image %s --client %s"
+                        .formatted(netImage, EXAMPLES.resolve("compose/client.py"));
+
+        CommandRun shell =
+                CommandRun.start(
+                        folder.resolve("said"),
+                        folder,
+                        List.of(),
+                        List.of("shell", "--store", "runs", "-c", up + "; put 7 1"));
+
+        assertThat(shell.awaitEnd()).as(shell.said()).isZero();
     }
 }

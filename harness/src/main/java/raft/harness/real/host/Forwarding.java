@@ -75,6 +75,7 @@ public final class Forwarding implements AutoCloseable {
     private final Map<String, Set<OpenPort>> forwarded = new ConcurrentHashMap<>();
     private final Thread thread =
             Thread.ofPlatform().name("forwarding").daemon(true).unstarted(this::watch);
+    private boolean hasChains;
     private volatile boolean closed;
     private volatile String problem = "";
 
@@ -130,25 +131,49 @@ public final class Forwarding implements AutoCloseable {
     }
 
     private void apply() throws IOException {
+        if (hasNewUdpPort()) {
+            // A host must know its own port before the first datagram comes. Otherwise its kernel
+            // treats all later ones like that one, and the link stays dead.
+            install(forwarded);
+        }
+        install(known);
+        known.forEach((node, ports) -> forwarded.put(node, Set.copyOf(ports)));
+    }
+
+    private boolean hasNewUdpPort() {
+        for (var node : known.entrySet()) {
+            Set<OpenPort> old = forwarded.getOrDefault(node.getKey(), Set.of());
+            if (node.getValue().stream()
+                    .anyMatch(open -> open.protocol().equals("udp") && !old.contains(open))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * @param targets the ports of each node to which the other hosts send
+     */
+    private void install(Map<String, Set<OpenPort>> targets) throws IOException {
         new EveryHost(hosts.all(), hosts.workers())
                 .check(
                         host ->
                                 host.shell()
                                         .check(
-                                                command(host.node(), host.address()),
+                                                command(host.node(), host.address(), targets),
                                                 COMMAND_MILLIS));
         Hosts.Outside outside = hosts.outside();
         if (outside != null) {
-            outside.shell().check(command("", outside.address()), COMMAND_MILLIS);
+            outside.shell().check(command("", outside.address(), targets), COMMAND_MILLIS);
         }
-        known.forEach((node, ports) -> forwarded.put(node, Set.copyOf(ports)));
+        hasChains = true;
     }
 
     /**
      * Returns the command that replaces the rules of one host. It leaves the rules of others, such
      * as Docker, alone.
      */
-    private String command(String node, String address) {
+    private String command(String node, String address, Map<String, Set<OpenPort>> targets) {
         StringBuilder nat =
                 new StringBuilder(
 """
@@ -172,7 +197,7 @@ public final class Forwarding implements AutoCloseable {
             raw.append(tracked(open));
         }
         for (NodeHost other : hosts.all()) {
-            for (OpenPort open : Objects.requireNonNull(known.get(other.node()))) {
+            for (OpenPort open : targets.getOrDefault(other.node(), Set.of())) {
                 if (!other.node().equals(node) && isOnlyAt(other.node(), open)) {
                     nat.append(
                                     rule(
@@ -202,7 +227,7 @@ public final class Forwarding implements AutoCloseable {
                 .append(address)
                 .append('\n');
         raw.append(UNTRACKED);
-        if (forwarded.isEmpty()) {
+        if (!hasChains) {
             nat.append(
 """
 -A PREROUTING -j RAFTIN
