@@ -17,22 +17,16 @@ import raft.checker.history.Reading;
 import raft.checker.model.Isolation;
 import raft.harness.explain.report.Counterexample;
 import raft.harness.explain.report.Explained;
-import raft.harness.explain.report.FirstWords;
 import raft.harness.explain.report.RepeatCommand;
 import raft.harness.explain.report.RunSummary;
 import raft.harness.explain.report.SavedRun;
-import raft.harness.explain.report.ShortPath;
 import raft.harness.explain.why.Diagnosis;
 import raft.harness.explain.why.Failure;
 import raft.harness.judge.Outcome;
-import raft.harness.judge.Rule;
-import raft.harness.judge.Rules;
 import raft.harness.plan.NodeChoice;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.SavedFinding;
 import raft.harness.search.nightly.SavedNight;
-import raft.harness.virtual.sim.ScenarioFile;
-import raft.harness.virtual.sim.Showed;
 import raft.shell.command.Candidates;
 import raft.shell.command.Consent;
 import raft.shell.command.DurationOption;
@@ -42,23 +36,15 @@ import raft.shell.history.HistoryCheck;
 import raft.shell.history.MeaningOptions;
 import raft.shell.history.StandardInput;
 import raft.shell.live.UsageException;
-import raft.shell.view.ExplanationView;
-import raft.shell.view.TextLines;
-
-import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 
 /**
  * {@code ./raft why}: shows the {@link Diagnosis} of a violation. A run that saved no history is
@@ -166,9 +152,10 @@ public final class WhyCommand implements Callable<Integer> {
                 return replays.ofSearch(failure);
             }
             if (findings.isEmpty()) {
-                return nothing(
-                        CampaignFolder.at(search).verdict(),
-                        "the search has no finding with a run, so there is nothing to explain");
+                return output().nothing(
+                                CampaignFolder.at(search).verdict(),
+                                "the search has no finding with a run, so there is nothing to"
+                                        + " explain");
             }
             name = firstFinding(findings).toString();
         }
@@ -224,7 +211,7 @@ public final class WhyCommand implements Callable<Integer> {
     private int explainNight(SavedNight night) throws IOException {
         List<Path> findings = night.findings();
         if (findings.isEmpty()) {
-            return nothing(night.verdict(), night.whyNoFinding(), night.remarks());
+            return output().nothing(night.verdict(), night.whyNoFinding(), night.remarks());
         }
         findings.stream()
                 .skip(1)
@@ -263,10 +250,10 @@ public final class WhyCommand implements Callable<Integer> {
                 status = ExitStatus.worse(status, ExitStatus.USAGE);
             }
         }
-        nothing(
-                validCount == files.size() ? Outcome.VALID : Outcome.UNKNOWN,
-                "%d of %d histories are valid, and no violation was found"
-                        .formatted(validCount, files.size()));
+        output().nothing(
+                        validCount == files.size() ? Outcome.VALID : Outcome.UNKNOWN,
+                        "%d of %d histories are valid, and no violation was found"
+                                .formatted(validCount, files.size()));
         return status;
     }
 
@@ -274,15 +261,15 @@ public final class WhyCommand implements Callable<Integer> {
         Path found = histories.find(name);
         SavedRun files = new SavedRun(Files.isDirectory(found) ? found : found.resolveSibling("-"));
         if (files.parameters().plantedBug() != null && !histories.json()) {
-            say(files.parameters().plantedWords());
+            output().say(files.parameters().plantedWords());
         }
         if (!Files.exists(files.history()) && hasReasons(files)) {
-            return printReasons(files);
+            return output().printReasons(files);
         }
         // Only the check shows how to read another tool's file, so it comes first.
         HistoryCheck.Result checked = Files.isDirectory(found) ? null : check(found);
         if (checked != null && !(checked.verdict() instanceof Verdict.Violation)) {
-            return nothing(checked);
+            return output().nothing(checked);
         }
         Reading reading = checked == null ? Reading.PLAIN : checked.meaning().reading();
         try (HistoryIndex history = histories.open(name, reading)) {
@@ -290,13 +277,13 @@ public final class WhyCommand implements Callable<Integer> {
             Counterexample why = checksAgain() ? null : Counterexample.of(files, history);
             List<Failure> failures = Explained.failures(files, history, why);
             if (failures.isEmpty() && !checksAgain() && hasReasons(files)) {
-                return printReasons(files);
+                return output().printReasons(files);
             }
             if (failures.isEmpty() || checksAgain()) {
                 checked = checked == null ? check(found) : checked;
                 Verdict verdict = checked.verdict();
                 if (failures.isEmpty() && !(verdict instanceof Verdict.Violation)) {
-                    return nothing(checked);
+                    return output().nothing(checked);
                 }
                 switch (verdict) {
                     case Verdict.Valid ignored -> {}
@@ -321,18 +308,25 @@ public final class WhyCommand implements Callable<Integer> {
                                         + " other");
             }
             if (histories.json()) {
-                printExplanation(explained, files, Isolation.promiseOf(header.model()));
+                output().printExplanation(explained, files, Isolation.promiseOf(header.model()));
             } else {
-                print(explained, files, checked == null ? List.of() : checked.notes());
+                output().print(explained, files, checked == null ? List.of() : checked.notes());
                 if (why != null && (checked != null || files.parameters().isImported())) {
                     histories.out().println();
-                    say("Verdict: the history is not " + Isolation.promiseOf(header.model()) + ".");
+                    output().say(
+                                    "Verdict: the history is not "
+                                            + Isolation.promiseOf(header.model())
+                                            + ".");
                 }
 
-                printRepeat(files);
+                output().printRepeat(files);
             }
             return Outcome.VIOLATION.exitStatus();
         }
+    }
+
+    private WhyOutput output() {
+        return new WhyOutput(histories);
     }
 
     private Path firstFinding(List<SavedFinding> findings) {
@@ -382,36 +376,6 @@ public final class WhyCommand implements Callable<Integer> {
         return Outcome.of(files.results().verdict());
     }
 
-    private int printReasons(SavedRun files) throws IOException {
-        Outcome verdict = verdict(files);
-        List<String> reasons = new ArrayList<>(files.results().whyNotValid());
-        reasons.addAll(files.results().stuckNodes());
-        reasons.addAll(files.results().selfTest());
-        if (histories.json()) {
-            printJson(
-                    Map.of(
-                            "verdict",
-                            verdict.label(),
-                            "reasons",
-                            reasons,
-                            "reason",
-                            String.join("; ", reasons)));
-        } else {
-            histories
-                    .out()
-                    .println(
-                            switch (verdict) {
-                                case VIOLATION -> "The nodes broke a rule:";
-                                case ERROR -> "The test itself failed:";
-                                default -> "Nothing wrong was found, but too little was tested:";
-                            });
-            reasons.forEach(reason -> histories.out().println("  " + reason));
-            FirstWords.of(files.folder()).lines(reasons).forEach(histories.out()::println);
-            printRepeat(files);
-        }
-        return verdict.exitStatus();
-    }
-
     /**
      * Checks the history file. Its {@link HistoryIndex} is not used, because the index leaves out
      * unreadable lines.
@@ -423,154 +387,6 @@ public final class WhyCommand implements Callable<Integer> {
     /** Returns whether the user asks for another check than the recorded one. */
     private boolean checksAgain() {
         return model != null || meaningOptions.isGiven();
-    }
-
-    private int nothing(HistoryCheck.Result checked) {
-        Verdict verdict = checked.verdict();
-        return verdict instanceof Verdict.Unknown unknown
-                ? nothing(checked.outcome(), unknown.reason(), checked.remarks())
-                : nothing(
-                        Outcome.VALID,
-                        "all "
-                                + verdict.operationCount()
-                                + " operations are "
-                                + checked.promise()
-                                + ", so there is nothing to explain",
-                        checked.remarks());
-    }
-
-    private int nothing(Outcome outcome, String words) {
-        return nothing(outcome, words, List.of());
-    }
-
-    private int nothing(Outcome outcome, String words, List<String> remarks) {
-        if (histories.json()) {
-            printJson(Map.of("verdict", outcome.label(), "reason", words, "remarks", remarks));
-        } else {
-            histories.out().println(words);
-            remarks.forEach(this::say);
-        }
-        return outcome.exitStatus();
-    }
-
-    private void printExplanation(Explained explained, SavedRun files, String promise)
-            throws IOException {
-        List<Failure> failures = explained.failures();
-        Counterexample why = explained.example();
-        Map<String, Object> object = new LinkedHashMap<>();
-        object.put("verdict", Outcome.VIOLATION.label());
-        object.put("explanation", why == null ? failures.getFirst().words() : why.summary());
-        List<String> names = failures.stream().map(one -> one.rule().name()).toList();
-        String digest = showed(files).digest();
-        // The failure of a search in virtual time has the same fields with and without its run.
-        boolean isOfSeed = digest != null && files.parameters().fromSearch();
-        object.put("rules", isOfSeed ? names : failures.stream().map(Failure::rule).toList());
-        // A failure of the history has no rule of its own.
-        Rule ofHistory =
-                why != null && why.anomaly() != null ? Rules.ISOLATION : Rules.LINEARIZABILITY;
-        String checked =
-                promise.equals("linearizable") || ofHistory.equals(Rules.ISOLATION)
-                        ? ofHistory.name()
-                        : promise;
-        object.put(
-                "ruleNames",
-                names.stream().map(name -> name.isEmpty() ? checked : name).distinct().toList());
-        if (files.parameters().plantedBug() != null) {
-            object.put("plantedBug", files.parameters().plantedBug());
-        }
-        if (why != null) {
-            object.put("promise", promise);
-        }
-        object.put("repeat", RepeatCommand.of(files));
-        if (digest != null) {
-            object.put("digest", digest);
-        }
-        object.put(
-                "events",
-                why == null
-                        ? List.of()
-                        : why.events().stream()
-                                .map(e -> JsonMapper.shared().readTree(HistoryWriter.line(e)))
-                                .toList());
-        if (why != null && why.anomaly() != null) {
-            object.put("anomaly", why.anomaly());
-        }
-        object.put("answers", why == null ? List.of() : why.answers());
-        object.put("reasons", files.results().reasons());
-        object.put("situation", explained.diagnosis().situation());
-        object.put(
-                "surroundings",
-                Stream.concat(
-                                explained.diagnosis().surroundings().stream(),
-                                files.results().stuckNodes().stream())
-                        .toList());
-        object.put("diagnosis", explained.diagnosis());
-        printJson(object);
-    }
-
-    /**
-     * @param notes the assumptions of a check that has just run
-     */
-    private void print(Explained explained, SavedRun files, List<String> notes) {
-        // Most warnings are about exceptions, and count only if the nodes' output is gone.
-        List<String> warnings =
-                explained.diagnosis().exceptions().isEmpty()
-                        ? files.results().warnings()
-                        : List.of();
-        List<String> untold =
-                Stream.concat(notes.stream(), warnings.stream())
-                        .distinct()
-                        .filter(
-                                note ->
-                                        !(explained.diagnosis().words() + explained.proof())
-                                                .contains(note))
-                        .toList();
-        ExplanationView.lines(explained, true, untold, histories.width())
-                .forEach(histories.out()::println);
-        List<String> more = new ArrayList<>(files.results().stuckNodes());
-        more.addAll(explained.otherFindings());
-        if (!more.isEmpty()) {
-            histories.out().println();
-            histories.out().println("Other findings:");
-            more.forEach(
-                    line ->
-                            TextLines.wrap("  ", line, histories.width())
-                                    .forEach(histories.out()::println));
-        }
-    }
-
-    private void printJson(Map<String, ?> object) {
-        histories.out().println(JsonMapper.shared().writeValueAsString(object));
-    }
-
-    private void say(String sentence) {
-        TextLines.wrap("", sentence, histories.width()).forEach(histories.out()::println);
-    }
-
-    private void printRepeat(SavedRun files) throws IOException {
-        String repeat = RepeatCommand.of(files);
-
-        if (!repeat.isEmpty()) {
-            histories.out().println();
-            histories.out().println("To repeat: " + repeat);
-        }
-        Showed showed = showed(files);
-
-        if (showed.digest() != null) {
-            histories
-                    .out()
-                    .println(
-                            "To go back in time, type in './raft': load "
-                                    + ShortPath.argument(files.folder()));
-        }
-        if (showed.isFailureElsewhere() && !showed.simulation().equals(Showed.REAL_TIME)) {
-            say("Another version of the lab saved this run, so a replay may differ.");
-        }
-    }
-
-    private static Showed showed(SavedRun files) throws IOException {
-        Path scenario = files.folder().resolve(ScenarioFile.NAME);
-        return Files.exists(scenario) ? ScenarioFile.showed(scenario) : Showed.NOTHING;
     }
 
     private static void keep(
