@@ -1,7 +1,6 @@
 package raft.harness.faults;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -160,7 +159,7 @@ public final class ClockSkews {
             all.addAll(episode.subList(1, episode.size()));
             from = to;
         }
-        return storm.with(numbered(all));
+        return storm.with(FaultPlan.numbered(all));
     }
 
     private static boolean demandsProgress(PlannedFault fault) {
@@ -199,14 +198,6 @@ public final class ClockSkews {
                 .aimedAt(drifts ? Target.NOT_LEADER : Target.ANY)
                 .on(new Trigger.OfFault(first.id(), Trigger.Stage.STARTED), Trigger.TIME)
                 .with(new NodeReferences(List.of(), List.of(first.id())), ClientPattern.USUAL);
-    }
-
-    private static List<PlannedFault> numbered(List<PlannedFault> faults) {
-        Map<Long, Long> ids = new HashMap<>();
-        faults.forEach(fault -> ids.put(fault.id(), ids.size() + 1L));
-        return faults.stream()
-                .map(fault -> fault.renumbered(id -> ids.getOrDefault(id, id)))
-                .toList();
     }
 
     // ---- Single skews

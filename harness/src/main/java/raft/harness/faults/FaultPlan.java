@@ -9,8 +9,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -392,5 +394,14 @@ public record FaultPlan(List<PlannedFault> faults, boolean isStorm, long electio
         List<String> order = new ArrayList<>(nodes);
         Collections.shuffle(order, random);
         return order;
+    }
+
+    /** Numbers faults from 1 in their order, and corrects their references to each other. */
+    public static List<PlannedFault> numbered(List<PlannedFault> faults) {
+        Map<Long, Long> ids = new HashMap<>();
+        faults.forEach(fault -> ids.put(fault.id(), ids.size() + 1L));
+        return faults.stream()
+                .map(fault -> fault.renumbered(id -> ids.getOrDefault(id, id)))
+                .toList();
     }
 }

@@ -51,4 +51,9 @@ public enum Outcome {
     public int exitStatus() {
         return exitStatus;
     }
+
+    /** Returns whether the run has neither passed nor failed. */
+    public boolean isInconclusive() {
+        return this == INSUFFICIENT_EVIDENCE || this == UNKNOWN;
+    }
 }

@@ -53,12 +53,7 @@ final class PlanParts {
 
     /** Like {@link #bridged(FaultPlan, Collection)}, numbered from 1. */
     static FaultPlan only(FaultPlan plan, Collection<PlannedFault> kept) {
-        Map<Long, Long> ids = new HashMap<>();
-        kept.forEach(fault -> ids.put(fault.id(), ids.size() + 1L));
-        return plan.with(
-                bridged(plan, kept).faults().stream()
-                        .map(fault -> fault.renumbered(id -> ids.getOrDefault(id, id)))
-                        .toList());
+        return plan.with(FaultPlan.numbered(bridged(plan, kept).faults()));
     }
 
     /**

@@ -24,7 +24,7 @@ public record EvidenceGap(List<String> unproven, boolean isAll, boolean sawViola
     /** Returns null unless the test has too little evidence, or the checker has given up. */
     static @Nullable EvidenceGap of(Results results, SearchFields search) {
         Outcome verdict = Outcome.of(results.verdict());
-        if (verdict != Outcome.INSUFFICIENT_EVIDENCE && verdict != Outcome.UNKNOWN) {
+        if (!verdict.isInconclusive()) {
             return null;
         }
         List<String> failed =

@@ -59,12 +59,7 @@ final class NightEvidence {
 
     /** Returns the combinations that are neither valid nor have failed. */
     List<String> undecided() {
-        return byCell.keySet().stream()
-                .filter(
-                        cell ->
-                                verdict(cell) == Outcome.UNKNOWN
-                                        || verdict(cell) == Outcome.INSUFFICIENT_EVIDENCE)
-                .toList();
+        return byCell.keySet().stream().filter(cell -> verdict(cell).isInconclusive()).toList();
     }
 
     /** Returns what some test had to prove and none has proven, by the kind of cluster. */

@@ -119,7 +119,7 @@ public record NightRun(
 
     /** Returns whether the test has too little evidence, or the checker has given up. */
     boolean isInconclusive() {
-        return !isCanary() && !isValid() && failure() == null;
+        return !isCanary() && Outcome.of(verdict).isInconclusive();
     }
 
     /** Returns whether the test ended as it should: valid, or with the planted bug found. */
