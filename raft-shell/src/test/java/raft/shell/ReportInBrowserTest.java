@@ -173,8 +173,12 @@ final class ReportInBrowserTest {
         double before = browser.number("document.getElementById('moment').valueAsNumber");
         browser.find("#play").click();
         browser.until("document.getElementById('moment').valueAsNumber > " + (before + 20));
-        browser.find("#play").click();
-        assertThat(browser.text("#play")).isEqualTo("Replay");
+        // The replay may end at any time. Within one script, only the clicks change it.
+        String click =
+                "(document.getElementById('play').click(),"
+                        + " document.getElementById('play').textContent)";
+        browser.find("#moment").sendKeys(Keys.HOME);
+        assertThat(browser.value(click + " + ', ' + " + click)).isEqualTo("Pause, Replay");
     }
 
     @Test
