@@ -290,6 +290,13 @@
         <test.skipStartCache>true</test.skipStartCache>
       </properties>
     </profile>
+    <!-- What .ci/run adds after the quick tests. -->
+    <profile>
+      <id>remaining-tests</id>
+      <properties>
+        <test.groups>!nightly &amp; (slow | sized | containers | browser | terminal)</test.groups>
+      </properties>
+    </profile>
     <!-- Runs only the long tests, one at a time: mvn -Pnightly -Dquick verify -->
     <profile>
       <id>nightly</id>

@@ -2,7 +2,10 @@ package raft.testing;
 
 import java.util.Locale;
 
-/** How much the random and exhaustive tests try. Maven's property {@code test.size} chooses it. */
+/**
+ * How much the random and exhaustive tests try. Maven's property {@code test.size} chooses it. Tag
+ * a class that uses it {@code sized}.
+ */
 public enum Size {
     QUICK,
     FULL,

@@ -2,6 +2,7 @@ package raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,6 +18,7 @@ import java.util.Random;
  * Nodes that lost entries which they had acknowledged. {@link TestCluster} checks after every event
  * that no two nodes apply different entries.
  */
+@Tag("sized")
 final class RepairTest {
     private static final int WHOLE_LOG = 0;
 

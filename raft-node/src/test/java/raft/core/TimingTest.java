@@ -2,6 +2,7 @@ package raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,6 +19,7 @@ import java.util.Random;
  * leader is stable. Otherwise the cluster may be unavailable, but it is never wrong, and it
  * recovers once the condition holds again. Runs in virtual time with an election timeout of 500 ms.
  */
+@Tag("sized")
 final class TimingTest {
     private static final long TIMEOUT_MILLIS = 500;
 

@@ -3,6 +3,7 @@ package raft.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +30,7 @@ import java.util.TreeMap;
  * Tries every kind of damage on every file of a data directory, alone and in pairs, and cuts the
  * power at each step of the recovery. The node must never forget what it has promised.
  */
+@Tag("sized")
 final class EveryDamageTest {
     private static final long BOOT = 7;
     private static final LogWrite.HardState VOTE = new LogWrite.HardState(3, new NodeId("n2"));

@@ -11,6 +11,7 @@ import static raft.storage.WalSamples.open;
 import static raft.storage.WalSamples.recordBytes;
 import static raft.storage.WalSamples.singles;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import raft.base.Bytes;
@@ -28,6 +29,7 @@ import java.util.Objects;
  * Damages every place of a small log and checks the recovery. The log has two segments; the last
  * one ends with a batch of several records.
  */
+@Tag("sized")
 final class WalDamageTest {
     private static final List<List<LogWrite>> BATCHES =
             List.of(

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  * <p>No container, firewall rule or process of the lab may remain, and those of other programs must
  * be unchanged.
  */
+@Tag("containers")
 final class KilledMomentsContainersTest {
     /** Name of a container, network and volume that do not belong to the lab. */
     private static final String FOREIGN = "raftlab-theirs-" + ProcessHandle.current().pid();
@@ -214,7 +215,6 @@ final class KilledMomentsContainersTest {
         return Size.chosen() == Size.NIGHTLY ? List.of(Moment.values()) : List.of(Moment.FROZEN);
     }
 
-    @Tag("containers")
     @Tag("grows")
     @ParameterizedTest
     @MethodSource("moments")

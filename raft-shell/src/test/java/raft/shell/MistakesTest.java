@@ -37,6 +37,7 @@ import java.util.stream.Stream;
  */
 @NeedsPrograms({"python3", "gcc"})
 @Tag("slow")
+@Tag("sized")
 final class MistakesTest {
     @TempDir private Path folder;
 

@@ -16,7 +16,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Runs README's test command and CI's in a small clone. Its programs only say that they ran. */
 @NeedsPrograms("setsid")
@@ -193,12 +195,39 @@ final class VerifyScriptTest {
     }
 
     @Test
-    void ciRunsThePlainCommandFirstAndThenEverything() throws Exception {
+    void ciRunsThePlainCommandFirstAndThenTheRest() throws Exception {
         assertThat(run(CI)).endsWith("status 0");
 
         assertThat(mavenCalls())
                 .startsWith("-B verify -Dquick -Dtest.size=quick")
-                .endsWith("-B verify -Dquick");
+                .endsWith("-B verify -Dquick -Premaining-tests");
+    }
+
+    /** Otherwise CI would run them only with their quick size. */
+    @Test
+    void testsWithSeveralSizesAreTagged() throws IOException {
+        List<String> sized = new ArrayList<>();
+        for (Path file : testSources()) {
+            String source = Files.readString(file);
+            if (source.contains("\nimport raft.testing.Size;")) {
+                sized.add(source);
+                assertThat(source)
+                        .as("%s", file)
+                        .containsPattern("(?m)^@Tag\\(\"(sized|slow|containers)\"\\)");
+            }
+        }
+        assertThat(sized).isNotEmpty();
+    }
+
+    private static List<Path> testSources() throws IOException {
+        List<Path> sources = new ArrayList<>();
+        for (String module : List.of("raft-node", "harness", "harness/checker", "raft-shell")) {
+            try (Stream<Path> files =
+                    Files.walk(CommandRun.HOME.resolve(module + "/src/test/java"))) {
+                files.filter(Files::isRegularFile).forEach(sources::add);
+            }
+        }
+        return sources;
     }
 
     @ParameterizedTest

@@ -30,6 +30,7 @@ import java.util.SplittableRandom;
  * Tests that a check stops when its time or memory runs out, in every phase of the check. A {@link
  * CountingClock} measures the time, so the result does not depend on the machine.
  */
+@Tag("sized")
 class BudgetTest {
     private static final Set<String> ANSWERED = Set.of("read", "get", "dequeue", "acquire");
 

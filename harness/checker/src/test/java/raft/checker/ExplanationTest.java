@@ -3,6 +3,7 @@ package raft.checker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
  * Checks that the explanations of violations are true, readable, and as small as {@link Explainer}
  * can make them.
  */
+@Tag("sized")
 class ExplanationTest {
     private static final int SHOWN_MOST = 12;
 

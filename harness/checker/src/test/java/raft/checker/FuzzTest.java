@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
 /** Compares the checker's algorithms with brute force, on small random histories of every model. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("grows")
+@Tag("sized")
 class FuzzTest {
     private static final int COUNT =
             Integer.getInteger("raft.fuzz.count", Size.of(500, 10_000, 1_000_000));

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /** Tests that the live checker costs little, keeps up, and never reports a false violation. */
+@Tag("sized")
 class LiveCheckerTest {
     private static final long MEMORY_BYTES = 256L << 20;
 

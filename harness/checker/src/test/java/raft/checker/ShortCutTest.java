@@ -25,6 +25,7 @@ import java.util.SplittableRandom;
  * Tests the shortcuts: algorithms that check a history without a search. They must reach a verdict
  * on many small histories, and also on highly concurrent ones.
  */
+@Tag("sized")
 class ShortCutTest {
     static List<Model> models() {
         return Samples.models().stream()

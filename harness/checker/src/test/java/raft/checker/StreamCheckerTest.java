@@ -33,6 +33,7 @@ import java.util.SplittableRandom;
  * Tests that the stream checker is never wrong and stays within its budget. This checker reads a
  * history repeatedly instead of keeping it in memory.
  */
+@Tag("sized")
 class StreamCheckerTest {
     private static final HistoryHeader HEADER =
             new HistoryHeader(HistoryHeader.SCHEMA, "", "", "", List.of(), 0);

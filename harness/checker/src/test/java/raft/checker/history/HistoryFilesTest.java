@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.regex.Pattern;
 
+@Tag("sized")
 class HistoryFilesTest {
     private static final int MUTATED_COUNT = Size.of(500, 10_000);
 

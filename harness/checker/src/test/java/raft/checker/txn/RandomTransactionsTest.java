@@ -27,6 +27,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Checks histories of correct and wrong stores, and compares the verdicts with brute force. */
+@Tag("sized")
 class RandomTransactionsTest {
 
     private static @Nullable Anomaly anomaly(History history, Isolation level) {

@@ -3,6 +3,7 @@ package raft.harness.clients.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import raft.harness.cluster.Transition;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Random;
 
 /** All views read the times that this class gives to the events of a node. */
+@Tag("sized")
 final class TraceTimesTest {
     private static final long BEGIN = 1_800_000_000_000L;
     private static final long[] JUMPS = {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static raft.harness.traffic.decode.Connection.Side.CALLER;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /** Checks JSON in every framing, and how the framing is chosen. */
+@Tag("sized")
 final class FramingTest {
     @SuppressWarnings("ImmutableEnumChecker")
     enum Framing {

@@ -2,6 +2,7 @@ package raft.harness.traffic.decode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -12,6 +13,7 @@ import java.util.Random;
 import java.util.function.UnaryOperator;
 
 /** Reads recordings of real programs, as they are and with damage. */
+@Tag("sized")
 final class SamplesTest {
     @ParameterizedTest
     @MethodSource("raft.harness.traffic.decode.Sample#all")
