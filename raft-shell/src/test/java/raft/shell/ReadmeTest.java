@@ -78,7 +78,7 @@ final class ReadmeTest extends InAClone {
 
     @Test
     @NeedsPrograms({"python3", "gcc"})
-    @Tag("slow")
+    @Tag("nightly") // RunCommandTest has shorter runs of this example.
     void theRaftWithSocketsIsValid() throws Exception {
         String problem = Namespaces.problem();
         assumeTrue(problem.isEmpty(), problem);

@@ -143,6 +143,7 @@ final class SearchTest {
     @Test
     @Tag("containers") // Like containers, namespaces need real time.
     @NeedsPrograms("gcc")
+    @Tag("nightly") // In real time, luck decides how many minutes this takes.
     void aBugWithSocketsIsFoundAndTriedAgain() throws Exception {
         assumeTrue(Namespaces.problem().isEmpty(), Namespaces.problem());
         TestSubjects.edited("sockets/raft.names", "", "", project);
