@@ -98,14 +98,7 @@ public record Reproducer(
         for (Part part : episodes) {
             List<PlannedFault> own =
                     plan.only(plan.faults().subList(done, done + part.faults)).faults();
-            List<Long> ids = own.stream().map(PlannedFault::id).toList();
-            var episode =
-                    new FaultPlan(
-                            own.stream()
-                                    .map(fault -> fault.renumbered(id -> ids.indexOf(id) + 1L))
-                                    .toList(),
-                            true,
-                            part.electionMillis);
+            var episode = new FaultPlan(FaultPlan.numbered(own), true, part.electionMillis);
             var load =
                     new Load(
                             workload,
