@@ -126,6 +126,11 @@ final class Following {
         boolean diskFull = state.space.isDiskFull();
         durability.sendAfterHardState(
                 from, new Message.HeartbeatReply(state.term(), heartbeat.round(), diskFull));
+        if (heartbeat.commit() > log.lastIndex() && !state.repair.isRunning()) {
+            // The term of the committed entry is unknown, but every later leader's log is at least
+            // this up-to-date.
+            state.repair.begin(new LogEnd(log.lastTerm(), heartbeat.commit()));
+        }
         if (!state.repair.isRunning()) {
             if (matchesLeaderUpTo(heartbeat.commit())) {
                 state.commitUpTo(heartbeat.commit());

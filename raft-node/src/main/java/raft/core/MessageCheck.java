@@ -68,7 +68,7 @@ final class MessageCheck {
             case Message.AppendAccepted(long _, long matchIndex) -> ofMatch(term, matchIndex);
             case Message.AppendRejected(long _, long _, long hintIndex, long hintTerm) ->
                     ofPosition(hintIndex, hintTerm, term);
-            case Message.Heartbeat(long _, long commitIndex, long _) -> ofCommit(commitIndex);
+            case Message.Heartbeat(long _, long commitIndex, long _) -> ofCommit(term, commitIndex);
             case Message.HeartbeatReply(long _, long round, boolean _) -> ofRound(term, round);
             case Message.InstallSnapshot piece -> ofPiece(piece);
             case Message.ReadIndexReply reply -> ofReadIndex(from, reply);
@@ -170,11 +170,13 @@ final class MessageCheck {
     }
 
     /**
-     * Checks a heartbeat's commit index. If this node lost entries and is repairing its log, the
-     * index may be beyond the end of the log: the leader may not know of the loss yet.
+     * Checks a heartbeat's commit index. If this node may have lost entries, the index may be
+     * beyond the end of the log: the leader does not know of the loss yet.
      */
-    private @Nullable String ofCommit(long commitIndex) {
-        return commitIndex <= log.lastIndex() || state.repair.isRunning()
+    private @Nullable String ofCommit(long term, long commitIndex) {
+        return commitIndex <= log.lastIndex()
+                        || state.repair.isRunning()
+                        || state.repair.mayHaveLostEntriesIn(term)
                 ? null
                 : "leader completeness (§5.4): this node was told that index "
                         + commitIndex

@@ -173,6 +173,18 @@ final class Progress {
         inflightBytes = 0;
     }
 
+    /**
+     * Forgets the match index if the follower rejects a probe at that very index. Its disk has then
+     * lost entries without a trace. If the rejection was only late, entries are sent twice.
+     */
+    void doubtMatch(long rejectedPrevIndex) {
+        boolean probesMatch = state == State.PROBE && nextIndex == matchIndex + 1;
+        if (probesMatch && rejectedPrevIndex == matchIndex) {
+            forgetful = true;
+            matchIndex = 0;
+        }
+    }
+
     /** Returns whether a rejection answers an earlier attempt and must be ignored. */
     boolean isStaleRejection(long rejectedPrevIndex) {
         return state == State.SNAPSHOT

@@ -23,11 +23,26 @@ import org.jspecify.annotations.Nullable;
  */
 final class Repair {
     private final boolean knowsLoss;
+    private final long termAtStart;
     private @Nullable LogEnd target;
 
     Repair(Recovered recovered) {
-        this.knowsLoss = recovered.knowsLoss();
+        this.knowsLoss = recovered.knowsLoss() || !recovered.lostEntries();
+        this.termAtStart = recovered.hardState().term();
         this.target = recovered.lostEntries() ? recovered.acknowledged() : null;
+    }
+
+    /** Returns whether this term's leader may have acknowledgements from an earlier process. */
+    boolean mayHaveLostEntriesIn(long term) {
+        return term > 0 && term == termAtStart;
+    }
+
+    /**
+     * Begins a repair of a loss that only the leader has revealed. The mark misses entries that
+     * replaced those of a later term (Figure 8).
+     */
+    void begin(LogEnd missing) {
+        target = missing;
     }
 
     boolean isRunning() {

@@ -73,6 +73,9 @@ final class Replication {
     }
 
     void replicate(NodeId peer, Progress progress) {
+        if (mustWait(peer)) {
+            return;
+        }
         var limits = config.limits();
         while (progress.maySend(limits.inflightAppendsMax(), limits.inflightBytesMax())) {
             Snapshot pinned = progress.snapshot();
@@ -101,6 +104,18 @@ final class Replication {
                 }
             }
         }
+    }
+
+    /**
+     * Returns whether this member must get no entries yet. A learner gets none until the leader has
+     * committed an entry of its term.
+     *
+     * <p>Otherwise the learner could have the newest log of all live nodes. A voter that holds an
+     * uncommitted promotion of that learner would need its vote, and never get it. The learner
+     * starts no election, so nobody would win.
+     */
+    private boolean mustWait(NodeId peer) {
+        return log.termAt(state.commitIndex()) != state.term() && !state.membership.isVoter(peer);
     }
 
     /** Sends entries immediately, in parallel with this node's own fsync (thesis §10.2.1). */
@@ -142,6 +157,7 @@ final class Replication {
             return;
         }
         progress.heard(state.nowNanos());
+        progress.doubtMatch(rejected.prevLogIndex());
         if (!progress.isStaleRejection(rejected.prevLogIndex())) {
             // Backtrack by whole terms (§5.3). The follower's hint is its last entry that may
             // match. From there, the leader goes back past its own entries whose term is newer than

@@ -45,9 +45,10 @@ final class MessageCheckTest {
      */
     private static Raft follower() {
         List<Entry> log = List.of(entry(1, 1), entry(2, 2), entry(3, 2), entry(4, 4));
-        Recovered recovered = new Recovered(new LogWrite.HardState(5, null), log);
+        Recovered recovered = new Recovered(new LogWrite.HardState(4, null), log);
         Raft raft = new Raft(RaftConfig.defaults(N1, List.of(N1, N2, N3), 7), recovered, 0);
         raft.step(0, new Event.Receive(N2, new Message.AppendEntries(5, 2, 2, List.of(), 2)));
+        raft.step(0, new Event.Persisted(1));
         assertThat(raft.commitIndex()).isEqualTo(2);
         return raft;
     }
