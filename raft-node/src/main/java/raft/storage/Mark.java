@@ -20,8 +20,8 @@ import java.util.zip.CRC32C;
  *
  * <p>A broken entry at the end of the log has two possible causes: a crash interrupted its write,
  * or the entry was acknowledged and damaged later. The mark tells these cases apart: entries up to
- * the mark were durable and may have been acknowledged, so a broken one counts as lost data. Later
- * entries are treated as never acknowledged.
+ * the mark were durable and may have been acknowledged, so a broken one counts as lost data. For
+ * later entries, {@link BrokenRecord} decides.
  *
  * <p>The mark is written after each sync of the log, so it never claims too much. If the term or
  * the vote has changed, the mark is synced at once. Otherwise it stays in the page cache, because a
@@ -91,9 +91,18 @@ final class Mark implements Closeable {
      * @param isReadable whether {@value #FILE} has an intact slot
      * @param promised null if neither file has an intact slot
      * @param isExact whether the node has acknowledged nothing beyond {@code promised}
+     * @param isFinal whether it is exact because the node stopped cleanly or was being repaired
      */
     record Reading(
-            boolean exists, boolean isReadable, @Nullable Promised promised, boolean isExact) {}
+            boolean exists,
+            boolean isReadable,
+            @Nullable Promised promised,
+            boolean isExact,
+            boolean isFinal) {
+        Promised known() {
+            return promised == null ? Promised.NOTHING : promised;
+        }
+    }
 
     private record Slot(long number, long cacheId, Promised promised) {}
 
@@ -119,6 +128,10 @@ final class Mark implements Closeable {
         encode();
         this.file = openWithSlot(disk, FILE);
         this.copy = openWithSlot(disk, COPY);
+        if (repairing) {
+            // The other slot may be late, and the log will no longer show what it has lost.
+            write();
+        }
     }
 
     static Reading read(Disk disk) throws IOException {
@@ -127,14 +140,15 @@ final class Mark implements Closeable {
         Slot newest = newer(first, second);
         boolean exists = disk.list().contains(FILE) || disk.list().contains(COPY);
         if (newest == null) {
-            return new Reading(exists, false, null, false);
+            return new Reading(exists, false, null, false, false);
         }
         return new Reading(
                 exists,
                 first != null,
                 newest.promised,
                 newest.cacheId == ALWAYS_EXACT
-                        || (newest.cacheId != NEVER_EXACT && newest.cacheId == disk.cacheId()));
+                        || (newest.cacheId != NEVER_EXACT && newest.cacheId == disk.cacheId()),
+                newest.cacheId == ALWAYS_EXACT);
     }
 
     /** Opens the mark for writing, or creates it, and makes durable in it what was recovered. */

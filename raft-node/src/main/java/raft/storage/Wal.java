@@ -144,6 +144,9 @@ public final class Wal implements Closeable {
             Mark mark = Mark.open(disk, recovered);
             if (found.isDamaged() && tail != null) {
                 copyAside(disk, tail.file());
+            } else if (recovered.lostEntries()) {
+                // Shows the repair even if both files of the mark are lost.
+                disk.create(ASIDE + "log").close();
             }
             for (String unusable : found.recovery.unusable().reversed()) {
                 disk.rename(unusable, ASIDE + unusable);
@@ -199,7 +202,7 @@ public final class Wal implements Closeable {
             List<String> names = disk.list().stream().filter(WalFormat::isSegmentName).toList();
             Mark.Reading mark = Mark.read(disk);
             Promised marked = mark.promised();
-            WalRecovery recovery = new WalRecovery(marked == null ? LogEnd.EMPTY : marked.end());
+            WalRecovery recovery = new WalRecovery(mark);
             for (String name : names) {
                 recovery.segment(name, disk.read(name), name.equals(names.getLast()));
             }
@@ -223,7 +226,10 @@ public final class Wal implements Closeable {
             // A log that reaches the mark shows its own end, even if the mark is late.
             boolean knowsLoss = mark.isExact() || recovery.reachesMark();
             Recovered recovered = recovery.recovered(snapshot, promised, knowsLoss);
-            if (mark.exists()
+            // A log of an early version has no mark, but then it was never in repair.
+            boolean hadMark =
+                    mark.exists() || disk.list().stream().anyMatch(name -> name.startsWith(ASIDE));
+            if (hadMark
                     && !mark.isReadable()
                     && (marked == null || recovered.lostEntries() || tail == null)) {
                 throw new CorruptLogException(

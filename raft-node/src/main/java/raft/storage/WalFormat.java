@@ -153,6 +153,32 @@ public final class WalFormat {
                 new Before(hardState, bytes.getLong(48), bytes.getLong(56), bytes.getLong(64)));
     }
 
+    /** Returns the salt of a header that may be damaged. A flipped bit of the salt is corrected. */
+    static long salt(ByteBuffer segment) {
+        ByteBuffer header =
+                ByteBuffer.allocate(SEGMENT_HEADER_BYTES).put(0, segment, 0, SEGMENT_HEADER_BYTES);
+        long stored = header.getLong(24);
+        for (int bit = 0; bit < Long.SIZE; bit++) {
+            long salt = stored ^ (1L << bit);
+            if (headerChecksum(header.putLong(24, salt)) == header.getInt(12)) {
+                return salt;
+            }
+        }
+        return stored;
+    }
+
+    /** Returns the offset after the last byte that is not zero. */
+    static int dataEnd(ByteBuffer bytes) {
+        int end = bytes.limit();
+        while (end >= Long.BYTES && bytes.getLong(end - Long.BYTES) == 0) {
+            end -= Long.BYTES;
+        }
+        while (end > 0 && bytes.get(end - 1) == 0) {
+            end--;
+        }
+        return end;
+    }
+
     private static int headerChecksum(ByteBuffer bytes) {
         CRC32C crc = new CRC32C();
         crc.update(bytes.slice(0, 12));
@@ -240,7 +266,7 @@ public final class WalFormat {
         }
         byte type = type(segment, offset);
         int payloadBytes = segment.getInt(offset + 4);
-        if (type < HARD_STATE || type > START) {
+        if (!isKnownType(type)) {
             return -1;
         }
         if (payloadBytes < 0 || payloadBytes > PAYLOAD_BYTES_MAX) {
@@ -254,11 +280,15 @@ public final class WalFormat {
         return sizeBytes;
     }
 
-    private static int checksum(ByteBuffer bytes, int offset, int sizeBytes, long salt) {
+    static int checksum(ByteBuffer bytes, int offset, int sizeBytes, long salt) {
         CRC32C crc = new CRC32C();
         crc.update(ByteBuffer.allocate(Long.BYTES).putLong(salt).array());
         crc.update(bytes.slice(offset + 4, sizeBytes - 4));
         return (int) crc.getValue();
+    }
+
+    static boolean isKnownType(byte type) {
+        return type >= HARD_STATE && type <= START;
     }
 
     static byte type(ByteBuffer segment, int offset) {

@@ -18,12 +18,12 @@ import java.util.List;
 /**
  * Reads the segments of a log in order and decides what survived. Does no I/O.
  *
- * <p>The log ends before the first unreadable record. If that record is in the last segment and no
- * valid record follows, a crash may have interrupted its write. But damage to durable data can look
- * the same. Only the {@link Mark}, a file that says how far the log was durable, can reveal such
- * damage. If a crash cannot explain the unreadable record, durable bytes are damaged ({@link
- * #damage}). The records after the damage cannot be replayed. They are only searched for votes and
- * entries ({@link #promised}), because other nodes may rely on those.
+ * <p>The log ends before the first unreadable record. If that record is in the last segment and
+ * lacks some of its bytes ({@link BrokenRecord}), a crash may have interrupted its write. Damage
+ * that leaves zeros looks the same. Only the {@link Mark}, a file that says how far the log was
+ * durable, can reveal such damage. If a crash cannot explain the unreadable record, durable bytes
+ * are damaged ({@link #damage}). The records after the damage cannot be replayed. They are only
+ * searched for votes and entries ({@link #promised}), because other nodes may rely on those.
  *
  * <p>Even if valid records follow the unreadable one, a crash can explain it if they are in the
  * same batch. The records of a batch are written together, and their sectors reach the disk in any
@@ -32,7 +32,6 @@ import java.util.List;
  * this to tell a missing sector from a damaged one.
  */
 final class WalRecovery {
-    private static final int SECTOR_BYTES = 512;
 
     /** Contiguous entries, starting after {@code heldFrom}. */
     private final List<Entry> entries = new ArrayList<>();
@@ -62,6 +61,9 @@ final class WalRecovery {
     /** The entry that the {@link Mark} names. */
     private final LogEnd marked;
 
+    private final boolean isMarkFinal;
+    private final LostRecords lost;
+
     private boolean markedWasRead;
 
     /**
@@ -90,8 +92,10 @@ final class WalRecovery {
      */
     record Sealed(String file, long lastIndex) {}
 
-    WalRecovery(LogEnd marked) {
-        this.marked = marked;
+    WalRecovery(Mark.Reading mark) {
+        this.marked = mark.known().end();
+        this.isMarkFinal = mark.isFinal();
+        this.lost = new LostRecords(mark);
     }
 
     /**
@@ -113,19 +117,17 @@ final class WalRecovery {
             }
         } catch (CorruptLogException e) {
             damage = e;
+            lost.follow(hardState, lastEnd());
         }
         unusable.add(name);
-        SegmentHeader header = WalFormat.decodeHeader(bytes);
-        if (header != null) {
-            promised = promised.max(new Promised(header.before().hardState(), LogEnd.EMPTY));
-            searchPromises(bytes, WalFormat.SEGMENT_HEADER_BYTES, header.salt());
-        }
+        lost.readSegment(bytes);
     }
 
     private void read(SegmentHeader header, ByteBuffer bytes, boolean last) {
         segmentLastIndex = 0;
         int offset = WalFormat.SEGMENT_HEADER_BYTES;
         int batchOffset = offset;
+        ByteBuffer completed = ByteBuffer.allocate(0);
         try {
             int sizeBytes;
             while ((sizeBytes = WalFormat.validRecordBytes(bytes, offset, header.salt())) >= 0) {
@@ -140,8 +142,17 @@ final class WalRecovery {
                 nextSequence++;
                 offset += sizeBytes;
             }
-            if (firstNonZero(bytes, offset) < bytes.limit()) {
+            if (WalFormat.dataEnd(bytes) > offset) {
                 checkTornByCrash(bytes, offset, header.salt(), last);
+                BrokenRecord broken = new BrokenRecord(bytes, offset, header.salt());
+                ByteBuffer whole = broken.completed();
+                if (whole != null && isNextAndUnmarked(whole)) {
+                    replay(whole, 0, header.salt());
+                    nextSequence++;
+                    completed = whole;
+                } else if (broken.isDamaged() && !isMarkFinal) {
+                    throw corrupt(offset, "damaged, and not by a crash: it was written completely");
+                }
             }
             if (header.sizeBytes() != bytes.limit()) {
                 throw corrupt(
@@ -153,41 +164,24 @@ final class WalRecovery {
             }
         } catch (CorruptLogException e) {
             damage = e;
-            searchPromises(bytes, offset, header.salt());
+            lost.follow(hardState, lastEnd());
+            lost.read(bytes, offset, header.salt());
         }
-        ByteBuffer lastBatch = bytes.slice(batchOffset, offset - batchOffset);
-        boolean garbage = damage != null || firstNonZero(bytes, offset) < bytes.limit();
-        tail = new Tail(file, header, offset, nextSequence, lastBatch, garbage);
+        int end = offset + completed.limit();
+        ByteBuffer lastBatch =
+                ByteBuffer.allocate(end - batchOffset)
+                        .put(bytes.slice(batchOffset, offset - batchOffset))
+                        .put(completed)
+                        .flip();
+        boolean garbage = damage != null || WalFormat.dataEnd(bytes) > end;
+        tail = new Tail(file, header, end, nextSequence, lastBatch, garbage);
         segments.add(new Sealed(file, segmentLastIndex));
     }
 
-    /**
-     * Collects the newest term, vote and log end from the records after the damage. These records
-     * cannot be replayed, but they still show what this node may have promised to others.
-     */
-    private void searchPromises(ByteBuffer bytes, int from, long salt) {
-        int at = from;
-        while (at <= bytes.limit() - WalFormat.RECORD_HEADER_BYTES) {
-            int sizeBytes = WalFormat.validRecordBytes(bytes, at, salt);
-            if (sizeBytes < 0) {
-                at += 8;
-                continue;
-            }
-            switch (WalFormat.type(bytes, at)) {
-                case WalFormat.HARD_STATE ->
-                        promised =
-                                promised.max(
-                                        new Promised(
-                                                WalFormat.hardState(bytes, at, salt),
-                                                LogEnd.EMPTY));
-                case WalFormat.ENTRY, WalFormat.START ->
-                        promised =
-                                promised.max(
-                                        new Promised(HardState.INITIAL, WalFormat.end(bytes, at)));
-                default -> {}
-            }
-            at += sizeBytes;
-        }
+    /** The entry that the mark names was durable, so it is not torn. */
+    private boolean isNextAndUnmarked(ByteBuffer record) {
+        return WalFormat.sequence(record, 0) == nextSequence
+                && !WalFormat.end(record, 0).equals(marked);
     }
 
     /** Returns the first damage that a crash cannot explain, or null. */
@@ -199,7 +193,7 @@ final class WalRecovery {
      * Returns what this node had promised, as far as the damaged part of the log still shows it.
      */
     Promised promised() {
-        return promised;
+        return promised.max(lost.promised());
     }
 
     /**
@@ -217,7 +211,7 @@ final class WalRecovery {
 
     /** Returns whether a record that is still readable reaches as far as the mark. */
     boolean reachesMark() {
-        return promised.end().max(lastEnd()).compareTo(marked) >= 0;
+        return promised().end().max(lastEnd()).compareTo(marked) >= 0;
     }
 
     /** Returns the segments that cannot be used because of the damage, in order. */
@@ -491,7 +485,7 @@ final class WalRecovery {
                 continue;
             }
             if (WalFormat.batchFirstSequence(bytes, at) > nextSequence
-                    || !neverWritten(bytes, bad, at)) {
+                    || !BrokenRecord.lacksSector(bytes, bad, at)) {
                 throw corrupt(
                         bad,
                         "damaged, and not by a crash: valid record "
@@ -501,36 +495,6 @@ final class WalRecovery {
             }
             at += sizeBytes;
         }
-    }
-
-    /**
-     * Returns whether a sector between {@code from} and the valid record at {@code to} was never
-     * written. Only such a sector contains nothing but zeros (see {@link WalFormat}). In the first
-     * sector, the bytes before {@code from} are ignored.
-     */
-    private static boolean neverWritten(ByteBuffer bytes, int from, int to) {
-        int start = from;
-        while (true) {
-            int end = (start / SECTOR_BYTES + 1) * SECTOR_BYTES;
-            if (end > to) {
-                return false;
-            }
-            if (firstNonZero(bytes, start) >= end) {
-                return true;
-            }
-            start = end;
-        }
-    }
-
-    private static int firstNonZero(ByteBuffer bytes, int from) {
-        int at = from;
-        while (at + 8 <= bytes.limit() && bytes.getLong(at) == 0) {
-            at += 8;
-        }
-        while (at < bytes.limit() && bytes.get(at) == 0) {
-            at++;
-        }
-        return at;
     }
 
     private CorruptLogException corrupt(int offset, String reason) {

@@ -22,6 +22,7 @@ import raft.testing.Size;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 
@@ -115,6 +116,18 @@ final class WalDamageTest {
     }
 
     @Test
+    void aNodeThatLosesBothMarksDuringItsRepairRefusesToStart() throws Exception {
+        for (List<String> lost : List.of(List.of(LAST), List.of(FIRST, LAST))) {
+            MemoryDisk damaged = disk.copy();
+            lost.forEach(damaged.files::remove);
+            open(damaged).wal().close();
+            List.of(Mark.FILE, Mark.COPY).forEach(damaged.files::remove);
+
+            assertThatThrownBy(() -> open(damaged)).isInstanceOf(CorruptLogException.class);
+        }
+    }
+
+    @Test
     void aWholeLogNeedsNoMark() throws Exception {
         MemoryDisk unmarked = disk.copy();
         unmarked.files.remove(Mark.FILE);
@@ -146,6 +159,12 @@ final class WalDamageTest {
                 survivors++;
             }
             assertThat(survivors).isGreaterThanOrEqualTo(7);
+            // A record that lacks only one bit is completed, and one that lacks only zeros is
+            // whole.
+            Place next = places.get(survivors);
+            byte[] missing =
+                    Arrays.copyOfRange(bytes(disk, LAST), cut, next.offset + next.sizeBytes);
+            survivors += BitSet.valueOf(missing).cardinality() <= 1 ? 1 : 0;
             assertGoesOn(torn, records.subList(0, survivors));
         }
     }
@@ -301,7 +320,7 @@ final class WalDamageTest {
         byte[] mark = bytes(outer, Mark.FILE).clone();
         wal.append(List.of(append(new Entry(1, 1, Entry.Kind.COMMAND, Bytes.wrap(inner)))));
         wal.sync();
-        bytes(outer, FIRST)[WalFormat.SEGMENT_HEADER_BYTES + 48] ^= 1;
+        Arrays.fill(bytes(outer, FIRST), WalFormat.SEGMENT_HEADER_BYTES + 48, 512, (byte) 0);
         putMark(outer, mark);
         assertGoesOn(outer, List.of(hardState(1, "n1")));
     }
