@@ -273,7 +273,22 @@ public record Scenario(
                                             kind, Keyed.below(Keyed.part(draw, 8), Target.DRAWN))));
             at += Keyed.between(Keyed.part(draw, 2), 50, 2 * spacingMillis);
         }
+        if (!faults.isEmpty()) {
+            faults.add(lastingMinority(faults));
+        }
         return new FaultPlan(faults);
+    }
+
+    /** Cuts off a minority around the last fault's node, until all other faults are healed. */
+    private static PlannedFault lastingMinority(List<PlannedFault> faults) {
+        PlannedFault last = faults.getLast();
+        long endMillis = faults.stream().mapToLong(PlannedFault::endMillis).max().orElseThrow();
+        return new PlannedFault(
+                last.id() + 1,
+                FaultKind.PARTITION_BARE_MAJORITY,
+                last.startMillis() + 1,
+                endMillis + 1,
+                last.order());
     }
 
     /**

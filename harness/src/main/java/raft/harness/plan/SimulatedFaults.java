@@ -55,8 +55,7 @@ public final class SimulatedFaults {
         Set<FaultKind> kinds = ALL.kinds();
         kinds.addAll(Episodes.faultsInRealTime());
         kinds.removeAll(Episodes.FAULTS_OF_SOCKETS);
-        // Our node may wait for ever after some disk faults.
-        kinds.remove(FaultKind.PARTITION_BARE_MAJORITY);
+
         // Its timers use the monotonic clock, so a jump starts no election.
         kinds.remove(FaultKind.CLOCK_JUMP_LEADER);
         return kinds;

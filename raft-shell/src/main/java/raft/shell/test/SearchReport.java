@@ -185,6 +185,9 @@ final class SearchReport {
                                 totals.coverage() == null
                                         ? Map.of()
                                         : totals.coverage().goals().byLabel());
+        if (totals.coverage() != null && totals.coverage().isOfOwnNode()) {
+            json.putPOJO("exemptions", totals.coverage().exemptions());
+        }
         if (totals.messages().orNull() != null) {
             json.putPOJO(CoverageTotals.FIELD, totals.messages());
         }

@@ -1,5 +1,8 @@
 package raft.harness.plan.coverage;
 
+import com.google.common.collect.EnumMultiset;
+import com.google.common.collect.Multiset;
+
 import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.GoalCounts;
 
@@ -16,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Counts which situations the runs have reached. Not thread-safe.
@@ -74,6 +78,7 @@ public final class Coverage {
     private final Map<String, Boolean> operations = new TreeMap<>();
 
     private final long[] sometimes = new long[Sometimes.values().length];
+    private final Multiset<Exemption> exemptions = EnumMultiset.create(Exemption.class);
 
     /** Creates the coverage of a user's nodes, which has no cells. */
     public Coverage() {
@@ -97,6 +102,10 @@ public final class Coverage {
         for (Sometimes situation : Sometimes.values()) {
             coverage.sometimes[situation.ordinal()] =
                     document.path("sometimes").path(situation.words()).asLong(0);
+        }
+        for (Exemption exemption : Exemption.values()) {
+            coverage.exemptions.add(
+                    exemption, document.path("exemptions").path(exemption.label()).asInt(0));
         }
         Map<String, Long> counts = new HashMap<>();
         // Earlier releases have only this list.
@@ -135,6 +144,19 @@ public final class Coverage {
 
     public void reached(Set<String> states) {
         constellations.addAll(states);
+    }
+
+    public void used(Exemption exemption) {
+        exemptions.add(exemption);
+    }
+
+    /** Returns how often each exemption was used, by its label. */
+    public Map<String, Integer> exemptions() {
+        Map<String, Integer> counts = new LinkedHashMap<>();
+        for (Exemption exemption : Exemption.values()) {
+            counts.put(exemption.label(), exemptions.count(exemption));
+        }
+        return counts;
     }
 
     public int constellationCount() {
@@ -182,6 +204,7 @@ public final class Coverage {
                     "the two coverages have different roles or messages");
         }
         goals.addAll(other.goals);
+        exemptions.addAll(other.exemptions);
         constellations.addAll(other.constellations);
         other.remedies.forEach(
                 (goal, need) -> remedies.merge(goal, need, (own, _) -> need.isEmpty() ? "" : own));
@@ -216,11 +239,11 @@ public final class Coverage {
         return sometimes[situation.ordinal()];
     }
 
-    /** Returns the situations that never occurred. */
+    /** Returns the expected situations that never occurred. */
     public List<Sometimes> never() {
         List<Sometimes> never = new ArrayList<>();
         for (Sometimes situation : Sometimes.values()) {
-            if (count(situation) == 0) {
+            if (situation.isExpected() && count(situation) == 0) {
                 never.add(situation);
             }
         }
@@ -229,7 +252,7 @@ public final class Coverage {
 
     /** Returns two lines: how many cells and how many rare situations were reached. */
     public List<String> counts() {
-        List<Sometimes> never = never();
+        long expectedCount = Stream.of(Sometimes.values()).filter(Sometimes::isExpected).count();
         List<String> lines = new ArrayList<>();
         lines.add(
                 String.format(
@@ -241,8 +264,8 @@ public final class Coverage {
                 String.format(
                         Locale.ROOT,
                         "rare situations: %d of %d came up",
-                        sometimes.length - never.size(),
-                        sometimes.length));
+                        expectedCount - never().size(),
+                        expectedCount));
         return lines;
     }
 
@@ -265,7 +288,9 @@ public final class Coverage {
         document.put("roles", roles);
         document.put("messages", messages);
         document.put("sometimes", situations);
-        if (!isOfOwnNode()) {
+        if (isOfOwnNode()) {
+            document.put("exemptions", exemptions());
+        } else {
             Map<String, String> needs = new LinkedHashMap<>();
             remedies.forEach((goal, need) -> needs.put(goal.label(), need));
             needs.values().removeIf(String::isEmpty);

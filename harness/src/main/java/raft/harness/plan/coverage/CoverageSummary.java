@@ -59,6 +59,14 @@ public final class CoverageSummary {
     private static List<Group> ofOwnNode(Coverage coverage, String never) {
         List<Group> groups = new ArrayList<>();
         coverage.counts().forEach(line -> groups.add(new Group(line, List.of())));
+        List<String> used =
+                coverage.exemptions().entrySet().stream()
+                        .filter(one -> one.getValue() > 0)
+                        .map(one -> one.getKey() + " " + one.getValue())
+                        .toList();
+        if (!used.isEmpty()) {
+            groups.add(new Group("exemptions used", used));
+        }
         if (!coverage.never().isEmpty()) {
             groups.add(new Group(never, coverage.never().stream().map(Sometimes::words).toList()));
         }

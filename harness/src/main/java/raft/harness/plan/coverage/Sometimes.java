@@ -61,12 +61,33 @@ public enum Sometimes {
     DAMAGE_REFUSED("a node would have refused to start with two damaged files"),
     MAJORITY_DAMAGED("a majority of the voters had damaged logs"),
     VOTE_DURING_REPAIR("a node voted while it was being repaired"),
-    RESTART_DURING_CHANGE("a node restarted with damaged files during a membership change");
+    RESTART_DURING_CHANGE("a node restarted with damaged files during a membership change"),
+    DAMAGE_AFTER_DROPPED_CHANGE(
+            "a log was damaged while another node used members that this log had dropped"),
+    DISK_LOST_AFTER_DROPPED_CHANGE(
+            "a disk was lost while another node used members that this disk had dropped"),
+    REMOVAL_BESIDE_LOST_DISK("a voter had to stay because another one had lost its disk"),
+    DISK_LOST_TWICE("a member lost a second disk before it was removed"),
+    DAMAGE_BEYOND_MARK("a node found damage after a power loss had undone its mark"),
+    SYNC_FAILED_AT_START("a failed sync at a start lost the last writes of a killed process"),
+
+    MESSAGE_HELD_FOR_OLD_DISK("a node got another disk while its message was held"),
+    APPLIED_WITHOUT_MEMBERS("a new node applied entries before it knew the committed members"),
+    SLOW_REPAIR("a repair took longer than a recovery may, but never stood still"),
+    PROGRESS_WITHOUT_MINORITY("the cluster committed while a minority stayed away"),
+    PROMOTION_DISPUTED("a minority stayed down while a learner was a voter in another log");
 
     private final String words;
 
     Sometimes(String words) {
         this.words = words;
+    }
+
+    /** Returns false for a situation that a large search may miss. A saved scenario reaches it. */
+    public boolean isExpected() {
+        return this != DISK_LOST_AFTER_DROPPED_CHANGE
+                && this != SYNC_FAILED_AT_START
+                && this != SLOW_REPAIR;
     }
 
     /** Returns the situation as a statement. */

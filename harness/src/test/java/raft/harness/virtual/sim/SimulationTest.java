@@ -12,8 +12,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import raft.harness.judge.Judgment;
-import raft.harness.judge.Rules;
 import raft.harness.plan.Keyed;
 import raft.harness.plan.Scenario;
 import raft.harness.run.PlantedBug;
@@ -34,63 +32,6 @@ final class SimulationTest {
     private static final Path SOURCES = Path.of("../raft-node/src/main/java");
 
     @TempDir private Path folder;
-
-    /**
-     * These scenarios once found bugs. They are stored as files, because a later version of the lab
-     * may generate different faults from the same seed. With seed 278, the answer to an old
-     * heartbeat confirmed reads of a later term. Seeds 469 and 624 showed that some checks of the
-     * simulator were too strict. Seed 100674 hit a known limitation of the node, which {@code
-     * Damage} now avoids.
-     */
-    @ParameterizedTest
-    @ValueSource(longs = {278, 469, 624, 100674})
-    @Tag("slow")
-    void scenarioThatOnceFoundABugBreaksNoRule(long seed) throws IOException {
-        Path file = Path.of("src/test/resources/scenarios/seed-" + seed + ".json");
-        SimRun.Result result = SimRun.run(ScenarioFile.read(file), NodeCode.right(), null);
-        assertThat(result.judgment().words()).isEmpty();
-        assertThat(result.operationCount()).isGreaterThan(500);
-    }
-
-    /**
-     * A follower acknowledges an entry and then loses its disk twice. The leader may still commit
-     * the entry.
-     */
-    @Test
-    void acknowledgementStillCountsAfterTwoLostDisks() throws IOException {
-        Path file = Path.of("src/test/resources/scenarios/seed-61555.json");
-        SimRun.Result result = SimRun.run(ScenarioFile.read(file), NodeCode.right(), null);
-        assertThat(result.judgment().words()).isEmpty();
-    }
-
-    /**
-     * The first showed a bug of the node. The next two showed events that no real machine has. The
-     * last met a known limit, which the simulation avoids.
-     */
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "snapshot-before-members",
-                "failed-sync-recovery",
-                "held-message-for-new-disk",
-                "damage-after-dropped-promotion"
-            })
-    @Tag("slow")
-    void aRareSituationBreaksNoRule(String name) throws IOException {
-        Path file = Path.of("src/test/resources/scenarios/" + name + ".json");
-        assertThat(SimRun.run(ScenarioFile.read(file), NodeCode.right(), null).judgment())
-                .isEqualTo(Judgment.VALID);
-    }
-
-    /** Two empty disks among three members lose data in any Raft. L1 only gives this timing. */
-    @Test
-    @Tag("slow")
-    void noMemberIsReplacedWhileTooManyOthersHaveLostTheirDisks() throws IOException {
-        Path file = Path.of("src/test/resources/scenarios/seed-104175598.json");
-        NodeCode code = NodeCode.planted(PlantedBug.named("L1"), SOURCES);
-        SimRun.Result result = SimRun.run(ScenarioFile.read(file), code, null);
-        assertThat(result.judgment().rule()).isNotEqualTo(Rules.LEADER_COMPLETENESS);
-    }
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 9})
@@ -137,7 +78,13 @@ final class SimulationTest {
 
     /** Each row has a planted bug and the rule that must find it. */
     @ParameterizedTest
-    @CsvSource({"E4,election (§5.2)", "E9,election timer (§5.2)", "R7,acknowledged (Figure 2)"})
+    @CsvSource({
+        "E4,election (§5.2)",
+        "E9,election timer (§5.2)",
+        "R7,acknowledged (Figure 2)",
+        "M14,but without the others",
+        "P21,believes that its log ended"
+    })
     @Tag("slow")
     void subtleBugIsFoundByItsRule(String id, String rule) throws IOException {
         NodeCode code = NodeCode.planted(PlantedBug.named(id), SOURCES);

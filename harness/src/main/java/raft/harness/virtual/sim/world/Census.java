@@ -6,6 +6,7 @@ import raft.harness.plan.coverage.Coverage;
 import raft.harness.plan.coverage.Coverage.DiskState;
 import raft.harness.plan.coverage.Coverage.Logs;
 import raft.harness.plan.coverage.Coverage.Term;
+import raft.harness.plan.coverage.Exemption;
 import raft.harness.plan.coverage.Sometimes;
 
 import java.util.List;
@@ -28,6 +29,10 @@ final class Census {
 
     void reached(Sometimes situation) {
         coverage.reached(situation);
+    }
+
+    void used(Exemption exemption) {
+        coverage.used(exemption);
     }
 
     void started(List<SimNode> nodes) {

@@ -7,11 +7,13 @@ import raft.core.NodeId;
 import raft.core.Recovered;
 import raft.harness.faults.DamagedLogs;
 import raft.harness.judge.Rules;
+import raft.harness.plan.coverage.Exemption;
 import raft.harness.plan.coverage.Sometimes;
 import raft.storage.CorruptLogException;
 import raft.storage.Wal;
 
 import java.io.IOException;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -24,7 +26,8 @@ import java.util.stream.Collectors;
  *
  * <p>It must survive if a majority of the logs stays intact. It must also survive if one intact
  * voter has every entry that the rest of a majority may have acknowledged. Without such a voter, no
- * Raft could tell whether a committed entry is missing.
+ * Raft could tell whether a committed entry is missing. All other damage that is left out is an
+ * {@link Exemption} too.
  */
 final class Damage {
     private final SimCluster world;
@@ -60,13 +63,19 @@ final class Damage {
                         "would refuse to start, although its mark is intact: " + e.getMessage());
             }
             world.census.reached(Sometimes.DAMAGE_REFUSED);
-            return null;
+            return exempt(Exemption.UNREADABLE_MARK);
         } catch (IOException | RuntimeException e) {
             world.watch.broken(Rules.RECOVERY, node, "would fail to read its damaged log: " + e);
             return null;
         }
+        if (node.disk.isMarkLate()
+                && !isOneBit(node.disk, copy)
+                && !node.shadow.isCoveredBy(trial)) {
+            return exempt(Exemption.ERASED_RECORDS);
+        }
         return allowed(
                 node,
+                Sometimes.DAMAGE_AFTER_DROPPED_CHANGE,
                 () -> canElect(node, trial),
                 () -> {
                     node.die(false, 0);
@@ -83,26 +92,62 @@ final class Damage {
                                         && damaged.read(name).equals(disk.read(name)));
     }
 
-    /** Runs {@code loss} if a majority of the logs stays intact, otherwise returns null. */
-    @Nullable String wholeDisk(SimNode node, Supplier<String> loss) {
-        return allowed(node, () -> false, loss);
+    private static boolean isOneBit(SimDisk disk, SimDisk damaged) {
+        int bitCount = 0;
+        for (String name : disk.list()) {
+            if (!damaged.list().contains(name)
+                    || damaged.read(name).limit() != disk.read(name).limit()) {
+                return false;
+            }
+            BitSet difference = BitSet.valueOf(disk.read(name));
+            difference.xor(BitSet.valueOf(damaged.read(name)));
+            bitCount += difference.cardinality();
+        }
+        return bitCount <= 1;
     }
 
     /**
-     * Allows nothing while an admin request is unread, because the members may be about to change.
+     * Runs {@code loss} if a majority of the logs stays intact, otherwise returns null.
      *
-     * <p>Nor does it while another node uses a configuration that a later leader has dropped. That
-     * node may need this one's vote, which is a known limit of our node (docs/limitations.md).
+     * <p>It also does nothing while some node is down or does not know the newest configuration.
+     * That node might not notice the empty disk, and would then count the member's vote.
      */
-    private @Nullable String allowed(SimNode node, BooleanSupplier anyway, Supplier<String> work) {
+    @Nullable String wholeDisk(SimNode node, Supplier<String> loss) {
+        long newest = world.watch.membersIndex();
         if (world.nodeList().stream()
-                .anyMatch(
-                        one ->
-                                one.hasUnreadAdminRequest()
-                                        || one.shadow.hasMembersOverruledBy(node.shadow))) {
-            return null;
+                .anyMatch(one -> !one.isUnused() && !one.knowsMembers(newest))) {
+            return exempt(Exemption.EMPTY_DISK);
         }
-        return damagedLogs.damage(node.id.name(), configurations(), anyway, work);
+        return allowed(node, Sometimes.DISK_LOST_AFTER_DROPPED_CHANGE, () -> false, loss);
+    }
+
+    /**
+     * @param afterDroppedChange counted if another node uses members that this log has dropped
+     */
+    private @Nullable String allowed(
+            SimNode node,
+            Sometimes afterDroppedChange,
+            BooleanSupplier anyway,
+            Supplier<String> work) {
+        if (world.nodeList().stream().anyMatch(SimNode::hasUnreadAdminRequest)) {
+            return exempt(Exemption.PENDING_CHANGE);
+        }
+        boolean hasDroppedChange =
+                world.nodeList().stream()
+                        .anyMatch(one -> one.shadow.hasMembersOverruledBy(node.shadow));
+        String done = damagedLogs.damage(node.id.name(), configurations(), anyway, work);
+        if (done == null) {
+            return exempt(Exemption.DAMAGED_MAJORITY);
+        }
+        if (hasDroppedChange) {
+            world.census.reached(afterDroppedChange);
+        }
+        return done;
+    }
+
+    private @Nullable String exempt(Exemption exemption) {
+        world.census.used(exemption);
+        return null;
     }
 
     /**

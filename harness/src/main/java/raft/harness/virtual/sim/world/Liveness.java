@@ -13,19 +13,22 @@ import raft.harness.judge.Rules;
 import raft.harness.plan.Keyed;
 import raft.harness.plan.Keyed.Purpose;
 import raft.harness.plan.SimOptions;
+import raft.harness.plan.coverage.Sometimes;
 
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 
-/** The end of a simulated run: checks that the cluster works again once the faults are over. */
+/**
+ * The end of a simulated run: checks that the cluster works again, with all nodes and without a
+ * minority.
+ */
 final class Liveness {
     /**
      * Number of election timeouts within which the cluster must recover after all faults are
      * healed.
      */
-    private static final int RECOVERY_TIMEOUTS = 20;
+    static final int RECOVERY_TIMEOUTS = 20;
 
     /** Number of election timeouts for which the term of a healthy cluster must not change. */
     private static final int STEADY_TIMEOUTS = 12;
@@ -43,16 +46,20 @@ final class Liveness {
         this.nodes = world.nodeList();
     }
 
+    /** Returns how long earlier disturbances may still move the leadership. */
+    static long settlingNanos(SimOptions options) {
+        // A slow fsync may make the leader step down, and an operator's request may arrive late.
+        return options.disk().slowMaxNanos()
+                + options.network().slowMaxNanos()
+                + 4 * options.electionTimeoutNanos();
+    }
+
     void demand() {
         long timeout = options.electionTimeoutNanos();
         world.healAll();
-        // A slow fsync that began before the healing may still make the leader step down.
-        long settling = options.disk().slowMaxNanos();
-        // An operator's request may still arrive and move the leadership.
-        settling += options.network().slowMaxNanos() + 4 * timeout;
-        waitFor(settling, () -> false);
+        world.waitFor(settlingNanos(options), () -> false);
         // A leader that still thinks its disk is full may hand over its leadership.
-        if (!waitFor(
+        if (!world.waitFor(
                 RECOVERY_TIMEOUTS * timeout, () -> nodes.stream().noneMatch(SimNode::isFull))) {
             liveness("a node did not stop reporting a full disk", RECOVERY_TIMEOUTS);
             return;
@@ -61,7 +68,7 @@ final class Liveness {
             return;
         }
         long term = highestTerm();
-        waitFor(STEADY_TIMEOUTS * timeout, () -> highestTerm() > term);
+        world.waitFor(STEADY_TIMEOUTS * timeout, () -> highestTerm() > term);
         if (highestTerm() > term) {
             watch.broken(
                     Rules.LIVENESS,
@@ -85,7 +92,7 @@ final class Liveness {
                     case 1 -> servesOperators(Keyed.part(draw, 1));
                     default -> true;
                 };
-        if (!survived) {
+        if (!survived || !survivesChurn(Keyed.part(draw, 2))) {
             return;
         }
         killMinorityForGood();
@@ -123,6 +130,37 @@ final class Liveness {
         return converges("the nodes did not agree on a leader and a state after a restart");
     }
 
+    /** Demands liveness after a {@link LeaderChurn}, before its last leader returns. */
+    private boolean survivesChurn(long draw) {
+        if (Keyed.below(draw, 3) > 0 && !addsLearner()) {
+            return false;
+        }
+        SimNode leader = world.leader();
+        if (leader == null || nodes.stream().anyMatch(SimNode::hasLostDisk)) {
+            return true;
+        }
+        new LeaderChurn(world, Keyed.part(draw, 1)).play(leader);
+        LiveMajority majority = new LiveMajority(world, List.of());
+        while (watch.holds() && !majority.isDecided()) {
+            world.waitFor(LiveMajority.CHECK_EVERY_NANOS, () -> false);
+        }
+        world.healAll();
+        return converges(
+                "the nodes did not agree on a leader and a state after several leaders had failed");
+    }
+
+    private boolean addsLearner() {
+        SimNode spare = nodes.getLast();
+        if (!spare.isUnused()) {
+            return true;
+        }
+        spare.switchOn();
+        return obeys(
+                List.of(
+                        new Request.Admin.AddLearner(
+                                spare.id.name(), SimPeers.addressOf(spare.id).toString())));
+    }
+
     /** Checks that a healthy cluster does what an operator asks. */
     private boolean servesOperators(long draw) {
         List<SimNode> voters = world.members();
@@ -139,6 +177,10 @@ final class Liveness {
                             name, SimPeers.addressOf(new NodeId(name)).toString()));
             requests.add(new Request.Admin.Promote(name));
         }
+        return obeys(requests);
+    }
+
+    private boolean obeys(List<Request.Admin> requests) {
         for (Request.Admin request : requests) {
             if (!converges("the nodes did not agree on a leader and a state before " + request)) {
                 return false;
@@ -149,7 +191,8 @@ final class Liveness {
                     .toList()
                     .forEach(
                             leader -> leader.ask(request, Bytes.EMPTY, reply -> answer[0] = reply));
-            waitFor(RECOVERY_TIMEOUTS * options.electionTimeoutNanos(), () -> answer[0] != null);
+            world.waitFor(
+                    RECOVERY_TIMEOUTS * options.electionTimeoutNanos(), () -> answer[0] != null);
             if (!(answer[0] instanceof Reply.Ok)) {
                 if (watch.holds()) {
                     watch.broken(
@@ -167,12 +210,22 @@ final class Liveness {
     }
 
     private boolean converges(String otherwise) {
-        boolean converged =
-                waitFor(RECOVERY_TIMEOUTS * options.electionTimeoutNanos(), this::isConverged);
-        if (!converged) {
-            liveness(otherwise, RECOVERY_TIMEOUTS);
+        long missingCount = missingInRepair();
+        while (!world.waitFor(
+                RECOVERY_TIMEOUTS * options.electionTimeoutNanos(), this::isConverged)) {
+            if (missingInRepair() >= missingCount) {
+                liveness(otherwise, RECOVERY_TIMEOUTS);
+                return false;
+            }
+            world.census.reached(Sometimes.SLOW_REPAIR);
+            missingCount = missingInRepair();
         }
-        return converged;
+        return true;
+    }
+
+    /** A repair sends one message at a time. With small messages it takes long, but is no stall. */
+    private long missingInRepair() {
+        return nodes.stream().mapToLong(node -> node.shadow.missingCount()).sum();
     }
 
     private void liveness(String what, int timeoutCount) {
@@ -252,21 +305,6 @@ final class Liveness {
             }
         }
         return all;
-    }
-
-    /**
-     * Lets time pass until the condition holds. Returns false if {@code nanos} pass first, or if a
-     * rule is broken.
-     */
-    private boolean waitFor(long nanos, BooleanSupplier condition) {
-        long deadline = world.nowNanos() + nanos;
-        while (watch.holds() && world.nowNanos() < deadline) {
-            if (condition.getAsBoolean()) {
-                return true;
-            }
-            world.poll(Math.min(deadline, world.nowNanos() + 10_000_000));
-        }
-        return watch.holds() && condition.getAsBoolean();
     }
 
     private boolean isConverged() {

@@ -254,6 +254,9 @@ final class Shadow {
     /** Whether the log was damaged, so the node may recover less than was durable. */
     boolean logDamaged;
 
+    boolean wasEverDamaged;
+    private LogEnd endBeforeDamage = LogEnd.EMPTY;
+
     /** The end of the log before it lost entries; null if none are missing. */
     @Nullable LogEnd lostUpTo;
 
@@ -265,11 +268,17 @@ final class Shadow {
         return recovered.knowsLoss() || !recovered.lostEntries() ? recovered.acknowledged() : null;
     }
 
+    /** Returns about how many entries a repair has yet to bring. */
+    long missingCount() {
+        return lostUpTo == null ? 0 : Math.max(0, lostUpTo.index() - memory.lastIndex());
+    }
+
     boolean isIntact() {
         return !logDamaged && lostUpTo == null && diskLostAt == null;
     }
 
     void repaired() {
+        endBeforeDamage = LogEnd.EMPTY;
         lostUpTo = null;
         knownLoss = null;
     }
@@ -336,6 +345,7 @@ final class Shadow {
     long commitIndex;
 
     void started(Recovered recovered, long nowNanos, int nodeCount) {
+        endBeforeDamage = recovered.lostEntries() ? promisedEnd() : LogEnd.EMPTY;
         memory.become(recovered);
         durable.become(recovered);
         perhaps = List.of();
@@ -343,6 +353,7 @@ final class Shadow {
         knownLoss = recovered.lostEntries() ? knownEnd(recovered) : null;
         if (logDamaged) {
             acknowledgedIndex = 0;
+            wasEverDamaged = true;
             logDamaged = false;
         }
         heardNanos = new long[nodeCount];
@@ -413,6 +424,17 @@ final class Shadow {
      */
     boolean explains(Recovered recovered) {
         return logDamaged ? keepsVote(recovered.hardState()) : explains(recovered, perhaps);
+    }
+
+    /** Returns whether a node that starts with this state knows of all that it had made durable. */
+    boolean isCoveredBy(Recovered recovered) {
+        return keepsVote(recovered.hardState())
+                && recovered.acknowledged().compareTo(promisedEnd()) >= 0;
+    }
+
+    /** Returns how far the log was durable, before any damage that is not repaired yet. */
+    LogEnd promisedEnd() {
+        return durable.end().max(endBeforeDamage);
     }
 
     /** A node must not vote twice in a term, even if its log was damaged. */

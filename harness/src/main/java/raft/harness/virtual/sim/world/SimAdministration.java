@@ -14,6 +14,7 @@ import raft.harness.faults.DamagedLogs;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultOutcome.Status;
+import raft.harness.plan.coverage.Exemption;
 import raft.harness.plan.coverage.Sometimes;
 
 import java.util.ArrayList;
@@ -207,6 +208,10 @@ final class SimAdministration {
                             .toList();
             String whyNot = ProtocolOperator.whyItMustStay(name, staying, world.nodes());
             if (!whyNot.isEmpty()) {
+                if (world.nodeList().stream().anyMatch(SimNode::hasLostDisk)) {
+                    world.census.reached(Sometimes.REMOVAL_BESIDE_LOST_DISK);
+                    world.census.used(Exemption.DAMAGED_MAJORITY);
+                }
                 return outcome(Status.SKIPPED, whyNot);
             }
             node.claimed = true;
@@ -259,7 +264,7 @@ final class SimAdministration {
             world.census.reached(Sometimes.VOTER_ADDED);
             return outcome(Status.INSTALLED, "the voters are " + committed.voters());
         }
-        SimNode leader = leader();
+        SimNode leader = world.leader();
         if (leader != null && leader.life != null && isTimeToAsk(change)) {
             Configuration now = leader.life.raft.configuration();
             Request.Admin next =
@@ -291,7 +296,7 @@ final class SimAdministration {
     }
 
     private void remove(SimNode node) {
-        SimNode leader = leader();
+        SimNode leader = world.leader();
         if (leader != null && leader.life != null) {
             Configuration now = leader.life.raft.configuration();
             if (now.contains(node.id)) {
@@ -324,7 +329,7 @@ final class SimAdministration {
      * node's addition is committed.
      */
     private boolean isNamedByTheLeader(SimNode node) {
-        SimNode leader = leader();
+        SimNode leader = world.leader();
         return leader == null
                 || leader.life == null
                 || leader.life.raft.configuration().contains(node.id);
@@ -371,6 +376,7 @@ final class SimAdministration {
                     return outcome(Status.SKIPPED, "another fault is adding or removing " + name);
                 }
                 if (!world.damage.isEmpty()) {
+                    world.census.used(Exemption.DAMAGED_MAJORITY);
                     return outcome(Status.SKIPPED, name + " was skipped: " + DamagedLogs.TOO_MANY);
                 }
                 node.claimed = true;
@@ -426,7 +432,7 @@ final class SimAdministration {
 
     private @Nullable FaultOutcome transfer(SimFaults.Change change, String to, Begun start) {
         SimNode target = world.nodeNamed(to);
-        SimNode leader = leader();
+        SimNode leader = world.leader();
         if (leader == target && leader.life != null && leader.life.raft.term() > start.term) {
             return outcome(
                     Status.INSTALLED,
@@ -487,26 +493,9 @@ final class SimAdministration {
 
     // ---- State of the cluster ----
 
-    /** Returns the leader with the highest term, or null. Ignores paused nodes. */
-    private @Nullable SimNode leader() {
-        SimNode newest = null;
-        long term = -1;
-        for (SimNode node : world.nodeList()) {
-            SimNode.Life life = node.life;
-            if (life != null
-                    && !node.isPaused()
-                    && life.raft.role() == RoleName.LEADER
-                    && life.raft.term() > term) {
-                newest = node;
-                term = life.raft.term();
-            }
-        }
-        return newest;
-    }
-
     /** Returns the committed configuration that the leader knows, or null without a leader. */
     private @Nullable Configuration committed() {
-        SimNode leader = leader();
+        SimNode leader = world.leader();
         return leader == null || leader.life == null
                 ? null
                 : leader.life.raft.committedConfiguration();

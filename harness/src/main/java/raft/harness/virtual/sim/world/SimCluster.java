@@ -31,6 +31,7 @@ import raft.harness.plan.Keyed.Purpose;
 import raft.harness.plan.SimOptions;
 import raft.harness.plan.SimulatedFaults;
 import raft.harness.plan.coverage.Coverage;
+import raft.harness.plan.coverage.Exemption;
 import raft.harness.plan.coverage.Sometimes;
 import raft.harness.plan.links.LinkFaults;
 import raft.harness.virtual.sim.Steppable;
@@ -42,6 +43,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -95,7 +97,7 @@ public final class SimCluster implements Steppable {
     private long happeningNow;
 
     private final Meddling meddling;
-    private final SimFaults faults;
+    final SimFaults faults;
     private final SimCues cues = new SimCues();
     private final Encoding encoding = new Encoding();
 
@@ -425,9 +427,41 @@ public final class SimCluster implements Steppable {
         return node;
     }
 
-    /** Returns whether random disturbances, such as lost messages and slow syncs, have ended. */
+    /** Returns whether random disturbances, such as lost messages and slow syncs, are off now. */
     boolean quiet() {
-        return quiet;
+        return quiet || faults.demandsLiveness();
+    }
+
+    /** Returns the leader with the highest term, or null. Ignores paused nodes. */
+    @Nullable SimNode leader() {
+        SimNode newest = null;
+        long term = -1;
+        for (SimNode node : nodes) {
+            SimNode.Life life = node.life;
+            if (life != null
+                    && !node.isPaused()
+                    && life.raft.role() == RoleName.LEADER
+                    && life.raft.term() > term) {
+                newest = node;
+                term = life.raft.term();
+            }
+        }
+        return newest;
+    }
+
+    /**
+     * Lets time pass until the condition holds. Returns false if {@code nanos} pass first, or if a
+     * rule is broken.
+     */
+    boolean waitFor(long nanos, BooleanSupplier condition) {
+        long deadline = nowNanos + nanos;
+        while (watch.holds() && nowNanos < deadline) {
+            if (condition.getAsBoolean()) {
+                return true;
+            }
+            poll(Math.min(deadline, nowNanos + 10_000_000));
+        }
+        return watch.holds() && condition.getAsBoolean();
     }
 
     /** Returns the sequence number that the next call of {@link #plan} will assign. */
@@ -467,7 +501,7 @@ public final class SimCluster implements Steppable {
             encoding.check(message);
         }
         cues.sent(from, receiver, message, completions);
-        if (quiet) {
+        if (quiet()) {
             if (faults.passage(from, receiver, message, draw).isLost()) {
                 record(from, receiver, message, -1); // An injected fault dropped the message.
                 return;
@@ -565,6 +599,17 @@ public final class SimCluster implements Steppable {
         SimNode node = happening.node();
         SimNode.Life life = happening.life();
         Object payload = happening.payload();
+        boolean disturbs = happening.kind() == Kind.UPKEEP || happening.kind() == Kind.LONE_CLIENT;
+        if (disturbs && faults.demandsLiveness()) {
+            plan(
+                    nowNanos + options.electionTimeoutNanos(),
+                    happening.kind(),
+                    node,
+                    life,
+                    payload,
+                    -1);
+            return;
+        }
         switch (happening.kind()) {
             case MESSAGE ->
                     present(node)
@@ -702,22 +747,16 @@ public final class SimCluster implements Steppable {
         if (damage.allowsVoters(voters)) {
             leader.ask(change, Bytes.EMPTY, client);
             upkeep.changeBegins(leader, change);
+        } else {
+            census.used(Exemption.DAMAGED_MAJORITY);
         }
     }
 
     /**
-     * Replaces the disk of a member with an empty one, unless too few intact logs would be left.
-     * The simulated operators then remove the member.
-     *
-     * <p>It also does nothing while some node is down or does not know the newest configuration.
-     * That node might not notice the empty disk, and would then count the member's vote.
+     * Replaces the disk of a member with an empty one, if {@link Damage} allows it. The simulated
+     * operators then remove the member.
      */
     void losesDisk(SimNode node) {
-        long newest = watch.membersIndex();
-        if (nodes.stream().anyMatch(one -> !one.isUnused() && !one.knowsMembers(newest))) {
-            return;
-        }
-
         String lost =
                 damage.wholeDisk(
                         node,
@@ -773,7 +812,7 @@ public final class SimCluster implements Steppable {
                     + (node.boot() ? " runs again" : " does not start: " + node.refusedToStart);
         }
         long draw = Keyed.key(options.seed(), Purpose.ROT, node.number, 0, ++crashCount);
-        boolean rots = Keyed.below(draw, 100) < options.disk().rotPercent() && !node.markMayBeLate;
+        boolean rots = Keyed.below(draw, 100) < options.disk().rotPercent();
         String rot = rots ? damage.files(node, disk -> rot(disk, draw)) : null;
         if (!node.boot() && !node.disk.isFaulty()) {
             watch.broken(
@@ -785,6 +824,9 @@ public final class SimCluster implements Steppable {
     }
 
     private static String rot(SimDisk disk, long draw) {
+        if (disk.isMarkLate() && (Keyed.part(draw, 4) & 1) == 0) {
+            return disk.flipLastRecord(Keyed.part(draw, 1));
+        }
         return (Keyed.part(draw, 2) & 1) == 0
                 ? disk.flipOldBit(Keyed.part(draw, 1))
                 : FileDamage.random(disk, Keyed.part(draw, 3));

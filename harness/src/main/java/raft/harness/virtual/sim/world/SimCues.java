@@ -26,6 +26,12 @@ final class SimCues implements MessageView {
         return true;
     }
 
+    /** {@link LiveMajority} judges a stall, because it knows each node's members and disk. */
+    @Override
+    public boolean mayRightlyStall() {
+        return true;
+    }
+
     void await(Set<Cue> cues) {
         awaited = cues;
     }

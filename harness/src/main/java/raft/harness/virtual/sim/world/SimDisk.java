@@ -64,6 +64,9 @@ final class SimDisk implements Disk {
     /** Whether {@link #nextSyncFails} made a sync fail since the process started. */
     private boolean syncFailed;
 
+    private boolean lostMarkedWrite;
+    private boolean isMarkLate;
+
     int renamedCount;
 
     /** Number of renamed files that replaced an existing file. */
@@ -111,6 +114,15 @@ final class SimDisk implements Disk {
          * #completeSync} make the file's writes durable.
          */
         boolean syncAsked;
+
+        /** The number of the first write after that request. */
+        long firstUnaskedWrite;
+
+        /**
+         * The writes that no fsync has asked for, and that are older than all in {@link #unsynced}.
+         * The log's mark has such writes.
+         */
+        final List<Write> cached = new ArrayList<>();
     }
 
     /** An unsynced write, which a power loss may undo. */
@@ -139,7 +151,42 @@ final class SimDisk implements Disk {
         return writeCount;
     }
 
+    /**
+     * Returns whether a power loss may have undone writes of the log's mark since the last start.
+     */
+    boolean isMarkLate() {
+        return isMarkLate;
+    }
+
+    void markRenewed() {
+        isMarkLate = false;
+    }
+
+    /** Returns whether a failed sync of this process has also dropped a write of the mark. */
+    boolean hasLostMarkedWrite() {
+        return syncFailed && lostMarkedWrite;
+    }
+
+    /** Begins a new page cache. The kernel may have written the old one on its own. */
+    private void dropCache(boolean wasWritten) {
+        cacheId++;
+        for (Content file : files.values()) {
+            if (!wasWritten && !file.cached.isEmpty()) {
+                file.cached.reversed().forEach(Write::restore);
+                isMarkLate = true;
+            }
+            file.cached.clear();
+        }
+    }
+
     void completeSync(long mark) {
+        for (Write write : unsynced) {
+            if (write.number < mark
+                    && write.file.syncAsked
+                    && write.number >= write.file.firstUnaskedWrite) {
+                write.file.cached.add(write);
+            }
+        }
         unsynced.removeIf(write -> write.number < mark && write.file.syncAsked);
     }
 
@@ -237,6 +284,7 @@ final class SimDisk implements Disk {
         }
         copy.writeCount = writeCount;
         copy.cacheId = cacheId;
+        copy.isMarkLate = isMarkLate;
         return copy;
     }
 
@@ -305,6 +353,7 @@ final class SimDisk implements Disk {
                                                 || (!isMark && marks.contains(write.file)))
                         .toList();
         lost.reversed().forEach(Write::restore);
+        lostMarkedWrite = lost.stream().anyMatch(write -> write.file != file);
         unsynced.removeAll(lost);
     }
 
@@ -321,7 +370,6 @@ final class SimDisk implements Disk {
      * of the next write.
      */
     Loss losePower(long key) {
-        cacheId++;
         int kept = unsynced.isEmpty() ? 0 : Keyed.below(key, unsynced.size() + 1);
         for (int i = unsynced.size() - 1; i > kept; i--) {
             unsynced.get(i).restore();
@@ -331,6 +379,8 @@ final class SimDisk implements Disk {
                         unsynced.size() - kept,
                         kept < unsynced.size() && tear(unsynced.get(kept), Keyed.part(key, 1)));
         unsynced.clear();
+        isMarkLate |= loss.writeCount > 0;
+        dropCache(Keyed.below(Keyed.part(key, 4), 4) == 0);
         if ((Keyed.part(key, 3) & 1) == 0) {
             undoNames(Keyed.below(Keyed.part(key, 2), directoryChanges.size() + 1));
         } else {
@@ -346,7 +396,6 @@ final class SimDisk implements Disk {
      * @param keptPercent 0 to 99
      */
     Loss losePowerKeeping(int keptPercent) {
-        cacheId++;
         long bytes = 0;
         for (Write write : unsynced) {
             bytes += write.sizeBytes();
@@ -373,6 +422,8 @@ final class SimDisk implements Disk {
             torn |= from > 0;
         }
         unsynced.clear();
+        isMarkLate |= lostCount > 0;
+        dropCache(false);
         undoNames(directoryChanges.size() * keptPercent / 100);
         return new Loss(lostCount, torn);
     }
@@ -629,6 +680,8 @@ final class SimDisk implements Disk {
                 loseUnsynced(content);
                 throw new IOException("Input/output error");
             }
+            content.cached.clear();
+            content.firstUnaskedWrite = writeCount;
             if (withMetadata) {
                 unsynced.removeIf(write -> write.file == content);
             } else {

@@ -7,6 +7,7 @@ import raft.harness.cluster.Completion;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.DamagedLogs;
 import raft.harness.faults.FaultAction;
+import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultOutcome.Status;
 import raft.harness.faults.Link;
@@ -14,6 +15,8 @@ import raft.harness.judge.Rules;
 import raft.harness.plan.Keyed;
 import raft.harness.plan.Keyed.Purpose;
 import raft.harness.plan.SimulatedFaults;
+import raft.harness.plan.coverage.Exemption;
+import raft.harness.plan.coverage.Sometimes;
 import raft.harness.plan.links.HeldMessages;
 import raft.harness.plan.links.LinkFaults;
 import raft.harness.plan.links.LinkFaults.Passage;
@@ -57,6 +60,11 @@ final class SimFaults {
 
     private long drawCount;
 
+    /** Not null while the heal of a bare majority waits for it. */
+    private @Nullable LiveMajority demand;
+
+    private @Nullable LeaderChurn churn;
+
     /**
      * The injection or healing of a fault.
      *
@@ -78,6 +86,17 @@ final class SimFaults {
         this.administration = new SimAdministration(world);
     }
 
+    boolean demandsLiveness() {
+        return demand != null;
+    }
+
+    /**
+     * @param next loses messages from now on; null ends that
+     */
+    void churn(@Nullable LeaderChurn next) {
+        churn = next;
+    }
+
     boolean removesLost() {
         return administration.removesLost();
     }
@@ -87,6 +106,7 @@ final class SimFaults {
         linkFaults.healAll();
         holds.healAll();
         activeIds.clear();
+        demand = null;
         administration.clear();
         for (SimNode node : nodes) {
             node.trueTime();
@@ -105,7 +125,7 @@ final class SimFaults {
 
     void change(Change change) {
         ActiveFault fault = change.fault;
-        String impossible = impossible(fault.action());
+        String impossible = impossible(change);
         if (!impossible.isEmpty()) {
             done(change, Status.SKIPPED, List.of(impossible));
             return;
@@ -114,6 +134,12 @@ final class SimFaults {
                 || fault.action() instanceof FaultAction.AdminRequest
                 || fault.action() instanceof FaultAction.RaftCommand) {
             administration.turn(change, nanos -> again(change, nanos, change.step + 1));
+            return;
+        }
+        if (change.injected) {
+            demand = null;
+        } else if (awaitsMajority(change)) {
+            again(change, LiveMajority.CHECK_EVERY_NANOS, change.step + 1);
             return;
         }
         List<String> evidence = new ArrayList<>();
@@ -130,9 +156,31 @@ final class SimFaults {
         done(change, status, evidence);
     }
 
-    private String impossible(FaultAction action) {
-        boolean leases = world.options.upkeep().leaseDriftPercent() >= 0;
-        return action instanceof FaultAction.ClockDrift && leases
+    /**
+     * Returns whether a bare majority must first show that it is live. That is demanded only while
+     * it has no other fault.
+     */
+    private boolean awaitsMajority(Change heal) {
+        if (!heal.fault.kind().equals(FaultKind.PARTITION_BARE_MAJORITY.label())
+                || !(heal.fault.action() instanceof FaultAction.Cut cut)) {
+            return false;
+        }
+        if (heal.step == 0 && activeIds.equals(Set.of(heal.fault.id()))) {
+            demand = LiveMajority.beside(world, cut);
+        }
+        if (demand != null && demand.isDecided()) {
+            demand = null;
+        }
+        return demand != null || !world.watch.holds();
+    }
+
+    private String impossible(Change change) {
+        FaultAction action = change.fault.action();
+        boolean endangersLease = action instanceof FaultAction.ClockDrift && world.leasesAreOn();
+        if (change.injected && (endangersLease || action instanceof FaultAction.OldFile)) {
+            world.census.used(endangersLease ? Exemption.LEASE_DRIFT : Exemption.OLDER_COPY);
+        }
+        return endangersLease
                 ? "leases are on, and a clock that drifts could make them unsafe"
                 : SimulatedFaults.reason(action);
     }
@@ -269,15 +317,13 @@ final class SimFaults {
             }
             case FaultAction.Flap _ -> evidence.add(healLinks(fault, "dropped"));
             case FaultAction.Packets _ -> {
-                holds.heal(fault).stream()
-                        .filter(Delivery::hasItsNodes)
-                        .forEach(
-                                held ->
-                                        world.arrive(
-                                                held.from,
-                                                held.to,
-                                                held.message,
-                                                world.nowNanos()));
+                for (Delivery held : holds.heal(fault)) {
+                    if (held.hasItsNodes()) {
+                        world.arrive(held.from, held.to, held.message, world.nowNanos());
+                    } else {
+                        world.census.reached(Sometimes.MESSAGE_HELD_FOR_OLD_DISK);
+                    }
+                }
                 evidence.add(healLinks(fault, "affected"));
             }
             case FaultAction.Kill(List<String> names) -> release(names, evidence);
@@ -351,6 +397,10 @@ final class SimFaults {
      * @param draw random number of this message
      */
     Passage passage(SimNode from, SimNode to, Message message, long draw) {
+        if ((demand != null && demand.separates(from, to))
+                || (churn != null && churn.drops(to, message))) {
+            return Passage.LOST;
+        }
         Link link = new Link(from.id.name(), to.id.name());
         Passage passage =
                 linkFaults.isCut(link)

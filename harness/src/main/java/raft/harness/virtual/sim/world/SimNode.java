@@ -129,12 +129,6 @@ final class SimNode {
 
     private SimDisk.@Nullable Loss loss;
 
-    /**
-     * Whether the log's mark may be outdated because of a power loss. The node then cannot tell
-     * damage to its last entries from an unfinished write.
-     */
-    boolean markMayBeLate;
-
     /** Whether the last power loss left a part of a write on the disk. */
     private boolean torn;
 
@@ -371,6 +365,9 @@ final class SimNode {
      * they add it again.
      */
     void losesDisk() {
+        if (hasLostDisk()) {
+            world.census.reached(Sometimes.DISK_LOST_TWICE);
+        }
         LogEnd end = shadow.durable.end();
         lostEverything();
         // If the node has lost a disk before, keep the later of the two log ends. A leader may
@@ -512,6 +509,9 @@ final class SimNode {
             world.log(this, NodeLog.Level.ERROR, "cannot start: " + refusedToStart);
             return false;
         } catch (DiskFailedException e) {
+            if (disk.hasLostMarkedWrite()) {
+                world.census.reached(Sometimes.SYNC_FAILED_AT_START);
+            }
             if (!disk.isFaulty()) {
                 world.watch.broken(Rules.DISK, this, "reports a failure of a healthy disk: " + e);
             }
@@ -572,7 +572,10 @@ final class SimNode {
                     other.life.peers.started(this);
                 }
             }
-            markMayBeLate = false;
+            if (disk.isMarkLate() && shadow.logDamaged && recovered.lostEntries()) {
+                world.census.reached(Sometimes.DAMAGE_BEYOND_MARK);
+            }
+            disk.markRenewed();
             awakeSinceNanos = world.nowNanos();
             bootSequence = world.nextSequence();
             shadow.started(recovered, world.nowNanos(), world.nodeList().size());
@@ -707,13 +710,14 @@ final class SimNode {
         }
         refusedToStart = String.valueOf(cause.getMessage());
         world.log(this, NodeLog.Level.ERROR, "stopped, the disk failed: " + refusedToStart);
+
         if (life == current) {
             die(true, Keyed.key(world.options.seed(), Purpose.CRASH, number, 3, ++fsyncCount));
         }
     }
 
     private void lost(SimDisk.Loss loss) {
-        markMayBeLate = true;
+
         if (loss.writeCount() > 0) {
             world.census.reached(Sometimes.POWER_LOST_UNSYNCED);
         }
@@ -1115,6 +1119,13 @@ final class SimNode {
         public void stepEnded(Raft raft, long localNanos, List<Event> events) {
             changes.stepEnded(raft);
             world.watch.stepped(SimNode.this, current, localNanos, events);
+            if (shadow.lostUpTo == null && raft.repairTarget() != null) {
+                world.watch.beginsRepair(SimNode.this);
+                shadow.lostUpTo = raft.repairTarget();
+            }
+            if (raft.appliedIndex() > 0 && raft.committedConfiguration().members().isEmpty()) {
+                world.census.reached(Sometimes.APPLIED_WITHOUT_MEMBERS);
+            }
             if (shadow.lostUpTo != null && raft.repairTarget() == null) {
                 shadow.repaired();
                 world.census.reached(Sometimes.LOG_REPAIRED);

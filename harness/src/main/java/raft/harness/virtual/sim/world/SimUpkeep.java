@@ -24,7 +24,7 @@ import java.util.List;
  */
 final class SimUpkeep {
     /** Operators keep at least this many voters, so that the cluster tolerates one failure. */
-    private static final int VOTERS_MIN = 3;
+    static final int VOTERS_MIN = 3;
 
     private static final int VOTERS_MAX = 7;
 
@@ -166,11 +166,8 @@ final class SimUpkeep {
         }
         long draw = mishapDraw();
         boolean damages =
-                (draw & 1) == 0
-                        && node.killCount == 0
-                        && !node.isUp()
-                        && !node.markMayBeLate
-                        && !node.disk.isFaulty();
+                (draw & 1) == 0 && node.killCount == 0 && !node.isUp() && !node.disk.isFaulty();
+
         if (damages && world.damage.files(node, disk -> FileDamage.random(disk, draw)) != null) {
             world.census.reached(Sometimes.RESTART_DURING_CHANGE);
         }

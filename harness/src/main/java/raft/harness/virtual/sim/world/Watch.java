@@ -201,14 +201,14 @@ final class Watch {
                             + " were durable");
         }
         if (node.shadow.logDamaged
-                && recovered.acknowledged().compareTo(node.shadow.durable.end()) < 0) {
+                && recovered.acknowledged().compareTo(node.shadow.promisedEnd()) < 0) {
             broken(
                     Rules.RECOVERY,
                     node,
                     "believes that its log ended at "
                             + recovered.acknowledged()
                             + ", but it was durable up to "
-                            + node.shadow.durable.end());
+                            + node.shadow.promisedEnd());
         }
         // A node that believes it lost entries starts no election, so a false alarm does harm.
         if (recovered.lostEntries() && !node.shadow.logDamaged && node.shadow.lostUpTo == null) {
@@ -219,6 +219,15 @@ final class Watch {
                             + recovered.acknowledged()
                             + ", but its disk is intact");
         }
+    }
+
+    /** Checks a repair that begins because a heartbeat commits more than the log has. */
+    void beginsRepair(SimNode node) {
+        require(
+                node.shadow.wasEverDamaged,
+                Rules.LEADER_COMPLETENESS,
+                node,
+                () -> "was told to commit entries that it lacks, although its disk is intact");
     }
 
     private static String entries(long base, long last) {
