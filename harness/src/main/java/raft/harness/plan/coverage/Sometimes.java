@@ -67,6 +67,7 @@ public enum Sometimes {
     DISK_LOST_AFTER_DROPPED_CHANGE(
             "a disk was lost while another node used members that this disk had dropped"),
     REMOVAL_BESIDE_LOST_DISK("a voter had to stay because another one had lost its disk"),
+    DISK_LOST_DURING_REPAIR("a member lost its disk while it was being repaired"),
     DISK_LOST_TWICE("a member lost a second disk before it was removed"),
     DAMAGE_BEYOND_MARK("a node found damage after a power loss had undone its mark"),
     SYNC_FAILED_AT_START("a failed sync at a start lost the last writes of a killed process"),

@@ -48,6 +48,7 @@ final class RegressionScenariosTest {
                     Map.entry(
                             "damage-after-dropped-promotion.json",
                             Sometimes.DAMAGE_AFTER_DROPPED_CHANGE),
+                    Map.entry("disk-lost-during-repair.json", Sometimes.DISK_LOST_DURING_REPAIR),
                     Map.entry("failed-sync-recovery.json", Sometimes.SYNC_FAILED_AT_START),
                     Map.entry(
                             "held-message-for-new-disk.json", Sometimes.MESSAGE_HELD_FOR_OLD_DISK),

@@ -368,7 +368,10 @@ final class SimNode {
         if (hasLostDisk()) {
             world.census.reached(Sometimes.DISK_LOST_TWICE);
         }
-        LogEnd end = shadow.durable.end();
+        if (shadow.lostUpTo != null) {
+            world.census.reached(Sometimes.DISK_LOST_DURING_REPAIR);
+        }
+        LogEnd end = shadow.promisedEnd();
         lostEverything();
         // If the node has lost a disk before, keep the later of the two log ends. A leader may
         // still count on the entries of either disk.
