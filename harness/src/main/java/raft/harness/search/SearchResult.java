@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.judge.Gate;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.coverage.Coverage;
+import raft.harness.plan.coverage.Sometimes;
 import raft.harness.plan.episodes.EpisodeCoverage;
 import raft.harness.search.shards.Shard;
 
@@ -86,6 +87,6 @@ public record SearchResult(
                 && coverage.isOfOwnNode()
                 && isLarge
                 && isPlain
-                && !coverage.never().isEmpty();
+                && coverage.never().stream().anyMatch(Sometimes::isExpected);
     }
 }

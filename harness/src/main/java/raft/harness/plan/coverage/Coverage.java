@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * Counts which situations the runs have reached. Not thread-safe.
@@ -239,11 +238,11 @@ public final class Coverage {
         return sometimes[situation.ordinal()];
     }
 
-    /** Returns the expected situations that never occurred. */
+    /** Returns the situations that never occurred. */
     public List<Sometimes> never() {
         List<Sometimes> never = new ArrayList<>();
         for (Sometimes situation : Sometimes.values()) {
-            if (situation.isExpected() && count(situation) == 0) {
+            if (count(situation) == 0) {
                 never.add(situation);
             }
         }
@@ -252,7 +251,7 @@ public final class Coverage {
 
     /** Returns two lines: how many cells and how many rare situations were reached. */
     public List<String> counts() {
-        long expectedCount = Stream.of(Sometimes.values()).filter(Sometimes::isExpected).count();
+        List<Sometimes> never = never();
         List<String> lines = new ArrayList<>();
         lines.add(
                 String.format(
@@ -264,8 +263,8 @@ public final class Coverage {
                 String.format(
                         Locale.ROOT,
                         "rare situations: %d of %d came up",
-                        expectedCount - never().size(),
-                        expectedCount));
+                        sometimes.length - never.size(),
+                        sometimes.length));
         return lines;
     }
 
