@@ -30,7 +30,7 @@ final class LateMarkTest {
     /**
      * @param start the offset of the last batch in {@code file}
      */
-    private record Log(MemoryDisk disk, String file, int start, int end, LogEnd durable) {
+    record Log(MemoryDisk disk, String file, int start, int end, LogEnd durable) {
         MemoryDisk changed(Consumer<byte[]> change) {
             MemoryDisk copy = disk.copy();
             change.accept(copy.files.get(file));

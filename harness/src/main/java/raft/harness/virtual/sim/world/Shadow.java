@@ -254,7 +254,9 @@ final class Shadow {
     /** Whether the log was damaged, so the node may recover less than was durable. */
     boolean logDamaged;
 
-    boolean wasEverDamaged;
+    /** Whether damage has brought back entries of a later term, so that the log looks complete. */
+    boolean hasHiddenLoss;
+
     private LogEnd endBeforeDamage = LogEnd.EMPTY;
 
     /** The end of the log before it lost entries; null if none are missing. */
@@ -345,6 +347,7 @@ final class Shadow {
     long commitIndex;
 
     void started(Recovered recovered, long nowNanos, int nodeCount) {
+        hasHiddenLoss |= logDamaged && recovered.end().term() > durable.lastTerm();
         endBeforeDamage = recovered.lostEntries() ? promisedEnd() : LogEnd.EMPTY;
         memory.become(recovered);
         durable.become(recovered);
@@ -353,7 +356,7 @@ final class Shadow {
         knownLoss = recovered.lostEntries() ? knownEnd(recovered) : null;
         if (logDamaged) {
             acknowledgedIndex = 0;
-            wasEverDamaged = true;
+
             logDamaged = false;
         }
         heardNanos = new long[nodeCount];

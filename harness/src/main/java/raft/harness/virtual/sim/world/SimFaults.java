@@ -165,7 +165,7 @@ final class SimFaults {
                 || !(heal.fault.action() instanceof FaultAction.Cut cut)) {
             return false;
         }
-        if (heal.step == 0 && activeIds.equals(Set.of(heal.fault.id()))) {
+        if (heal.step == 0 && activeIds.size() == 1 && activeIds.contains(heal.fault.id())) {
             demand = LiveMajority.beside(world, cut);
         }
         if (demand != null && demand.isDecided()) {

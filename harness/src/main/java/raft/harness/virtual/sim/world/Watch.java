@@ -224,10 +224,10 @@ final class Watch {
     /** Checks a repair that begins because a heartbeat commits more than the log has. */
     void beginsRepair(SimNode node) {
         require(
-                node.shadow.wasEverDamaged,
+                node.shadow.hasHiddenLoss,
                 Rules.LEADER_COMPLETENESS,
                 node,
-                () -> "was told to commit entries that it lacks, although its disk is intact");
+                () -> "was told to commit entries that it lacks, and had noticed no loss");
     }
 
     private static String entries(long base, long last) {
