@@ -26,9 +26,12 @@ final class SimCues implements MessageView {
         return true;
     }
 
-    /** {@link LiveMajority} judges a stall, because it knows each node's members and disk. */
+    /**
+     * Simulated operators change the members, so only {@link LiveMajority} can judge a bare
+     * majority.
+     */
     @Override
-    public boolean mayRightlyStall() {
+    public boolean mayHaveOtherVoters() {
         return true;
     }
 
