@@ -2,6 +2,7 @@ package raft.shell;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.ClusterKind;
 import raft.harness.explain.report.RepeatCommand;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.ShortPath;
@@ -11,7 +12,6 @@ import raft.harness.plan.NodeChoice;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.Scenario;
 import raft.harness.real.docker.engine.FaultTools;
-import raft.harness.virtual.scheduled.ScheduledCluster;
 import raft.harness.virtual.sim.ScenarioFile;
 import raft.harness.virtual.sim.Showed;
 import raft.shell.command.Consent;
@@ -96,7 +96,7 @@ record ReplayLine(
         boolean isOfSearch =
                 run.parameters().fromSearch() && needsSearch(folder.resolve(SavedRun.PLAN));
         if (!isOfSearch
-                && run.parameters().cluster().equals(ScheduledCluster.KIND)
+                && run.parameters().kind() == ClusterKind.SCHEDULED
                 && FaultTools.hasScheduler()) {
             mode = Mode.SCHEDULED;
             options.add("--virtual-time");
@@ -159,7 +159,7 @@ record ReplayLine(
         JsonNode limit = run.test().path("timeMillis");
         FaultPlan plan = PlanFile.content(run.folder().resolve(SavedRun.PLAN)).plan();
         if (run.test().has("planFile")
-                || run.parameters().cluster().equals(ScheduledCluster.KIND)
+                || run.parameters().kind() == ClusterKind.SCHEDULED
                 || plan.isStorm()
                 || plan.isPaced()
                 || plan.faults().isEmpty()) {

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.plan.NodeChoice;
 import raft.harness.run.PlantedBug;
@@ -194,7 +195,8 @@ final class OtherSubjectsTest {
         }
         assertThat(RunningRun.below(runs)).isEmpty();
         try (FollowedCluster played =
-                FollowedCluster.played(test.runFolder(), "bin", List.of("n1"), new Playhead(1))) {
+                FollowedCluster.played(
+                        test.runFolder(), ClusterKind.BIN, List.of("n1"), new Playhead(1))) {
             assertThat(played.statuses(1).join()).singleElement().matches(NodeStatus::reachable);
         }
     }

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
+import raft.harness.faults.GoalCounts;
 
 import java.util.List;
 import java.util.Map;
@@ -61,6 +62,11 @@ public interface Cluster extends AutoCloseable {
     /** Returns why the nodes cannot follow an adjustable {@link ScaledClock}, or "". */
     default String whyNotFast() {
         return "";
+    }
+
+    /** Returns the coverage goals that neither messages nor the record of the faults show. */
+    default GoalCounts innerGoals() {
+        return new GoalCounts();
     }
 
     default MessageView messages() {

@@ -6,7 +6,6 @@ import java.util.Set;
 /**
  * What does not change once a cluster has started.
  *
- * @param kind "docker", "sim", or "bin" for the user's programs
  * @param version of the system under test, or "" if unknown
  * @param spares the nodes that run beside the members, sorted. Membership faults can add them
  * @param firstWriteMillis how long the started nodes needed until they took a write, or -1
@@ -15,7 +14,7 @@ import java.util.Set;
  * @param whyNoRelay why the lab cannot carry the nodes' packets although it should, or ""
  */
 public record ClusterTraits(
-        String kind,
+        ClusterKind kind,
         Set<Flag> flags,
         String version,
         List<String> spares,
@@ -24,8 +23,7 @@ public record ClusterTraits(
         String whyNoRelay) {
     /** The traits that a cluster has or lacks. */
     public enum Flag {
-        /** Its programs run under the scheduler, where computing takes no time. */
-        IS_SCHEDULED,
+
         /**
          * The first write may take many seconds on a busy machine, so the first fault waits for it.
          */
@@ -39,11 +37,16 @@ public record ClusterTraits(
         HANDLES_TIMEOUTS
     }
 
-    public static ClusterTraits of(String kind, Flag... flags) {
+    public static ClusterTraits of(ClusterKind kind, Flag... flags) {
         return new ClusterTraits(kind, Set.of(flags), "", List.of(), -1, 0, "");
     }
 
     public boolean has(Flag flag) {
         return flags.contains(flag);
+    }
+
+    /** See {@link ExecutionMode#usesScheduler}. */
+    public boolean usesScheduler() {
+        return kind == ClusterKind.SCHEDULED;
     }
 }

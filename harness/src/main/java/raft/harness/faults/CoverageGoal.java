@@ -30,8 +30,8 @@ public enum CoverageGoal {
     UNSYNCED_LOST("lost unsynced data", Need.VIRTUAL_TIME, Need.RESTARTS, Need.SYNCS),
     SNAPSHOT("snapshot", Need.MESSAGES, Need.SNAPSHOTS),
     LEADS_AFTER_SNAPSHOT("leader from snapshot", Need.MESSAGES, Need.SNAPSHOTS),
-    READ_AT_OLD_LEADER("read at old leader", Need.PROGRAM, Need.MESSAGES),
-    READ_AT_NEW_LEADER("read at new leader", Need.PROGRAM, Need.MESSAGES),
+    READ_AT_OLD_LEADER("read at old leader", Need.MESSAGES),
+    READ_AT_NEW_LEADER("read at new leader", Need.MESSAGES),
     REPEATED_WRITE("repeated write", Need.PROGRAM, Need.RETRIES),
     MEMBER_REMOVED("removed member", Need.MEMBERS);
 

@@ -40,6 +40,7 @@ public final class ReachedGoals {
                 previous = fault;
             }
         }
+        counts.raiseTo(cluster.innerGoals());
         return counts;
     }
 

@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.Value;
-import raft.harness.cluster.ClusterTraits;
 import raft.harness.faults.ClientPattern;
 import raft.harness.faults.PlannedFault;
 import raft.harness.workload.DataType;
@@ -193,7 +192,7 @@ final class DirectedRequests {
     }
 
     private boolean isScheduled() {
-        return run.traits.has(ClusterTraits.Flag.IS_SCHEDULED);
+        return run.traits.usesScheduler();
     }
 
     private @Nullable Request write(Purpose purpose, String node, long timeoutNanos) {

@@ -95,7 +95,7 @@ public final class SessionResults {
         if (Files.exists(folder.path().resolve(OTHER_WRITERS))) {
             return "an attached shell wrote too, and this history lacks its writes";
         }
-        boolean hasPorts = !List.of("sim", "bin").contains(parameters.cluster());
+        boolean hasPorts = parameters.kind().hasPorts();
         return hasPorts && history != null && SessionJudges.hasUnwrittenValue(history)
                 ? "another client may have written a value that this shell has only read"
                 : "";

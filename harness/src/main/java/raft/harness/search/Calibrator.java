@@ -3,7 +3,6 @@ package raft.harness.search;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Cluster;
-import raft.harness.cluster.ClusterTraits;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
@@ -115,8 +114,7 @@ final class Calibrator {
     }
 
     private boolean takesLong(long millis) {
-        return millis / cluster.speed() > QUICK_CUT_MILLIS
-                && !cluster.traits().has(ClusterTraits.Flag.IS_SCHEDULED);
+        return millis / cluster.speed() > QUICK_CUT_MILLIS && !cluster.traits().usesScheduler();
     }
 
     /** Fast clocks must not multiply the true load. */

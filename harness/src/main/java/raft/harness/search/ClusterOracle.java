@@ -29,7 +29,7 @@ final class ClusterOracle implements Shrinker.Oracle {
     /** A run of the candidate with this index, and the finding if the run has shown it. */
     private record Attempt(int index, @Nullable Finding shown) {}
 
-    private final RunPool pool;
+    private final ClusterPool pool;
     private final int width;
     private final SearchListener listener;
     private final Finding original;
@@ -46,7 +46,8 @@ final class ClusterOracle implements Shrinker.Oracle {
     /**
      * @param width how many fast clusters the machine can run at a time
      */
-    ClusterOracle(Finding finding, RunPool pool, int width, Duration time, SearchListener listener)
+    ClusterOracle(
+            Finding finding, ClusterPool pool, int width, Duration time, SearchListener listener)
             throws IOException {
         this.original = finding;
         this.pool = pool;
@@ -63,7 +64,7 @@ final class ClusterOracle implements Shrinker.Oracle {
         if (!smallest.faults().isEmpty() && firstFailing(List.of(FaultPlan.NONE)) < 0) {
             var _ = new Shrinker(this).fewerFaults(original.run().scenario().with(smallest));
         }
-        if (original.run().isVirtual()) {
+        if (original.run().mode().repeatsExactly()) {
             return smallestInVirtualTime();
         }
         Finding once = counted(1);
@@ -105,7 +106,7 @@ final class ClusterOracle implements Shrinker.Oracle {
                 Runner.Conditions.ofReplay(original, false),
                 width,
                 count -> count < SeedTrials.USUAL_COUNT && !starts.hasPassed() && !end.hasPassed(),
-                end.plus(RealLoop.GRACE));
+                end.plus(WarmClusterLoop.GRACE));
         return trials;
     }
 

@@ -1,5 +1,6 @@
 package raft.harness.search;
 
+import raft.harness.cluster.ExecutionMode;
 import raft.harness.faults.GoalCounts;
 import raft.harness.plan.episodes.ClusterCapabilities;
 
@@ -23,4 +24,4 @@ public record ClusterProgress(
         double startSeconds,
         boolean affordsRestart,
         boolean isWorn,
-        boolean isVirtual) {}
+        ExecutionMode mode) {}

@@ -11,7 +11,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What the clusters of a {@link RealLoop} have shown. The folders of all runs in it are kept.
+ * What the clusters of a {@link WarmClusterLoop} have shown. The folders of all runs in it are
+ * kept.
  *
  * @param findings the most serious first
  * @param unconfirmed what happened with fast clocks, and not at true speed; one of each kind
@@ -59,11 +60,11 @@ public record ClusterResults(
         return new SearchTotals(
                 statistics.stormCount(),
                 findings.size(),
-                verdict().isInconclusive() ? List.of(options.firstSeed) : List.of(),
+                verdict().isInconclusive() ? List.of(options.firstSeed()) : List.of(),
                 statistics.nodeSeconds(),
                 seconds,
                 0,
-                options.plan != null
+                options.plan() != null
                                 || (statistics.stormCount() == 0
                                         && statistics.coverage.goals().reached().isEmpty())
                         ? null

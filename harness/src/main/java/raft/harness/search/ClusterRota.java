@@ -71,8 +71,11 @@ final class ClusterRota {
         return new Shape(number, firstSize(), false, false, false);
     }
 
-    boolean hasBegun() {
-        return hasBegun;
+    /**
+     * @param haveStarted whether the nodes of an earlier cluster have started
+     */
+    Shape next(boolean haveStarted) {
+        return haveStarted && hasBegun ? next() : first();
     }
 
     int firstSize() {

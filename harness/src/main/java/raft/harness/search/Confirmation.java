@@ -34,7 +34,7 @@ final class Confirmation {
 
     final Finding suspicion;
     final Deadline deadline;
-    private final RunPool pool;
+    private final ClusterPool pool;
     private final Deque<Scenario> waiting;
     private final List<RunPool.Job> jobs = new ArrayList<>();
     private @Nullable Finding confirmed;
@@ -46,7 +46,7 @@ final class Confirmation {
      *     try only its last episodes
      * @param others receives what the runs show instead
      */
-    Confirmation(Finding suspicion, RunPool pool, Duration patience, Consumer<Finding> others)
+    Confirmation(Finding suspicion, ClusterPool pool, Duration patience, Consumer<Finding> others)
             throws IOException {
         this.others = others;
         this.suspicion = suspicion;

@@ -1,5 +1,7 @@
 package raft.harness.search;
 
+import raft.harness.cluster.ClusterKind;
+import raft.harness.cluster.ExecutionMode;
 import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.GoalCounts;
@@ -17,10 +19,15 @@ import java.util.Set;
  * Says what stands between some runs and a goal that they have missed. It gives only advice that
  * the user of these nodes can follow.
  *
+ * @param mode that of the runs. A search may have put the subject into virtual time
  * @param nodeCount 0 unless the user has chosen it
  */
 public record CoverageAdvisor(
-        Subject subject, int nodeCount, Set<Promise> waived, GoalCounts counts) {
+        Subject subject,
+        ExecutionMode mode,
+        int nodeCount,
+        Set<Promise> waived,
+        GoalCounts counts) {
     /** What snapshots need if the user's nodes decide when to take them. */
     public static final String FREQUENT_SNAPSHOTS = "frequent, readable snapshots";
 
@@ -28,6 +35,9 @@ public record CoverageAdvisor(
 
     /** Returns what the goal needs, or "" if more runs may reach it. */
     public String needs(CoverageGoal goal) {
+        if (counts.count(goal) > 0) {
+            return "";
+        }
         if (goal == CoverageGoal.KILLED_WHILE_SAVING
                 && !(subject instanceof Programs)
                 && counts.isWatched(goal)) {
@@ -47,8 +57,7 @@ public record CoverageAdvisor(
             case MESSAGES -> unlessWatched(CoverageGoal.TWO_LEADERS, ofUser(NAMES));
             case LOGS -> unlessWatched(CoverageGoal.STALE_CANDIDATE, ofUser(NAMES));
             case PROGRAM -> ofProgram("");
-            case VIRTUAL_TIME ->
-                    subject.isVirtual() ? "" : ofProgram("virtual time (docs/programs.md)");
+            case VIRTUAL_TIME -> toRunInVirtualTime();
             case RESTARTS -> toRestart();
             case POWER ->
                     subject instanceof Programs
@@ -56,12 +65,22 @@ public record CoverageAdvisor(
                             : toCutPower();
             case MEMBERS -> toChangeMembers();
             case SNAPSHOTS -> counts.count(CoverageGoal.SNAPSHOT) > 0 ? "" : toSendSnapshots();
-            case SYNCS -> ofProgram("a program that calls fsync, and many runs");
+            case SYNCS ->
+                    subject instanceof Programs ? "a program that calls fsync, and many runs" : "";
             case RETRIES ->
                     subject instanceof Programs bin && bin.abilities().retries()
                             ? ""
                             : ofProgram("\"retries\":true in init_ok");
         };
+    }
+
+    private String toRunInVirtualTime() {
+        if (mode.repeatsExactly()) {
+            return "";
+        }
+        return subject.kind() == ClusterKind.LOCAL
+                ? "virtual time (docs/virtual-time.md)"
+                : ofProgram("virtual time (docs/programs.md)");
     }
 
     /** Returns advice that fits only a program of {@code --bin}. */
@@ -101,7 +120,7 @@ public record CoverageAdvisor(
     }
 
     private String toCutPower() {
-        return User.ofProcess().isRoot() || subject.kind().equals("docker")
+        return mode.usesScheduler() || User.ofProcess().isRoot() || subject.kind().isInContainers()
                 ? ""
                 : "root (sudo) or virtual time";
     }

@@ -35,11 +35,11 @@ final class Experiments {
 
     private final Finding finding;
     private final RunResult original;
-    private final RunPool pool;
+    private final ClusterPool pool;
     private final SearchListener listener;
     private final Deadline end;
 
-    Experiments(Finding finding, RunPool pool, SearchListener listener, Duration time) {
+    Experiments(Finding finding, ClusterPool pool, SearchListener listener, Duration time) {
         this.finding = finding;
         this.original = finding.run();
         this.pool = pool;

@@ -11,7 +11,10 @@ import raft.harness.virtual.sim.Showed;
 import java.io.IOException;
 import java.nio.file.Files;
 
-/** Saves the plans of the findings of a {@link RealLoop}, so that later searches try them first. */
+/**
+ * Saves the plans of the findings of a {@link WarmClusterLoop}, so that later searches try them
+ * first.
+ */
 record FailureSaver(SearchOptions options, CampaignFolder folder, Triage triage) {
     void save(ClusterResults result) throws IOException {
 
@@ -20,7 +23,7 @@ record FailureSaver(SearchOptions options, CampaignFolder folder, Triage triage)
             // A saved failure that came back may have the seed of a new one.
             long seed = cluster.seed();
             while (Files.exists(folder.plan(seed))) {
-                seed += options.shard.of();
+                seed += options.shard().of();
             }
             Files.copy(finding.run().folder().resolve(SavedRun.PLAN), folder.plan(seed));
             saveWhole(finding, seed);
@@ -44,14 +47,14 @@ record FailureSaver(SearchOptions options, CampaignFolder folder, Triage triage)
     private void pointLatest(ClusterResults result) throws IOException {
         if (!result.runs().isEmpty()) {
             RunFolder.pointLatest(
-                    options.root.toAbsolutePath(),
+                    options.root().toAbsolutePath(),
                     result.runs().getFirst().folder().toAbsolutePath());
-        } else if (options.plan != null
-                && Files.exists(options.plan.resolveSibling(SavedRun.TEST))) {
+        } else if (options.plan() != null
+                && Files.exists(options.plan().resolveSibling(SavedRun.TEST))) {
             // The runs that have passed are gone, and the user may want to replay this one again.
             RunFolder.pointLatest(
-                    options.root.toAbsolutePath().normalize(),
-                    options.plan.toAbsolutePath().resolveSibling("").normalize());
+                    options.root().toAbsolutePath().normalize(),
+                    options.plan().toAbsolutePath().resolveSibling("").normalize());
         }
     }
 

@@ -178,7 +178,7 @@ public record Finding(
 
     /** Returns whether it counts without a second try at true speed. */
     boolean isCertain() throws IOException {
-        if (kind().countsAtAnySpeed() || run.isVirtual() || run.topSpeed() == 1) {
+        if (kind().countsAtAnySpeed() || run.topSpeed() == 1) {
             return true;
         }
         // An overload can end in a stall much later, but not in a stale read.

@@ -5,6 +5,7 @@ import com.google.common.collect.Sets;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Cluster;
+import raft.harness.cluster.ExecutionMode;
 import raft.harness.cluster.ScaledClock;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultKind;
@@ -27,8 +28,7 @@ final class ProgramProfile {
 
     private static final int SMALL_GAIN = 4;
 
-    /** Whether the nodes run in virtual time, where their clocks need no other speed. */
-    final boolean isScheduled;
+    final ExecutionMode mode;
 
     private final Consumer<String> notices;
     private @Nullable Calibration calibration;
@@ -52,9 +52,10 @@ final class ProgramProfile {
     /**
      * @param notices receives sentences for the user
      */
-    ProgramProfile(boolean isScheduled, Consumer<String> notices) {
-        this.isScheduled = isScheduled;
-        this.keepsTrueTime = isScheduled;
+    ProgramProfile(ExecutionMode mode, Consumer<String> notices) {
+        this.mode = mode;
+        // In virtual time, the clocks need no other speed.
+        this.keepsTrueTime = mode.usesScheduler();
         this.notices = notices;
     }
 
@@ -175,7 +176,7 @@ final class ProgramProfile {
     }
 
     synchronized long startupMillisMax() {
-        return calibration == null || isScheduled
+        return calibration == null || mode.usesScheduler()
                 ? Long.MAX_VALUE
                 : START_SLACK_MILLIS
                         + Math.round(3e3 * startSeconds)
@@ -202,7 +203,7 @@ final class ProgramProfile {
      */
     synchronized int exactSpeedMax() {
         int speed = Objects.requireNonNull(calibration).exactSpeedMax();
-        return speed <= SMALL_GAIN && startSeconds >= RunPool.CHEAP_START_SECONDS
+        return speed <= SMALL_GAIN && startSeconds >= ClusterPool.CHEAP_START_SECONDS
                 ? 1
                 : Math.ceilDiv(speed, startingCount > 0 ? 3 : 1);
     }

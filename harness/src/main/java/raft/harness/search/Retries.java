@@ -28,7 +28,7 @@ final class Retries {
     private static final int FAILURES_MAX = 3;
 
     private final SearchOptions options;
-    private final RunPool pool;
+    private final ClusterPool pool;
     private final SearchStatistics statistics;
     private final SearchListener listener;
     private final List<Finding> returned = new ArrayList<>();
@@ -36,7 +36,7 @@ final class Retries {
 
     Retries(
             SearchOptions options,
-            RunPool pool,
+            ClusterPool pool,
             SearchStatistics statistics,
             SearchListener listener) {
         this.options = options;
@@ -92,7 +92,7 @@ final class Retries {
                         });
         while (pool.isRunning(job)
                 && !listener.isStopped()
-                && !end.plus(RealLoop.GRACE).hasPassed()) {
+                && !end.plus(WarmClusterLoop.GRACE).hasPassed()) {
             if (end.hasPassed()) {
                 job.handle.finish();
             }
@@ -116,7 +116,7 @@ final class Retries {
             throws IOException, InterruptedException {
         Playback playback = Objects.requireNonNull(Playback.read(plan));
         Reproducer before = Objects.requireNonNull(PlanFile.content(plan).reproducer());
-        var conditions = new Runner.Conditions(options.waived, false, false, false, false);
+        var conditions = new Runner.Conditions(options.waived(), false, false, false, false);
         RunResult exact = pool.playToEnd(playback, conditions, end, progress(saved));
         if (exact == null) {
             return SavedFailure.Result.NO_TIME;
@@ -135,9 +135,9 @@ final class Retries {
         }
         var trials = new SeedTrials(pool, saved.finding(), listener);
         int most =
-                options.plan == null
+                options.plan() == null
                         ? BRIEF_COUNT
-                        : options.budget.isZero() ? SeedTrials.USUAL_COUNT : Integer.MAX_VALUE;
+                        : options.budget().isZero() ? SeedTrials.USUAL_COUNT : Integer.MAX_VALUE;
         trials.play(
                 playback,
                 conditions,
@@ -190,7 +190,7 @@ final class Retries {
     }
 
     private void note(RunResult run, int roundCount) {
-        if (options.plan != null) {
+        if (options.plan() != null) {
             statistics.addRounds(roundCount, run);
             if (run.outcome() == Outcome.ERROR && !run.wasAborted()) {
                 errors.add(run);
@@ -199,7 +199,7 @@ final class Retries {
     }
 
     private void noteEnd(SavedFailure.Result result) {
-        if (options.plan != null) {
+        if (options.plan() != null) {
             statistics.setPassed(result.retry() == SavedFailure.Retry.PASSED);
         }
     }

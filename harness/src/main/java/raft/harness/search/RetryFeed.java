@@ -43,7 +43,7 @@ final class RetryFeed implements Runner.EpisodeSource {
                 saved.scenarios().stream()
                         .map(one -> PlanParts.only(one.plan(), one.plan().faults()))
                         .toList();
-        this.waived = options.waived;
+        this.waived = options.waived();
         this.share = share;
         FindingSignature finding = saved.finding();
         this.endsAtWrongAnswer =

@@ -2,6 +2,7 @@ package raft.harness.search;
 
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryReader;
+import raft.harness.cluster.ExecutionMode;
 import raft.harness.explain.report.Results;
 import raft.harness.explain.report.RunDifference;
 import raft.harness.explain.report.SavedRun;
@@ -19,18 +20,18 @@ import java.util.Set;
  * What a run of a search has shown.
  *
  * @param scenario all that it has played
- * @param topSpeed the highest speed of its clocks, or {@link #VIRTUAL_TIME}
+ * @param topSpeed the highest speed of its clocks; 1 in virtual time
  * @param trueFromFault the first fault from which they had their true speed until the end
  */
 public record RunResult(
         Scenario scenario,
         Set<Promise> waived,
         Results results,
+        ExecutionMode mode,
         int topSpeed,
         long trueFromFault,
         boolean wasAborted,
         Cost cost) {
-    public static final int VIRTUAL_TIME = 0;
 
     /**
      * The true time for which clusters have existed, and two parts of it.
@@ -55,10 +56,6 @@ public record RunResult(
 
     Path planFile() {
         return folder().resolve(SavedRun.PLAN);
-    }
-
-    public boolean isVirtual() {
-        return topSpeed == VIRTUAL_TIME;
     }
 
     List<HistoryEvent> events() throws IOException {

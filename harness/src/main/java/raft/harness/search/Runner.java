@@ -37,7 +37,7 @@ public interface Runner {
                     atTrueSpeed,
                     false,
                     finding.kind() == FindingKind.STALE_READ
-                            || (finding.run().isVirtual()
+                            || (finding.run().mode().repeatsExactly()
                                     && finding.run().waived().contains(Promise.FRESH_READS)),
                     finding.isFirstOfRun());
         }

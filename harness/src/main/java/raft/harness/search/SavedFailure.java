@@ -84,10 +84,10 @@ record SavedFailure(
                         file
                                 + " is not the plan of a search's finding; play it with 'raft"
                                 + " test --plan'");
-        if (subject.isVirtual() || size(file) < 1 || size(file) > Search.NODES_MAX) {
+        if (subject.mode().runsInMemory() || size(file) < 1 || size(file) > Search.NODES_MAX) {
             throw refusal;
         }
-        Scenario whole = ofPlan(file, options.firstSeed, options);
+        Scenario whole = ofPlan(file, options.firstSeed(), options);
         FindingSignature finding =
                 PlanFile.content(file, Scenario.members(whole.options())).finding();
         if (finding == null || !whole.plan().isPaced()) {
@@ -99,7 +99,7 @@ record SavedFailure(
                             + " has nodes or faults that this search rules out; check --nodes,"
                             + " --faults and --waive, or use 'raft test --plan'");
         }
-        return new SavedFailure(options.firstSeed, finding, List.of(whole), ifVirtual(file));
+        return new SavedFailure(options.firstSeed(), finding, List.of(whole), ifVirtual(file));
     }
 
     String words(Result result) {
@@ -128,7 +128,7 @@ record SavedFailure(
             SearchListener listener)
             throws IOException {
         Map<String, SavedFailure> all = new LinkedHashMap<>();
-        for (CampaignFolder search : CampaignFolder.newestFirst(options.root)) {
+        for (CampaignFolder search : CampaignFolder.newestFirst(options.root())) {
             Path record = search.path().resolve("campaign.json");
             try {
                 if (!Files.isRegularFile(record)
@@ -141,7 +141,7 @@ record SavedFailure(
                         return List.copyOf(all.values());
                     }
                     List<Scenario> scenarios =
-                            read(search, failure.seed(), subject.isVirtual(), options);
+                            read(search, failure.seed(), subject.mode().runsInMemory(), options);
                     scenarios.removeIf(one -> !fits(one, options, wanted, subject));
                     if (!scenarios.isEmpty()) {
                         all.putIfAbsent(
@@ -168,18 +168,18 @@ record SavedFailure(
     }
 
     static List<Scenario> read(
-            CampaignFolder search, long seed, boolean isVirtual, SearchOptions options)
+            CampaignFolder search, long seed, boolean runsInMemory, SearchOptions options)
             throws IOException {
         List<Scenario> all = new ArrayList<>();
-        Path shrunk = isVirtual ? search.scenario(seed) : search.plan(seed);
+        Path shrunk = runsInMemory ? search.scenario(seed) : search.plan(seed);
         if (Files.isRegularFile(shrunk)) {
-            all.add(isVirtual ? ScenarioFile.read(shrunk) : ofPlan(shrunk, seed, options));
+            all.add(runsInMemory ? ScenarioFile.read(shrunk) : ofPlan(shrunk, seed, options));
         }
         if (Files.isRegularFile(search.wholeScenario(seed))) {
             Scenario whole = ScenarioFile.read(search.wholeScenario(seed));
-            all.add(isVirtual ? whole : lastEpisodes(whole));
+            all.add(runsInMemory ? whole : lastEpisodes(whole));
         }
-        all.removeIf(one -> !isVirtual && one.plan().faults().isEmpty());
+        all.removeIf(one -> !runsInMemory && one.plan().faults().isEmpty());
         all.sort(Comparator.comparingInt(one -> one.plan().faults().size()));
         return all;
     }
@@ -236,12 +236,15 @@ record SavedFailure(
         int size = saved.options().nodeCount();
         Set<FaultKind> allowed =
                 options.allowed(
-                        subject.isVirtual() ? Set.of(FaultKind.values()) : Search.faults(subject));
-        return (options.nodes == 0 ? size >= 1 && size <= Search.NODES_MAX : size == options.nodes)
+                        subject.mode().runsInMemory()
+                                ? Set.of(FaultKind.values())
+                                : Search.faults(subject));
+        return (options.nodes() == 0
+                        ? size >= 1 && size <= Search.NODES_MAX
+                        : size == options.nodes())
                 && Scenario.members(saved.options()).equals(options.members(size))
-                && saved.plan().isPaced() != subject.isVirtual()
-                && saved.runNanos() / 1e9
-                        <= Math.max(VirtualLoop.FULL_SECONDS, wanted.workSeconds())
+                && saved.plan().isPaced() != subject.mode().runsInMemory()
+                && saved.runNanos() / 1e9 <= Math.max(SeedLoop.FULL_SECONDS, wanted.workSeconds())
                 && saved.plan().faults().stream().allMatch(fault -> allowed.contains(fault.kind()));
     }
 }

@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.ExecutionMode;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Promise;
@@ -15,7 +16,6 @@ import raft.harness.plan.episodes.Episodes;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
-import raft.harness.subject.Subjects;
 import raft.harness.virtual.bin.ProgramRuns;
 import raft.harness.workload.Workloads;
 
@@ -41,7 +41,7 @@ import java.util.TreeMap;
  *   <li>Shrink the findings, and save a run of each.
  * </ol>
  *
- * <p>{@link VirtualLoop} runs one seed after another in memory. {@link RealLoop} feeds warm
+ * <p>{@link SeedLoop} runs one seed after another in memory. {@link WarmClusterLoop} feeds warm
  * clusters of real processes, in real or virtual time. It shrinks a finding at once, because the
  * smallest plan decides how the search goes on.
  */
@@ -60,30 +60,28 @@ public final class Search {
 
     /** Returns why these options allow no search of a prepared subject, or "". */
     public static String whyNot(Subject subject, SearchOptions options) {
-        if (options.nodes < 0 || options.nodes > NODES_MAX) {
-            return "--nodes must be between 1 and 9, got " + options.nodes;
+        if (options.nodes() < 0 || options.nodes() > NODES_MAX) {
+            return "--nodes must be between 1 and 9, got " + options.nodes();
         }
-        if (options.nodes > 0 && !subject.nodes().isEmpty()) {
-            return Subjects.FIXED_NODES;
-        }
+
         try {
-            if (options.faults != null && options.allowed(faults(subject)).isEmpty()) {
+            if (options.faults() != null && options.allowed(faults(subject)).isEmpty()) {
                 return "the search can use none of the faults '%s' on these nodes; choose others with --faults, or use 'raft test'"
-                        .formatted(options.faults);
+                        .formatted(options.faults());
             }
         } catch (IllegalArgumentException unknownName) {
             return String.valueOf(unknownName.getMessage());
         }
-        String workload = Objects.requireNonNullElse(options.workload, Scenario.REGISTER);
-        String refusal = options.workload == null ? "" : subject.whyNot(workload);
+        String workload = Objects.requireNonNullElse(options.workload(), Scenario.REGISTER);
+        String refusal = options.workload() == null ? "" : subject.whyNot(workload);
         return refusal.isEmpty()
-                ? Asked.whyNotWaived(options.waived, Workloads.parse(workload).make(1, 1, 1))
+                ? Asked.whyNotWaived(options.waived(), Workloads.parse(workload).make(1, 1, 1))
                 : refusal;
     }
 
     /** Returns the kinds of faults that a search may use on a subject. */
     static Set<FaultKind> faults(Subject subject) {
-        if (subject.isVirtual()) {
+        if (subject.mode().runsInMemory()) {
             return subject instanceof Programs bin
                     ? bin.runs().faults()
                     : SimulatedFaults.inStorms();
@@ -99,31 +97,29 @@ public final class Search {
      */
     public static SearchResult run(Subject subject, SearchOptions options, SearchListener listener)
             throws IOException, InterruptedException {
-        options.waived = subject.policy().waived(options.waived);
-        options.names = subject.nodes();
-        options.nodes = options.names.isEmpty() ? options.nodes : options.names.size();
+
         CampaignFolder.Parameters parameters = parameters(subject, options);
         tellUnusedFaults(subject, options, listener);
         List<SavedFailure> saved =
-                options.plan != null
-                        ? List.of(SavedFailure.named(options.plan, subject, options, parameters))
-                        : options.retries
+                options.plan() != null
+                        ? List.of(SavedFailure.named(options.plan(), subject, options, parameters))
+                        : options.retries()
                                 ? SavedFailure.all(subject, options, parameters, listener)
                                 : List.of();
         CampaignFolder folder =
-                CampaignFolder.create(options.root, options.firstSeed, Instant.now());
+                CampaignFolder.create(options.root(), options.firstSeed(), Instant.now());
         try (SearchLoop loop =
-                subject.isVirtual()
-                        ? new VirtualLoop(subject, options, parameters, folder, listener)
-                        : RealLoop.of(subject, options, folder, listener)) {
-            Duration usual = options.plan == null ? USUAL_BUDGET : PLAN_BUDGET;
-            Duration time = options.budget.isZero() ? usual : options.budget;
+                subject.mode().runsInMemory()
+                        ? new SeedLoop(subject, options, parameters, folder, listener)
+                        : WarmClusterLoop.of(subject, options, folder, listener)) {
+            Duration usual = options.plan() == null ? USUAL_BUDGET : PLAN_BUDGET;
+            Duration time = options.budget().isZero() ? usual : options.budget();
             Deadline budget =
                     Deadline.after(
-                            options.budget.isZero() && parameters.count() < Integer.MAX_VALUE
+                            options.budget().isZero() && parameters.count() < Integer.MAX_VALUE
                                     ? NO_LIMIT
                                     : time);
-            if (options.plan == null) {
+            if (options.plan() == null) {
                 retry(saved, loop, Deadline.after(time.dividedBy(BUDGET_PER_RETRIES)), listener);
             } else {
                 repeat(saved.getFirst(), loop, Deadline.after(time), listener);
@@ -136,9 +132,12 @@ public final class Search {
             ClusterResults clusters = loop.clusters();
             Coverage coverage = totals.coverage();
             if (coverage != null) {
-                Set<Promise> waived = clusters == null ? options.waived : clusters.waived();
+                Set<Promise> waived = clusters == null ? options.waived() : clusters.waived();
+                ExecutionMode mode =
+                        clusters == null ? subject.mode() : clusters.statistics().mode();
                 coverage.advise(
-                        new CoverageAdvisor(subject, options.nodes, waived, coverage.goals())
+                        new CoverageAdvisor(
+                                        subject, mode, options.nodes(), waived, coverage.goals())
                                 ::needs);
             }
             List<CampaignFolder.Failure> failures =
@@ -155,7 +154,7 @@ public final class Search {
                             clusters,
                             loop.episodes());
 
-            Map<String, Object> figures = new TreeMap<>(Map.of("cluster", subject.kind()));
+            Map<String, Object> figures = new TreeMap<>(Map.of("cluster", subject.kind().label()));
             figures.put("outlines", loop.episodes().playedOutlines());
             figures.putAll(clusters == null ? Map.of() : clusters.statistics().figures());
             // A second Ctrl-C may end the last phase.
@@ -174,7 +173,7 @@ public final class Search {
             Subject subject, SearchOptions options, SearchListener listener) {
         Set<FaultKind> used = options.allowed(faults(subject));
         for (var named :
-                FaultChoice.parse(Objects.requireNonNullElse(options.faults, "all")).requests()) {
+                FaultChoice.parse(Objects.requireNonNullElse(options.faults(), "all")).requests()) {
             if (named.insisted() && Collections.disjoint(named.kinds(), used)) {
                 listener.tell("the search cannot use " + named.label() + " faults on these nodes");
             }
@@ -211,29 +210,31 @@ public final class Search {
     private static CampaignFolder.Parameters parameters(Subject subject, SearchOptions options) {
         Choice choice = subject.choice();
         int usualCount =
-                subject.isVirtual() && !options.hasLimit() ? USUAL_COUNT : Integer.MAX_VALUE;
+                subject.mode().runsInMemory() && !options.hasLimit()
+                        ? USUAL_COUNT
+                        : Integer.MAX_VALUE;
         int usualSeconds =
-                choice.isOwnNode() ? VirtualLoop.FULL_SECONDS : ProgramRuns.SEARCH_MILLIS / 1_000;
+                choice.isOwnNode() ? SeedLoop.FULL_SECONDS : ProgramRuns.SEARCH_MILLIS / 1_000;
         int seconds =
-                options.time == null ? usualSeconds : Math.toIntExact(options.time.toSeconds());
+                options.time() == null ? usualSeconds : Math.toIntExact(options.time().toSeconds());
         return new CampaignFolder.Parameters(
-                options.firstSeed,
-                options.count > 0 ? options.count : usualCount,
-                subject.isVirtual() ? seconds : 0,
+                options.firstSeed(),
+                options.count() > 0 ? options.count() : usualCount,
+                subject.mode().runsInMemory() ? seconds : 0,
                 choice.bug(),
-                options.workload,
+                options.workload(),
                 choice.bin(),
                 digest(subject),
-                options.faults,
-                options.shard,
-                options.labCommit,
+                options.faults(),
+                options.shard(),
+                options.labCommit(),
                 Runtime.version().toString());
     }
 
     /** Tells real nodes apart. It is equal for the shards of one command on different machines. */
     private static @Nullable String digest(Subject subject) {
         Choice choice = subject.choice();
-        if (subject.isVirtual() || choice.bin() != null) {
+        if (subject.mode().runsInMemory() || choice.bin() != null) {
             return null;
         }
         Path file = choice.compose() == null ? null : choice.compose().getFileName();

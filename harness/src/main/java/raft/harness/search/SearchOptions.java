@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.ExecutionMode;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Promise;
@@ -17,111 +18,143 @@ import raft.harness.subject.Subject;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * What the user asks of a search. Set the fields before it begins; 0 and null leave the choice to
- * the search.
+ * What the user asks of a search. 0 and null leave the choice to the search.
+ *
+ * @param root the folder of all runs
+ * @param names the names of the nodes, if the subject fixes them
+ * @param time how long the clients of a storm send requests, in the nodes' time
+ * @param faults limits the faults; written as in {@code --faults}
+ * @param plan the plan of a finding, which is played instead of new storms
+ * @param count the number of storms of all shards together
+ * @param jobs the most runs at a time
+ * @param shrinking the time for each finding; zero to leave it as it is
+ * @param mode the one that the user demands for nodes of {@code --run}
+ * @param retries whether the findings of earlier searches in {@code root} run first
+ * @param isOfTest whether it precedes a test. It then saves only one seed of each finding, and
+ *     counts the others
+ * @param isOfNight whether it is one of a night's searches, each of which continues the one before
+ *     it
  */
-public final class SearchOptions {
-    private static final long BYTES_PER_CLUSTER = 400 << 20;
+public record SearchOptions(
+        Path root,
+        int nodes,
+        List<String> names,
+        @Nullable String workload,
+        @Nullable Duration time,
+        @Nullable String faults,
+        @Nullable Path plan,
+        Set<Promise> waived,
+        long firstSeed,
+        int count,
+        Shard shard,
+        Duration budget,
+        int jobs,
+        @Nullable Duration shrinking,
+        boolean failsFast,
+        @Nullable ExecutionMode mode,
+        boolean retries,
+        boolean isOfTest,
+        boolean isOfNight,
+        SubjectRun.Context context,
+        String labCommit) {
 
-    /** The folder of all runs. */
-    public final Path root;
-
-    public int nodes;
-
-    /** The names of the nodes, if the subject fixes them. */
-    List<String> names = List.of();
-
-    public @Nullable String workload;
-
-    /** How long the clients of a storm send requests, in the nodes' time. */
-    public @Nullable Duration time;
-
-    /** Limits the faults; written as in {@code --faults}. */
-    public @Nullable String faults;
-
-    /** The plan of a finding, which is played instead of new storms. */
-    public @Nullable Path plan;
-
-    public Set<Promise> waived = Set.of();
-    public long firstSeed = 1;
-
-    /** The number of storms of all shards together. */
-    public int count;
-
-    public Shard shard = Shard.ALL;
-    public Duration budget = Duration.ZERO;
-
-    /** The most runs at a time. */
-    public int jobs;
-
-    /** The time for each finding; zero to leave it as it is. */
-    public @Nullable Duration shrinking;
-
-    public boolean failsFast;
-
-    /** Whether nodes of {@code --run} use virtual time. */
-    public @Nullable Boolean virtualTime;
-
-    /** Whether the findings of earlier searches in {@link #root} run first. */
-    public boolean retries;
-
-    /**
-     * Whether it precedes a test. It then saves only one seed of each finding, and counts the
-     * others.
-     */
-    boolean isOfTest;
-
-    /** Whether it is one of a night's searches, each of which continues the one before it. */
-    public boolean isOfNight;
-
-    public SubjectRun.Context context = new SubjectRun.Context("", null, false, "");
-
-    public String labCommit = "";
-
-    public SearchOptions(Path root) {
-        this.root = root;
+    public SearchOptions {
+        names = List.copyOf(names);
+        waived = Set.copyOf(waived);
     }
 
-    /**
-     * Fits the search to the test that follows it. Call this after setting the other fields.
-     *
-     * @param size the test's number of nodes
-     * @param isSizeChosen whether the user has asked for that number
-     */
-    public void precedeTest(Subject subject, Asked test, int size, boolean isSizeChosen) {
-        isOfTest = true;
-        workload = test.workload().equals(Scenario.REGISTER) ? null : test.workload();
-        waived = test.waived();
-        // The seeds of our own node choose their size.
-        boolean keepsSize = subject.isVirtual() ? subject instanceof Programs : isSizeChosen;
-        nodes = keepsSize && subject.nodes().isEmpty() ? size : 0;
-        // In a night, a known bug must not hide the next one.
-        failsFast = !isOfNight;
-        if (subject.isVirtual()) {
-            jobs = Runtime.getRuntime().availableProcessors();
-            shrinking = Duration.ZERO;
+    /** Collects the options. Each field is the component of the same name. */
+    public static final class Builder {
+        public int nodes;
+        public @Nullable String workload;
+        public @Nullable Duration time;
+        public @Nullable String faults;
+        public @Nullable Path plan;
+        public Set<Promise> waived = Set.of();
+        public long firstSeed = 1;
+        public int count;
+        public Shard shard = Shard.ALL;
+        public Duration budget = Duration.ZERO;
+        public int jobs;
+        public @Nullable Duration shrinking;
+        public boolean failsFast;
+        public @Nullable ExecutionMode mode;
+        public boolean retries;
+        public boolean isOfNight;
+        public SubjectRun.Context context = SubjectRun.Context.NONE;
+        public String labCommit = "";
+
+        private final Path root;
+        private boolean isOfTest;
+
+        public Builder(Path root) {
+            this.root = root;
+        }
+
+        /**
+         * Fits the search to the test that follows it. Call this after setting the other fields.
+         *
+         * @param size the test's number of nodes
+         * @param isSizeChosen whether the user has asked for that number
+         */
+        public void precedeTest(Subject subject, Asked test, int size, boolean isSizeChosen) {
+            isOfTest = true;
+            workload = test.workload().equals(Scenario.REGISTER) ? null : test.workload();
+            waived = test.waived();
+            // The seeds of our own node choose their size.
+            boolean keepsSize =
+                    subject.mode().runsInMemory() ? subject instanceof Programs : isSizeChosen;
+            nodes = keepsSize && subject.nodes().isEmpty() ? size : 0;
+            // In a night, a known bug must not hide the next one.
+            failsFast = !isOfNight;
+            if (subject.mode().runsInMemory()) {
+                jobs = Runtime.getRuntime().availableProcessors();
+                shrinking = Duration.ZERO;
+            }
+        }
+
+        /** Returns the options, with the nodes and the waivers that a prepared subject fixes. */
+        public SearchOptions build(Subject subject) {
+            return build(subject.nodes(), subject.policy().waived(waived));
+        }
+
+        SearchOptions build(List<String> names, Set<Promise> allWaived) {
+            return new SearchOptions(
+                    root,
+                    names.isEmpty() ? nodes : names.size(),
+                    names,
+                    workload,
+                    time,
+                    faults,
+                    plan,
+                    allWaived,
+                    firstSeed,
+                    count,
+                    shard,
+                    budget,
+                    jobs,
+                    shrinking,
+                    failsFast,
+                    mode,
+                    retries,
+                    isOfTest,
+                    isOfNight,
+                    context,
+                    labCommit);
         }
     }
 
     boolean demandsVirtualTime() {
-        return Objects.equals(virtualTime, true);
+        return mode == ExecutionMode.SCHEDULED;
     }
 
-    /**
-     * Returns how many clusters run at a time in virtual time. Each keeps one processor busy, and
-     * its messages in memory.
-     */
+    /** Returns how many clusters run at a time in virtual time. */
     int virtualWidth() {
-        Runtime machine = Runtime.getRuntime();
-        return jobs > 0
-                ? jobs
-                : Math.clamp(
-                        machine.maxMemory() / BYTES_PER_CLUSTER, 1, machine.availableProcessors());
+        return jobs > 0 ? jobs : VirtualTimeStarts.usualWidth();
     }
 
     List<String> members(int size) {

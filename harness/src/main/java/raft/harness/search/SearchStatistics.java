@@ -1,5 +1,6 @@
 package raft.harness.search;
 
+import raft.harness.cluster.ExecutionMode;
 import raft.harness.explain.report.Results;
 import raft.harness.faults.GoalCounts;
 import raft.harness.faults.Promise;
@@ -23,6 +24,7 @@ public final class SearchStatistics {
     private CoverageTotals messages = CoverageTotals.NONE;
     private RunResult.Cost cost = RunResult.Cost.NONE;
     private FaultTotals provenFaults = FaultTotals.NONE;
+    private ExecutionMode mode = ExecutionMode.REAL;
     private long clusterCount;
     private long stormCount;
     private long episodeCount;
@@ -49,6 +51,7 @@ public final class SearchStatistics {
 
     private void add(RunResult run, boolean isAuxiliary) {
         Results results = run.results();
+        mode = run.mode().usesScheduler() ? run.mode() : mode;
         cost = cost.plus(run.cost());
         provenFaults = provenFaults.plus(results.provenFaults());
         messages =
@@ -69,7 +72,7 @@ public final class SearchStatistics {
         clusterCount++;
         stormCount += feed.stormCount();
         episodeCount += feed.episodeCount();
-        virtualEpisodeCount += run.isVirtual() ? feed.episodeCount() : 0;
+        virtualEpisodeCount += run.mode().repeatsExactly() ? feed.episodeCount() : 0;
         nodeSeconds += results.seconds();
         firstStormSeconds = Math.min(firstStormSeconds, (feed.beganNanos() - startNanos) / 1e9);
         sizes.add(run.scenario().options().nodeCount());
@@ -109,6 +112,11 @@ public final class SearchStatistics {
 
     FaultTotals provenFaults() {
         return provenFaults;
+    }
+
+    /** Returns the mode that reaches more situations, if the search has used both. */
+    ExecutionMode mode() {
+        return mode;
     }
 
     boolean hasVirtualEpisode() {

@@ -6,7 +6,7 @@ import raft.harness.judge.Outcome;
 import java.util.List;
 
 /**
- * The verdict of a {@link RealLoop}.
+ * The verdict of a {@link WarmClusterLoop}.
  *
  * @param caveat why the search proves little, and what to do; "" if there is nothing to say
  */
@@ -23,7 +23,7 @@ public record SearchVerdict(Outcome outcome, String caveat) {
     /** Judges a search without a finding. */
     static SearchVerdict of(
             SearchOptions options, boolean hasCompleteStorm, boolean sawLeader, long leaderCount) {
-        if (options.plan != null) {
+        if (options.plan() != null) {
             return hasCompleteStorm
                     ? new SearchVerdict(
                             Outcome.VALID,
@@ -42,7 +42,7 @@ public record SearchVerdict(Outcome outcome, String caveat) {
         if (leaderCount >= LEADER_CHANGES_MIN) {
             return new SearchVerdict(Outcome.VALID, "");
         }
-        if (options.nodes > 0 && options.nodes < NODES_MIN) {
+        if (options.nodes() > 0 && options.nodes() < NODES_MIN) {
             return uncounted("fewer than three nodes cannot replace a leader");
         }
         if (!sawLeader) {
@@ -52,7 +52,7 @@ public record SearchVerdict(Outcome outcome, String caveat) {
                 "the search saw fewer than "
                         + LEADER_CHANGES_MIN
                         + " changes of leader, so it proves little; ";
-        return options.count > 0
+        return options.count() > 0
                 ? new SearchVerdict(Outcome.VALID, tooFew + "raise --count")
                 : new SearchVerdict(Outcome.INSUFFICIENT_EVIDENCE, tooFew + MORE_TIME);
     }

@@ -18,7 +18,7 @@ final class SeedTrials {
     /** The seeds of shrinking are lower, so the count is not biased by its choice. */
     private static final long FIRST_DIFFERENCE = 10_000;
 
-    private final RunPool pool;
+    private final ClusterPool pool;
     private final SearchListener listener;
     private final FindingSignature finding;
     private final List<RunResult> failed = new ArrayList<>();
@@ -27,7 +27,7 @@ final class SeedTrials {
     /** The runs that say nothing about the finding. */
     private final List<RunResult> others = new ArrayList<>();
 
-    SeedTrials(RunPool pool, FindingSignature finding, SearchListener listener) {
+    SeedTrials(ClusterPool pool, FindingSignature finding, SearchListener listener) {
         this.pool = pool;
         this.finding = finding;
         this.listener = listener;

@@ -89,7 +89,7 @@ final class StormFeed implements Runner.EpisodeSource {
                         Sets.filter(faults, kind -> kind.cutsPower() && shape.number() == 0),
                         FaultKind.class);
         // If the user has named the faults, every cluster has them.
-        if (options.faults == null) {
+        if (options.faults() == null) {
             faults.removeIf(isAvoided);
             faults.removeIf(kind -> kind.cutsPower() && !shape.cutsPower());
             faults.removeIf(
@@ -108,7 +108,7 @@ final class StormFeed implements Runner.EpisodeSource {
         Load load =
                 new Load(
                         Objects.requireNonNullElse(
-                                options.workload, ScenarioGenerator.DIRECTED_LOAD.workload()),
+                                options.workload(), ScenarioGenerator.DIRECTED_LOAD.workload()),
                         Load.USUAL.rate(),
                         ScenarioGenerator.DIRECTED_LOAD.clients(),
                         Load.USUAL.timeout());
@@ -161,7 +161,7 @@ final class StormFeed implements Runner.EpisodeSource {
                     storm, progress.goals(), progress.constellations(), snapshots > snapshotCount);
         }
         snapshotCount = snapshots;
-        if (options.faults == null) {
+        if (options.faults() == null) {
             rota.learnFrom(progress.capabilities());
         }
         if (rota.seemsMature()) {
@@ -185,7 +185,7 @@ final class StormFeed implements Runner.EpisodeSource {
         episodeCount++;
         lastEpisode = turn.episode();
         // Only work costs time in virtual time, so half the requests give a quarter more episodes.
-        int requests = turn.requestsPerElection() / (progress.isVirtual() ? 2 : 1);
+        int requests = turn.requestsPerElection() / (progress.mode().usesScheduler() ? 2 : 1);
         return episode(
                 empty,
                 withSkews(turn.plan(), progress),
@@ -198,7 +198,7 @@ final class StormFeed implements Runner.EpisodeSource {
      */
     private FaultPlan withSkews(FaultPlan plan, ClusterProgress progress) {
         Set<FaultKind> possible = progress.capabilities().faults();
-        if (!options.isOfNight
+        if (!options.isOfNight()
                 || !faults.contains(FaultKind.CLOCK_DRIFT)
                 || !possible.contains(FaultKind.CLOCK_DRIFT)) {
             return plan;
@@ -228,13 +228,11 @@ final class StormFeed implements Runner.EpisodeSource {
             next.beginWith(CoverageGoal.MAJORITY_RESTART);
         }
 
-        if (progress.isVirtual()) {
-            next.playInVirtualTime();
-        }
+        next.playIn(progress.mode());
         storm = next;
         stormCount++;
 
-        Duration time = options.time;
+        Duration time = options.time();
         stormEnd = time == null ? Deadline.after(stormTime(progress)) : budget;
         stormEndNodeSeconds =
                 time == null ? Double.MAX_VALUE : progress.nodeSeconds() + time.toSeconds();
@@ -243,7 +241,7 @@ final class StormFeed implements Runner.EpisodeSource {
 
     /** In virtual time, a replay takes as long as its cluster has lived. */
     private Duration stormTime(ClusterProgress progress) {
-        return progress.isVirtual()
+        return progress.mode().usesScheduler()
                 ? Duration.ofMillis((long) (1e3 * STARTS_PER_LIFE * progress.startSeconds()))
                 : STORM_TIME_MAX;
     }

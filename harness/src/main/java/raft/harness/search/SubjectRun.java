@@ -69,6 +69,8 @@ public final class SubjectRun {
      */
     public record Context(
             String labVersion, @Nullable Path optionsFile, boolean fromSearch, String commit) {
+        static final Context NONE = new Context("", null, false, "");
+
         Context inSearch() {
             return new Context(labVersion, optionsFile, true, commit);
         }
@@ -112,7 +114,7 @@ public final class SubjectRun {
      * run.
      */
     public boolean hasScenario() {
-        return subject.isVirtual() || program != null;
+        return subject.mode().runsInMemory() || program != null;
     }
 
     /**
@@ -208,7 +210,9 @@ public final class SubjectRun {
                 folder.resolve(ScenarioFile.NAME),
                 played(results),
                 new Showed(
-                                subject.isVirtual() ? Simulation.name() : Showed.REAL_TIME,
+                                subject.mode().runsInMemory()
+                                        ? Simulation.name()
+                                        : Showed.REAL_TIME,
                                 results.verdict(),
                                 signature == null ? "" : signature.rule(),
                                 !wasStopped && started instanceof SimulatedCluster simulated
@@ -224,7 +228,7 @@ public final class SubjectRun {
         Choice choice = subject.choice();
         return new Parameters.Origin(
                 runId,
-                subject.kind(),
+                subject.kind().label(),
                 subject.system(),
                 choice.image(),
                 choice.bin(),
@@ -241,9 +245,7 @@ public final class SubjectRun {
                         choice.binArguments(),
                         context.optionsFile,
                         context.fromSearch,
-                        subject.policy().has(Policy.Trait.IS_SCHEDULED)
-                                ? Variables.lengths()
-                                : Map.of(),
+                        subject.mode().usesScheduler() ? Variables.lengths() : Map.of(),
                         context.commit));
     }
 
@@ -259,7 +261,7 @@ public final class SubjectRun {
         } else {
             before.addAll(program.words);
         }
-        if (subject.policy().has(Policy.Trait.IS_SCHEDULED)) {
+        if (subject.mode().usesScheduler()) {
             before.add("--virtual-time");
         }
         ShellWords.add(before, "--replay", replayed);
@@ -269,7 +271,7 @@ public final class SubjectRun {
             after.add("--");
             after.addAll(choice.binArguments());
         }
-        boolean seedDecides = subject.isVirtual() && replayed == null;
+        boolean seedDecides = subject.mode().runsInMemory() && replayed == null;
         return new Parameters.Command(before, seedDecides ? Simulation.name() : null, after);
     }
 }

@@ -2,6 +2,7 @@ package raft.harness.search;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.ExecutionMode;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
@@ -16,11 +17,13 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
-/** Decides whether the new storms of a search run in virtual time, and tells the user why. */
+/**
+ * Decides whether the new storms of a search run in virtual time, and tells the user why. It has
+ * the {@link StartPolicy} of each kind of time.
+ */
 final class TimeChoice {
     /**
      * A start, a few elections and a restart may take this long. Real time needs a few seconds for
@@ -39,13 +42,27 @@ final class TimeChoice {
     private static final String PROGRESS = "trying virtual time";
 
     private final SearchOptions options;
-    private final RunPool pool;
+    private final ClusterPool pool;
     private final SearchListener listener;
 
-    TimeChoice(SearchOptions options, RunPool pool, SearchListener listener) {
+    private final VirtualTimeStarts virtualStarts;
+    private final RealTimeStarts realStarts;
+
+    TimeChoice(SearchOptions options, ClusterPool pool, ClusterRota rota, SearchListener listener) {
         this.options = options;
         this.pool = pool;
         this.listener = listener;
+        this.virtualStarts = new VirtualTimeStarts(options, pool, rota);
+        this.realStarts = new RealTimeStarts(options, pool, rota, listener);
+    }
+
+    /** Returns the policy for new clusters. */
+    StartPolicy policy() {
+        return policy(pool.mode());
+    }
+
+    StartPolicy policy(ExecutionMode mode) {
+        return mode.usesScheduler() ? virtualStarts : realStarts;
     }
 
     /**
@@ -59,9 +76,9 @@ final class TimeChoice {
             return null;
         }
         String obstacle = "";
-        if (Objects.equals(options.virtualTime, false)) {
+        if (options.mode() == ExecutionMode.REAL) {
             obstacle = "of --no-virtual-time";
-        } else if (subject.kind().equals("docker") && !options.demandsVirtualTime()) {
+        } else if (subject.kind().isInContainers() && !options.demandsVirtualTime()) {
             obstacle = "the nodes run in containers";
         } else if (!FaultTools.hasScheduler()) {
             obstacle = "virtual time needs Linux on x86-64";
@@ -79,7 +96,10 @@ final class TimeChoice {
      * @return that run, if the search goes on in virtual time; otherwise null
      */
     @Nullable RunResult choose(int size, Deadline budget) throws IOException, InterruptedException {
-        pool.setVirtual(true);
+        if (!pool.hasVirtualTime()) {
+            return null;
+        }
+        pool.setMode(ExecutionMode.SCHEDULED);
         if (options.demandsVirtualTime()) {
             listener.tell("the search uses virtual time, because of --virtual-time");
             return null;
@@ -88,10 +108,10 @@ final class TimeChoice {
         var _ = FaultTools.find(listener::tell);
         // A night cannot make up for lost time.
         long millis =
-                options.isOfNight
+                options.isOfNight()
                         ? Math.min(TRIAL_TIME.toMillis(), (long) (1e3 * budget.secondsLeft() / 4))
                         : TRIAL_TIME.toMillis();
-        var conditions = new Runner.Conditions(options.waived, false, false, true, true);
+        var conditions = new Runner.Conditions(options.waived(), false, false, true, true);
         Scenario empty = StormFeed.emptyCluster(options.seed(0), size, options);
         RunPool.Job job = pool.start(empty, oneRestart(empty), conditions, _ -> {});
         job.mayFail = true;
@@ -137,8 +157,8 @@ final class TimeChoice {
     }
 
     private boolean isLastPartOfNight(Deadline budget) {
-        return options.isOfNight
-                && budget.secondsLeft() < REAL_SHARE_OF_NIGHT * options.budget.toSeconds();
+        return options.isOfNight()
+                && budget.secondsLeft() < REAL_SHARE_OF_NIGHT * options.budget().toSeconds();
     }
 
     /** A quick trial is mostly the lab's own start, so it shows nothing. */
@@ -180,21 +200,24 @@ final class TimeChoice {
      * thread may spin or use any call.
      */
     boolean leavesAfter(RunResult failed) {
-        boolean leaves = failed.isVirtual() && !options.demandsVirtualTime();
-        if (leaves && pool.isVirtual()) {
+        boolean leaves = failed.mode().usesScheduler() && !options.demandsVirtualTime();
+        if (leaves && pool.mode().usesScheduler()) {
             leave(failure(failed));
         }
         return leaves;
     }
 
     void look(Deadline budget) {
-        if (pool.isVirtual() && !options.demandsVirtualTime() && isLastPartOfNight(budget)) {
+        if (pool.mode().usesScheduler()
+                && !options.demandsVirtualTime()
+                && isLastPartOfNight(budget)) {
             leave("a night also tests parallel threads");
         }
     }
 
     private void leave(String reason) {
-        pool.setVirtual(false);
+        pool.setMode(ExecutionMode.REAL);
+        virtualStarts.finishAll();
         if (!listener.isStopped()) {
             listener.usesRealTime(reason);
         }

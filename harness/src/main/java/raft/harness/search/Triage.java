@@ -38,7 +38,7 @@ final class Triage {
     private static final int ENOUGH_IN_VIRTUAL_TIME = 3;
 
     private final SearchOptions options;
-    private final RunPool pool;
+    private final ClusterPool pool;
     private final SearchListener observer;
     private final Deque<Finding> certain = new ArrayDeque<>();
     private final Deque<Finding> suspicions = new ArrayDeque<>();
@@ -56,11 +56,11 @@ final class Triage {
     private boolean endsSearch;
     private int deepCount;
 
-    Triage(SearchOptions options, RunPool pool, SearchListener observer) {
+    Triage(SearchOptions options, ClusterPool pool, SearchListener observer) {
         this.options = options;
         this.pool = pool;
         this.observer = observer;
-        waived.addAll(options.waived);
+        waived.addAll(options.waived());
     }
 
     /** Takes the violation of a run. */
@@ -101,7 +101,9 @@ final class Triage {
                 new Confirmation(seen, pool, Duration.ofSeconds((long) seconds), certain::add);
         confirmations.add(one);
         double limit =
-                Math.min(one.deadline.secondsLeft(), budget.plus(RealLoop.GRACE).secondsLeft());
+                Math.min(
+                        one.deadline.secondsLeft(),
+                        budget.plus(WarmClusterLoop.GRACE).secondsLeft());
         observer.tell(
                 "saw %s; trying it at true speed for up to %d s"
                         .formatted(seen.title(), Math.round(limit)));
@@ -181,19 +183,19 @@ final class Triage {
     @Nullable Finding report(Finding sure, int width, boolean hasBegun)
             throws IOException, InterruptedException {
         Finding best =
-                sure.run().isVirtual() && options.plan == null && sure.runCount() == 0
+                sure.run().mode().repeatsExactly() && options.plan() == null && sure.runCount() == 0
                         ? replayed(sure)
                         : sure;
-        long usual = options.shrinking == null ? SHRINK_SECONDS : options.shrinking.toSeconds();
-        boolean isVirtual = sure.run().isVirtual();
+        long usual = options.shrinking() == null ? SHRINK_SECONDS : options.shrinking().toSeconds();
+        boolean repeats = sure.run().mode().repeatsExactly();
         // A finding with a count was shrunk by an earlier search.
         if (usual > 0
                 && sure.runCount() == 0
-                && (isVirtual || !sure.run().scenario().plan().faults().isEmpty())
+                && (repeats || !sure.run().scenario().plan().faults().isEmpty())
                 && !observer.isStopped()) {
             pool.abortAll();
             long seconds =
-                    isVirtual
+                    repeats
                             ? 2 * usual
                             : Math.clamp(
                                     Math.round(STARTS_PER_SHRINKING * pool.startSeconds()),
@@ -211,10 +213,10 @@ final class Triage {
             observer.tell("its smallest plan shows an earlier finding");
             return null;
         }
-        if (isVirtual) {
+        if (repeats) {
             best.keepCounts();
         }
-        if (isVirtual
+        if (repeats
                 && usual > 0
                 && sure.runCount() == 0
                 && best.isFirstOfRun()
@@ -228,8 +230,8 @@ final class Triage {
         Promise excuse = excuse(best);
         boolean isDeep = excuse == null && best.kind() != FindingKind.WRONG_DELIVERY;
         deepCount += isDeep ? 1 : 0;
-        boolean hasEnough = isDeep && (!isVirtual || deepCount >= ENOUGH_IN_VIRTUAL_TIME);
-        endsSearch = options.failsFast || (!options.hasLimit() && hasEnough && hasBegun);
+        boolean hasEnough = isDeep && (!repeats || deepCount >= ENOUGH_IN_VIRTUAL_TIME);
+        endsSearch = options.failsFast() || (!options.hasLimit() && hasEnough && hasBegun);
         Promise waiver = excuse == null ? null : waiver(best, excuse);
         if (waiver != null && !endsSearch && !observer.isStopped() && waived.add(waiver)) {
             pool.abortAll();
@@ -243,7 +245,7 @@ final class Triage {
         if (observer.isStopped()) {
             return sure;
         }
-        if (options.failsFast || !Objects.equals(options.shrinking, Duration.ZERO)) {
+        if (options.failsFast() || !Objects.equals(options.shrinking(), Duration.ZERO)) {
             pool.abortAll();
         }
         Deadline end =
@@ -274,8 +276,8 @@ final class Triage {
      */
     private @Nullable Promise waiver(Finding finding, Promise excuse) {
         Set<Precondition> rare = Sets.newEnumSet(finding.preconditions(), Precondition.class);
-        if (options.nodes > 0) {
-            rare.removeAll(Precondition.of(options.nodes, List.of()));
+        if (options.nodes() > 0) {
+            rare.removeAll(Precondition.of(options.nodes(), List.of()));
         }
         if (excuse == Promise.FRESH_READS && rare.equals(Set.of(Precondition.WRONG_CLOCK))) {
             return Promise.WRONG_CLOCKS;

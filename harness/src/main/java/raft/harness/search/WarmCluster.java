@@ -87,7 +87,7 @@ final class WarmCluster implements Steering, AutoCloseable {
             accelerator.start();
         }
         Needs needs =
-                conditions.hasDiskFaults() || profile.isScheduled
+                conditions.hasDiskFaults() || profile.mode.usesScheduler()
                         ? new Needs(false, true, false, true)
                         : usual.needs();
         Cluster started =
@@ -101,7 +101,7 @@ final class WarmCluster implements Steering, AutoCloseable {
                 electionPart(started, clock.nanosInLast(waitedMillis * 1_000_000) / 1_000_000);
         accelerator.sawFirstWrite();
         readySeconds = age();
-        bootSeconds = readySeconds - (profile.isScheduled ? 0 : waitedMillis / 1e3);
+        bootSeconds = readySeconds - (profile.mode.usesScheduler() ? 0 : waitedMillis / 1e3);
         checkClocks(started);
         if (profile.calibration() == null) {
             limitAcceleration(started);
@@ -227,7 +227,7 @@ final class WarmCluster implements Steering, AutoCloseable {
                                 profile.costOfStart(costs.startSeconds()),
                                 costs.affordsRestart(),
                                 costs.isWorn(),
-                                profile.isScheduled));
+                                profile.mode));
         if (next != null) {
             wasMeasuring = false;
             needsExactTiming = directsClients(next);

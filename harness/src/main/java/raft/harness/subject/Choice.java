@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.clients.program.Kits;
 import raft.harness.clients.program.Program;
+import raft.harness.cluster.ClusterKind;
 import raft.harness.plan.NodeChoice;
 import raft.harness.real.docker.engine.DockerOptions;
 import raft.harness.real.host.Equipment;
@@ -24,7 +25,7 @@ import java.util.stream.Stream;
 /**
  * What the user has asked to test, as the options give it. Null means that an option was not given.
  *
- * @param cluster "docker" or "sim", for our own node
+ * @param cluster where our own node runs
  * @param diskBytes how much each node may write
  */
 public record Choice(
@@ -33,7 +34,7 @@ public record Choice(
         @Nullable String image,
         @Nullable String system,
         @Nullable String bug,
-        @Nullable String cluster,
+        @Nullable ClusterKind cluster,
         boolean tls,
         @Nullable Long diskBytes,
         @Nullable Path compose,
@@ -190,7 +191,12 @@ public record Choice(
         return new NodeChoice(bin, bug);
     }
 
-    public Choice withCluster(String kind) {
+    /** Returns whether the user has chosen the simulation of our own node. */
+    public boolean isSimulation() {
+        return cluster == ClusterKind.SIM;
+    }
+
+    public Choice withCluster(ClusterKind kind) {
         return new Choice(
                 bin,
                 binArguments,

@@ -8,6 +8,8 @@ import raft.harness.clients.program.ClientSystem;
 import raft.harness.clients.program.Program;
 import raft.harness.clients.program.UserClient;
 import raft.harness.cluster.Cluster;
+import raft.harness.cluster.ClusterKind;
+import raft.harness.cluster.ExecutionMode;
 import raft.harness.cluster.ScaledClock;
 import raft.harness.faults.Needs;
 import raft.harness.plan.Policy;
@@ -210,8 +212,15 @@ final class Command implements Subject {
     }
 
     @Override
-    public String kind() {
-        return isScheduled ? ScheduledCluster.KIND : isLocal ? LocalCluster.KIND : "docker";
+    public ClusterKind kind() {
+        return isScheduled
+                ? ClusterKind.SCHEDULED
+                : isLocal ? ClusterKind.LOCAL : ClusterKind.DOCKER;
+    }
+
+    @Override
+    public ExecutionMode mode() {
+        return isScheduled ? ExecutionMode.SCHEDULED : ExecutionMode.REAL;
     }
 
     @Override

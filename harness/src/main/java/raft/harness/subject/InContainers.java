@@ -1,6 +1,7 @@
 package raft.harness.subject;
 
 import raft.harness.cluster.Cluster;
+import raft.harness.cluster.ClusterKind;
 import raft.harness.real.docker.DockerCluster;
 import raft.harness.real.docker.engine.DockerOptions;
 import raft.harness.system.SystemUnderTest;
@@ -22,8 +23,8 @@ abstract sealed class InContainers implements Subject permits OwnNode, Image, St
     }
 
     @Override
-    public final String kind() {
-        return "docker";
+    public final ClusterKind kind() {
+        return ClusterKind.DOCKER;
     }
 
     @Override

@@ -8,6 +8,8 @@ import raft.harness.clients.program.JsonOperations;
 import raft.harness.clients.program.Program;
 import raft.harness.clients.program.ProgramFiles;
 import raft.harness.cluster.Cluster;
+import raft.harness.cluster.ClusterKind;
+import raft.harness.cluster.ExecutionMode;
 import raft.harness.explain.why.Project;
 import raft.harness.faults.FaultKind.Family;
 import raft.harness.plan.Chapter;
@@ -28,8 +30,6 @@ import java.util.Set;
 
 /** The user's program that speaks JSON lines, in virtual time if it supports that. */
 public final class Programs implements Subject {
-    /** The name that a run's results use for a cluster of programs. */
-    public static final String KIND = "bin";
 
     private final Choice choice;
     private final Program program;
@@ -49,7 +49,7 @@ public final class Programs implements Subject {
         return abilities;
     }
 
-    /** Returns the runs of the program in virtual time. Only if {@link #isVirtual}. */
+    /** Returns the runs of the program in virtual time. Only if it supports that. */
     public ProgramRuns runs() {
         if (runs == null) {
             runs = new ProgramRuns(program, abilities);
@@ -74,13 +74,13 @@ public final class Programs implements Subject {
     }
 
     @Override
-    public String kind() {
-        return KIND;
+    public ClusterKind kind() {
+        return ClusterKind.BIN;
     }
 
     @Override
     public String system() {
-        return KIND;
+        return kind().label();
     }
 
     /** Starts the program once and asks what it supports. */
@@ -92,7 +92,7 @@ public final class Programs implements Subject {
 
     @Override
     public Policy policy() {
-        return (isVirtual() ? Policy.PROGRAM : Policy.REAL_TIME_PROGRAM).without(lacks());
+        return (abilities.steps() ? Policy.PROGRAM : Policy.REAL_TIME_PROGRAM).without(lacks());
     }
 
     /** A program that keeps its state only in memory must lose it when it is killed. */
@@ -107,8 +107,8 @@ public final class Programs implements Subject {
     }
 
     @Override
-    public boolean isVirtual() {
-        return abilities.steps();
+    public ExecutionMode mode() {
+        return abilities.steps() ? ExecutionMode.SIMULATED : ExecutionMode.REAL;
     }
 
     @Override

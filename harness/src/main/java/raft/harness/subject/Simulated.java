@@ -3,6 +3,8 @@ package raft.harness.subject;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Cluster;
+import raft.harness.cluster.ClusterKind;
+import raft.harness.cluster.ExecutionMode;
 import raft.harness.plan.Policy;
 import raft.harness.run.PlantedBug;
 import raft.harness.virtual.sim.NodeCode;
@@ -41,8 +43,8 @@ public final class Simulated implements Subject {
     }
 
     @Override
-    public String kind() {
-        return "sim";
+    public ClusterKind kind() {
+        return ClusterKind.SIM;
     }
 
     @Override
@@ -51,8 +53,8 @@ public final class Simulated implements Subject {
     }
 
     @Override
-    public boolean isVirtual() {
-        return true;
+    public ExecutionMode mode() {
+        return ExecutionMode.SIMULATED;
     }
 
     @Override

@@ -1,7 +1,8 @@
 package raft.harness.subject;
 
 import raft.harness.cluster.Cluster;
-import raft.harness.cluster.ClusterTraits;
+import raft.harness.cluster.ClusterKind;
+import raft.harness.cluster.ExecutionMode;
 import raft.harness.faults.FaultKind.Family;
 import raft.harness.plan.Policy;
 import raft.harness.real.docker.engine.Cleaner;
@@ -23,8 +24,7 @@ public sealed interface Subject permits InContainers, Simulated, Programs, Comma
     /** The options that it was made from. */
     Choice choice();
 
-    /** See {@link ClusterTraits#kind}. */
-    String kind();
+    ClusterKind kind();
 
     /** The name of the system in the files of a run. */
     default String system() {
@@ -76,9 +76,8 @@ public sealed interface Subject permits InContainers, Simulated, Programs, Comma
         return false;
     }
 
-    /** Returns whether it runs in virtual time, so that a seed repeats a run. */
-    default boolean isVirtual() {
-        return false;
+    default ExecutionMode mode() {
+        return ExecutionMode.REAL;
     }
 
     /**
@@ -88,7 +87,7 @@ public sealed interface Subject permits InContainers, Simulated, Programs, Comma
      * @throws IOException if the option does not fit
      */
     default Subject inVirtualTime(Consumer<String> remarks) throws IOException {
-        if (isVirtual()) {
+        if (mode().repeatsExactly()) {
             return this;
         }
         throw new IOException(
@@ -106,19 +105,19 @@ public sealed interface Subject permits InContainers, Simulated, Programs, Comma
 
     /** Removes what runs and searches with these IDs have left outside their folders. */
     default void cleanUp(Collection<String> ids) {
-        if (kind().equals("docker")) {
+        if (kind().isInContainers()) {
             Cleaner.removeRuns(ids);
         }
     }
 
     /**
-     * Returns its nodes for a simulation in which the user can go back. Only if {@link #isVirtual}.
+     * Returns its nodes for a simulation in which the user can go back. Only if it runs in memory.
      */
     default NodeCode travelCode() throws IOException {
         return code();
     }
 
-    /** Returns its nodes for simulated runs. Only if {@link #isVirtual}. */
+    /** Returns its nodes for simulated runs. Only if it runs in memory. */
     default NodeCode code() throws IOException {
         throw new IllegalStateException("these nodes run in real time");
     }

@@ -58,7 +58,7 @@ public final class Subjects {
                                 && !choice.tls()
                                 && (choice.cluster() == null
                                         || (choice.image() != null
-                                                && choice.cluster().equals("docker"))),
+                                                && choice.cluster().isInContainers())),
                         "--run starts your own nodes, so you cannot use it with --bin, --compose,"
                                 + " --system, --bug, --cluster or --tls");
                 require(
@@ -88,13 +88,11 @@ public final class Subjects {
         if (choice.image() != null) {
             return new Image(choice, choice.image());
         }
-        return "sim".equals(choice.cluster())
-                ? new Simulated(choice, lab)
-                : new OwnNode(choice, lab);
+        return choice.isSimulation() ? new Simulated(choice, lab) : new OwnNode(choice, lab);
     }
 
     private static void check(Choice choice) {
-        boolean simulated = "sim".equals(choice.cluster());
+        boolean simulated = choice.isSimulation();
         boolean ours = choice.system() == null && choice.compose() == null;
         boolean unchanged = choice.image() == null && choice.bug() == null;
         Long disk = choice.diskBytes();

@@ -7,6 +7,7 @@ import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
 import raft.harness.cluster.ClientSide;
 import raft.harness.cluster.Cluster;
+import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.ClusterReport;
 import raft.harness.cluster.ClusterTraits;
 import raft.harness.cluster.Completion;
@@ -109,7 +110,7 @@ final class FakeCluster implements Cluster {
     @Override
     public ClusterTraits traits() {
         return new ClusterTraits(
-                "fake",
+                ClusterKind.UNKNOWN,
                 mustRecover
                         ? Set.of(ClusterTraits.Flag.STARTS_SLOWLY, ClusterTraits.Flag.MUST_RECOVER)
                         : Set.of(ClusterTraits.Flag.STARTS_SLOWLY),

@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import raft.harness.cluster.ExecutionMode;
 import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.GoalCounts;
@@ -74,7 +75,7 @@ final class EpisodeReachTest {
             var feed =
                     new StormFeed(
                             shape,
-                            new SearchOptions(root),
+                            new SearchOptions.Builder(root).build(List.of(), Set.of()),
                             agenda,
                             rota,
                             Set.of(),
@@ -90,7 +91,7 @@ final class EpisodeReachTest {
                             0,
                             true,
                             true,
-                            false);
+                            ExecutionMode.REAL);
             while (feed.next(progress) != null) {
                 goals.add(CoverageGoal.SNAPSHOT, 1);
             }
@@ -113,7 +114,7 @@ final class EpisodeReachTest {
     void inVirtualTime(boolean isOwnNode) throws Exception {
         ScenarioGenerator storms =
                 isOwnNode
-                        ? ScenarioGenerator.ofOwnNode(VirtualLoop.FULL_SECONDS * 1_000L, null)
+                        ? ScenarioGenerator.ofOwnNode(SeedLoop.FULL_SECONDS * 1_000L, null)
                         : new ScenarioGenerator(
                                 Search.faults(
                                         TestSubjects.program(

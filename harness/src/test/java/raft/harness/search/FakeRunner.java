@@ -3,6 +3,7 @@ package raft.harness.search;
 import raft.checker.history.History;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryWriter;
+import raft.harness.cluster.ExecutionMode;
 import raft.harness.explain.report.Results;
 import raft.harness.explain.why.Signatures;
 import raft.harness.faults.FaultKind;
@@ -98,7 +99,7 @@ final class FakeRunner implements Runner {
                                     startCost,
                                     affordsRestart,
                                     true,
-                                    false));
+                                    ExecutionMode.REAL));
             if (next == null) {
                 break;
             }
@@ -131,6 +132,7 @@ final class FakeRunner implements Runner {
                 played.scenario,
                 conditions.waived(),
                 JSON.treeToValue(results, Results.class),
+                ExecutionMode.REAL,
                 played.isFast() ? 10 : 1,
                 Long.MAX_VALUE,
                 false,

@@ -40,8 +40,9 @@ final class SearchTest {
     private final List<String> printed = new CopyOnWriteArrayList<>();
     private boolean isTrusted = true;
 
-    private SearchResult search(Subject subject, Consumer<SearchOptions> choices) throws Exception {
-        SearchOptions options = new SearchOptions(root);
+    private SearchResult search(Subject subject, Consumer<SearchOptions.Builder> choices)
+            throws Exception {
+        var options = new SearchOptions.Builder(root);
         options.retries = true;
         options.failsFast = true;
         options.jobs = 1;
@@ -51,7 +52,7 @@ final class SearchTest {
         printed.clear();
         return Search.run(
                 subject,
-                options,
+                options.build(subject),
                 new SearchListener() {
                     @Override
                     public void print(String line) {
@@ -90,7 +91,7 @@ final class SearchTest {
     void savedFailuresOfOthersDoNotRun() throws Exception {
         Subject wrong = withMajority("1");
         SearchResult first = search(wrong, _ -> {});
-        Consumer<SearchOptions> brief = options -> options.count = 1;
+        Consumer<SearchOptions.Builder> brief = options -> options.count = 1;
 
         search(TestSubjects.program(TestSubjects.HOME.resolve("examples/raft.py")), brief);
         assertThat(printed).as("of another program").isEmpty();

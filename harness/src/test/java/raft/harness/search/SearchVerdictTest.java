@@ -9,6 +9,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import raft.harness.judge.Outcome;
 
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
 
 final class SearchVerdictTest {
     @ParameterizedTest
@@ -28,12 +30,16 @@ final class SearchVerdictTest {
             int leaderChanges,
             int status,
             String caveat) {
-        SearchOptions asked = new SearchOptions(Path.of(""));
+        var asked = new SearchOptions.Builder(Path.of(""));
         asked.nodes = nodes;
         asked.count = hasCount ? 1 : 0;
 
         SearchVerdict verdict =
-                SearchVerdict.of(asked, completeStorms > 0, sawLeader, leaderChanges);
+                SearchVerdict.of(
+                        asked.build(List.of(), Set.of()),
+                        completeStorms > 0,
+                        sawLeader,
+                        leaderChanges);
         assertThat(verdict.outcome().exitStatus()).isEqualTo(status);
         assertThat(verdict.caveat()).matches(caveat);
         assertThat(verdict.failedGates()).hasSize(status == 0 ? 0 : 1);
@@ -41,10 +47,14 @@ final class SearchVerdictTest {
 
     @Test
     void aNamedPlanNeedsAPassButNoElections() {
-        SearchOptions named = new SearchOptions(Path.of("."));
+        var named = new SearchOptions.Builder(Path.of("."));
         named.plan = Path.of("plan.json");
 
-        assertThat(SearchVerdict.of(named, true, true, 0).outcome()).isEqualTo(Outcome.VALID);
-        assertThat(SearchVerdict.of(named, false, true, 50).isInconclusive()).isTrue();
+        assertThat(SearchVerdict.of(named.build(List.of(), Set.of()), true, true, 0).outcome())
+                .isEqualTo(Outcome.VALID);
+        assertThat(
+                        SearchVerdict.of(named.build(List.of(), Set.of()), false, true, 50)
+                                .isInconclusive())
+                .isTrue();
     }
 }

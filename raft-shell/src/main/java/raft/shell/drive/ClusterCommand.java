@@ -10,6 +10,7 @@ import raft.checker.history.History;
 import raft.checker.history.HistoryIndex;
 import raft.checker.history.HistoryReader;
 import raft.harness.cluster.Cluster;
+import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.Guest;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.explain.report.SavedRun;
@@ -197,7 +198,11 @@ public final class ClusterCommand {
                             wanted,
                             run.kind(),
                             run.nodes(),
-                            _ -> FollowedCluster.live(run.host(), run.kind(), run.nodes()));
+                            _ ->
+                                    FollowedCluster.live(
+                                            run.host(),
+                                            ClusterKind.ofLabel(run.kind()),
+                                            run.nodes()));
         }
 
         private Cluster guestOf(RunningCluster other, Path folder) {
@@ -215,7 +220,7 @@ public final class ClusterCommand {
             } catch (UsageException e) {
                 err().println("you can only look at this cluster: " + e.getMessage());
                 err().flush();
-                return FollowedCluster.live(other.asHost(), "docker", other.nodes());
+                return FollowedCluster.live(other.asHost(), ClusterKind.DOCKER, other.nodes());
             }
         }
 
@@ -296,7 +301,7 @@ public final class ClusterCommand {
     public static List<RunningRun> withoutDocker(Path root) {
         try {
             return RunningRun.below(root).stream()
-                    .filter(run -> !run.kind().equals("docker"))
+                    .filter(run -> !ClusterKind.ofLabel(run.kind()).isInContainers())
                     .toList();
         } catch (IOException e) {
             return List.of();

@@ -8,6 +8,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import raft.harness.cluster.Cluster;
+import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.ScaledClock;
 import raft.harness.faults.FaultKind;
@@ -24,7 +25,7 @@ import raft.harness.support.files.Secrets;
 import raft.harness.support.files.ShellWords;
 import raft.harness.virtual.sim.NodeCode;
 import raft.harness.virtual.sim.travel.Travel;
-import raft.shell.command.ClusterKind;
+import raft.shell.command.ClusterOption;
 import raft.shell.command.DurationOption;
 import raft.shell.command.Home;
 import raft.shell.command.OwnPrograms;
@@ -175,7 +176,7 @@ public final class UpCommand extends Verb implements ProjectFile.User {
                 session()
                         .take(
                                 Home.version(),
-                                subject.kind(),
+                                subject.kind().label(),
                                 names,
                                 chosen,
                                 origin,
@@ -195,8 +196,9 @@ public final class UpCommand extends Verb implements ProjectFile.User {
     private Subject subject() {
         Choice choice = tested.choice(List.of());
         checkNumbers();
+        ClusterKind named = kind.equals("auto") ? null : ClusterKind.ofLabel(kind);
         require(
-                choice.image() == null || (choice.bug() == null && !kind.equals("sim")),
+                choice.image() == null || (choice.bug() == null && named != ClusterKind.SIM),
                 "--image runs your own node in Docker; leave out --bug and 'sim'");
         boolean tuned = spareCount > 0 || leasePercent != null || electionTimeout != null;
         require(
@@ -204,31 +206,33 @@ public final class UpCommand extends Verb implements ProjectFile.User {
                         || (choice.image() == null
                                 && choice.bug() == null
                                 && !tuned
-                                && kind.equals("auto")),
+                                && named == null),
                 "--bin can only be combined with --nodes, --seed, --rough and --speed");
         require(
                 !tuned || choice.isOwnNode() || (choice.image() != null && choice.run() == null),
                 "--spare, --lease and --election-timeout need our own node or --image; leave them"
                         + " out");
         require(
-                !kind.equals("sim") || choice.isOwnNode(),
+                named != ClusterKind.SIM || choice.isOwnNode(),
                 "the simulation runs only our own node; leave 'sim' out");
-        choice = kind.equals("auto") ? choice : choice.withCluster(kind);
+        choice = named == null ? choice : choice.withCluster(named);
         if ((rough || speed != null) && choice.bin() == null) {
             require(
-                    choice.isOwnNode() && !"docker".equals(choice.cluster()),
+                    choice.isOwnNode() && choice.cluster() != ClusterKind.DOCKER,
                     "--rough and --speed need a simulation; write 'up sim'");
-            choice = choice.withCluster("sim");
+            choice = choice.withCluster(ClusterKind.SIM);
         }
         Subject asked = SubjectOptions.subject(choice);
         require(
                 asked.nodes().isEmpty() || !given().hasMatchedOption("--nodes"),
                 Subjects.FIXED_NODES);
-        EngineException problem = choice.leavesClusterOpen() ? ClusterKind.engineProblem() : null;
+        EngineException problem = choice.leavesClusterOpen() ? ClusterOption.engineProblem() : null;
         if (problem != null && !isJson()) {
-            say(ClusterKind.whySimulated(problem, this::say) + ", so the nodes are simulated");
+            say(ClusterOption.whySimulated(problem, this::say) + ", so the nodes are simulated");
         }
-        return problem == null ? asked : SubjectOptions.subject(choice.withCluster("sim"));
+        return problem == null
+                ? asked
+                : SubjectOptions.subject(choice.withCluster(ClusterKind.SIM));
     }
 
     private void checkNumbers() {
@@ -273,7 +277,9 @@ public final class UpCommand extends Verb implements ProjectFile.User {
     private String command(Subject subject, long chosen) {
         List<String> words = new ArrayList<>(List.of("up"));
         words.addAll(
-                subject.originWords().isEmpty() ? List.of(subject.kind()) : subject.originWords());
+                subject.originWords().isEmpty()
+                        ? List.of(subject.kind().label())
+                        : subject.originWords());
         ShellWords.add(words, "--nodes", subject.nodes().isEmpty() ? count : null);
         ShellWords.add(words, "--seed", isSeeded(subject) ? chosen : null);
         if (rough) {
@@ -296,11 +302,13 @@ public final class UpCommand extends Verb implements ProjectFile.User {
     }
 
     private static boolean isSeeded(Subject subject) {
-        return subject.isVirtual() || subject.choice().bin() != null;
+        return subject.mode().runsInMemory() || subject.choice().bin() != null;
     }
 
     private double pace(Subject subject) {
-        return !subject.isVirtual() ? 0 : speed != null ? speed : session().isInteractive() ? 1 : 0;
+        return !subject.mode().runsInMemory()
+                ? 0
+                : speed != null ? speed : session().isInteractive() ? 1 : 0;
     }
 
     /**
@@ -310,7 +318,7 @@ public final class UpCommand extends Verb implements ProjectFile.User {
     private LiveCluster.Maker maker(Subject subject, List<String> names, long chosen, Path folder)
             throws IOException {
         SimOptions usual = SimOptions.defaults(chosen, names.size());
-        if (subject.isVirtual()) {
+        if (subject.mode().runsInMemory()) {
             NodeCode code = subject.travelCode();
             SimOptions options = simulation(usual, subject.choice().isOwnNode());
             return ear -> new Travel(code, options, List.of(), ear);
@@ -406,7 +414,7 @@ public final class UpCommand extends Verb implements ProjectFile.User {
         String when =
                 subject.choice().bin() != null
                         ? ""
-                        : subject.isVirtual()
+                        : subject.mode().runsInMemory()
                                 ? ", seed " + chosen
                                 : String.format(" after %.1f s", tookNanos / 1e9);
         say(

@@ -124,7 +124,7 @@ public final class OperatorCommands {
                 Session.Origin origin = session().origin();
                 if (origin != null
                         && origin.subject() != null
-                        && !origin.subject().isVirtual()
+                        && !origin.subject().mode().runsInMemory()
                         && origin.subject().choice().bin() == null
                         && !origin.subject().canGrow()) {
                     throw new UsageException(

@@ -10,7 +10,7 @@ import raft.harness.explain.report.RunList;
 import raft.harness.explain.report.RunSummary;
 import raft.harness.judge.Outcome;
 import raft.shell.command.Candidates;
-import raft.shell.command.ClusterKind;
+import raft.shell.command.ClusterOption;
 
 import tools.jackson.databind.json.JsonMapper;
 
@@ -61,7 +61,7 @@ public final class ListCommand implements Callable<Integer> {
             names = "--cluster",
             paramLabel = "docker|sim",
             description = "list only runs on this kind of cluster")
-    private @Nullable ClusterKind cluster;
+    private @Nullable ClusterOption cluster;
 
     @Option(
             names = "--bug",

@@ -101,7 +101,7 @@ public final class LiveCluster implements AutoCloseable {
     // ---- Non-blocking methods for any thread ----
 
     public String kind() {
-        return cluster.traits().kind();
+        return cluster.traits().kind().label();
     }
 
     /** Returns all nodes, including those that were added later. */

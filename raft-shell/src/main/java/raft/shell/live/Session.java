@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryHeader;
 import raft.harness.cluster.Cluster;
+import raft.harness.cluster.ClusterKind;
 import raft.harness.explain.report.RepeatCommand;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.run.SessionWaivers;
@@ -321,7 +322,7 @@ public final class Session implements AutoCloseable {
                             + " has not recorded the states of its nodes, so it cannot be played;"
                             + " try 'history show'");
         }
-        String kind = saved.parameters().cluster();
+        ClusterKind kind = saved.parameters().kind();
         FollowedCluster played =
                 FollowedCluster.played(run.toRealPath(), kind, nodes, Playhead.of(saved.history()));
         // This session changes nothing, so it is not worth keeping.
@@ -330,7 +331,7 @@ public final class Session implements AutoCloseable {
                 take(
                         root,
                         version,
-                        kind,
+                        kind.label(),
                         nodes,
                         0,
                         new Origin(

@@ -104,7 +104,7 @@ final class SessionFolder {
     }
 
     private boolean hasRealNodes() {
-        return origin.subject() != null && !origin.subject().isVirtual();
+        return origin.subject() != null && !origin.subject().mode().runsInMemory();
     }
 
     /** Appends a command line to the script that repeats the session. */

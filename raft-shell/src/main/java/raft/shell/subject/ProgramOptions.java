@@ -41,7 +41,7 @@ public final class ProgramOptions {
      */
     public ProgramRuns runs(@Nullable String bug) throws IOException, InterruptedException {
         Programs programs = prepared(bug);
-        if (!programs.isVirtual()) {
+        if (!programs.mode().runsInMemory()) {
             throw new UsageException(
                     programs.program().name()
                             + " runs in real time, so a seed cannot repeat its runs; add virtual"

@@ -84,7 +84,7 @@ public record SavedSubject(List<String> options, List<String> programArguments) 
             options.addAll(
                     List.of(
                             "--cluster",
-                            run.parameters().cluster().equals("sim") ? "sim" : "docker"));
+                            run.parameters().kind().isSimulation() ? "sim" : "docker"));
         }
         return new SavedSubject(options, arguments);
     }

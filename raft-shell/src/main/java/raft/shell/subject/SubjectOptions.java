@@ -11,7 +11,7 @@ import raft.harness.subject.Subject;
 import raft.harness.subject.Subjects;
 import raft.harness.support.files.ShellWords;
 import raft.shell.command.Candidates;
-import raft.shell.command.ClusterKind;
+import raft.shell.command.ClusterOption;
 import raft.shell.live.UsageException;
 
 import java.nio.file.Path;
@@ -106,7 +106,7 @@ public class SubjectOptions extends RunOptions {
                 names = "--cluster",
                 paramLabel = "docker|sim",
                 description = "Docker or simulation (default: Docker if available)")
-        @Nullable ClusterKind cluster;
+        @Nullable ClusterOption cluster;
 
         /**
          * @param arguments more arguments for the program of {@code --bin}
@@ -117,14 +117,14 @@ public class SubjectOptions extends RunOptions {
     }
 
     public final Choice choice(
-            @Nullable String image, @Nullable ClusterKind cluster, List<String> arguments) {
+            @Nullable String image, @Nullable ClusterOption cluster, List<String> arguments) {
         return new Choice(
                 bin == null ? null : bin.toString(),
                 arguments,
                 image,
                 system.equals(SystemLoader.OURS) ? null : system,
                 bug,
-                cluster == null ? null : cluster.toString(),
+                cluster == null ? null : cluster.kind(),
                 tls,
                 diskBytes,
                 file,

@@ -82,7 +82,9 @@ final class FindingView {
         Scenario scenario = finding.run().scenario();
         List<Results.FaultResult> begun = finding.faults();
         int count =
-                finding.failedCount() > 0 && !begun.isEmpty() && !finding.run().isVirtual()
+                finding.failedCount() > 0
+                                && !begun.isEmpty()
+                                && !finding.run().mode().repeatsExactly()
                         ? scenario.plan().faults().size() / finding.rounds()
                         : begun.size();
         String plan =
@@ -94,7 +96,7 @@ final class FindingView {
                         ? ", played " + finding.rounds() + " times in a row,"
                         : "";
         String failures =
-                finding.failedCount() > 0 && !finding.run().isVirtual()
+                finding.failedCount() > 0 && !finding.run().mode().repeatsExactly()
                         ? " in " + finding.failedCount() + " of " + finding.runCount() + " runs"
                         : "";
         say(
@@ -105,8 +107,8 @@ final class FindingView {
                                 counted(scenario.options().nodeCount(), "node"),
                                 rounds,
                                 failures,
-                                clocks(finding.run().topSpeed())));
-        if (finding.run().isVirtual() && finding.runCount() > 0) {
+                                clocks(finding.run())));
+        if (finding.run().mode().repeatsExactly() && finding.runCount() > 0) {
             say(
                     out,
                     "With other seeds, it failed in %d of %s."
@@ -133,12 +135,13 @@ final class FindingView {
         }
     }
 
-    private static String clocks(int topSpeed) {
-        return switch (topSpeed) {
-            case RunResult.VIRTUAL_TIME -> "in virtual time";
-            case 1 -> "at true speed";
-            default -> "with clocks at up to " + topSpeed + " times their speed";
-        };
+    private static String clocks(RunResult run) {
+        if (run.mode().repeatsExactly()) {
+            return "in virtual time";
+        }
+        return run.topSpeed() == 1
+                ? "at true speed"
+                : "with clocks at up to " + run.topSpeed() + " times their speed";
     }
 
     private static String counted(int count, String noun) {

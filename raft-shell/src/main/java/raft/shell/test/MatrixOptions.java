@@ -9,6 +9,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 import raft.checker.history.TxnStep;
+import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.Offer;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind.Family;
@@ -26,7 +27,7 @@ import raft.harness.support.files.ShellWords;
 import raft.harness.workload.Workload;
 import raft.harness.workload.Workloads;
 import raft.shell.command.Candidates;
-import raft.shell.command.ClusterKind;
+import raft.shell.command.ClusterOption;
 import raft.shell.command.DurationOption;
 import raft.shell.subject.ProgramOptions;
 import raft.shell.subject.SubjectOptions;
@@ -67,7 +68,7 @@ final class MatrixOptions {
             description =
                     "where the nodes run (default: docker,sim; only sim on a Swarm, on Kubernetes"
                             + " or without Docker)")
-    private List<ClusterKind> clusters = List.of();
+    private List<ClusterOption> clusters = List.of();
 
     @Option(
             names = "--nodes",
@@ -121,16 +122,15 @@ final class MatrixOptions {
         Choice choice =
                 tested.choice(
                         nodeImage != null ? nodeImage : image,
-                        clusters.contains(ClusterKind.SIM)
-                                ? ClusterKind.SIM
-                                : clusters.isEmpty() ? null : ClusterKind.DOCKER,
+                        clusters.contains(ClusterOption.SIM)
+                                ? ClusterOption.SIM
+                                : clusters.isEmpty() ? null : ClusterOption.DOCKER,
                         List.of());
         Subject subject = SubjectOptions.subject(choice);
         if (time.demandsVirtual()) {
             requireVirtualTime(
-                    clusters.contains(ClusterKind.DOCKER)
-                            ? SubjectOptions.subject(
-                                    choice.withCluster(ClusterKind.DOCKER.toString()))
+                    clusters.contains(ClusterOption.DOCKER)
+                            ? SubjectOptions.subject(choice.withCluster(ClusterKind.DOCKER))
                             : subject);
         }
         subject.prepare(List.of("n1", "n2", "n3"));
@@ -151,7 +151,7 @@ final class MatrixOptions {
         List<String> arguments = new ArrayList<>(subject.arguments());
         ShellWords.add(arguments, "--timeout", timeout == null ? null : timeout.toMillis() + "ms");
         ShellWords.add(arguments, "--concurrency", concurrency);
-        if (time.isVirtual != null) {
+        if (time.mode != null) {
             arguments.add(time.demandsVirtual() ? "--virtual-time" : "--no-virtual-time");
         }
         ShellWords.add(
@@ -199,16 +199,19 @@ final class MatrixOptions {
      */
     List<String> kinds(Subject subject, boolean isLocal) {
         if (subject.choice().leavesClusterOpen()) {
-            return isLocal && ClusterKind.engineProblem() == null
-                    ? List.of("sim", "docker")
-                    : List.of("sim");
+            return isLocal && ClusterOption.engineProblem() == null
+                    ? List.of(ClusterKind.SIM.label(), ClusterKind.DOCKER.label())
+                    : List.of(ClusterKind.SIM.label());
         }
         List<String> kinds =
                 clusters.isEmpty()
-                        ? List.of(subject.kind())
-                        : clusters.stream().distinct().map(ClusterKind::toString).toList();
+                        ? List.of(subject.kind().label())
+                        : clusters.stream().distinct().map(ClusterOption::toString).toList();
         EngineException problem =
-                kinds.contains("docker") && isLocal ? ClusterKind.engineProblem() : null;
+                kinds.stream().map(ClusterKind::ofLabel).anyMatch(ClusterKind::isInContainers)
+                                && isLocal
+                        ? ClusterOption.engineProblem()
+                        : null;
         if (problem != null) {
             throw usage(
                     problem.getMessage()

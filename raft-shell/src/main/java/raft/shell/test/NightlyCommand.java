@@ -6,6 +6,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+import raft.harness.cluster.ClusterKind;
 import raft.harness.judge.Outcome;
 import raft.harness.run.PlantedBug;
 import raft.harness.search.nightly.Cell;
@@ -286,7 +287,7 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
             }
             List<Cell> matrix = options(subject).matrix();
             shards.shardsMax = matrix.size();
-            shards.withEngine = matrix.stream().anyMatch(cell -> cell.cluster().equals("docker"));
+            shards.withEngine = matrix.stream().anyMatch(Cell::isInContainers);
         }
         return more;
     }
@@ -384,13 +385,13 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
      */
     private List<NightOptions.Canary> canary(String kind) {
         // A subject without containers must not need Docker for the canary.
-        String cluster = kind.equals("docker") ? kind : "sim";
+        boolean hasContainers = ClusterKind.ofLabel(kind).isInContainers();
+        String cluster = (hasContainers ? ClusterKind.DOCKER : ClusterKind.SIM).label();
         if (canary.equals("none")) {
             return List.of();
         }
         if (canary.equals("auto")) {
-            return List.of(
-                    new NightOptions.Canary(cluster.equals("docker") ? "L1" : "C6", cluster));
+            return List.of(new NightOptions.Canary(hasContainers ? "L1" : "C6", cluster));
         }
         try {
             return List.of(new NightOptions.Canary(PlantedBug.named(canary).id(), cluster));

@@ -105,7 +105,7 @@ final class OneTest {
     /** A replay in real time has nothing more to show after a violation. */
     private Policy policy() {
         boolean replaysFinding =
-                settings.asked().faults().finding() != null && !subject.isVirtual();
+                settings.asked().faults().finding() != null && !subject.mode().runsInMemory();
         return replaysFinding
                 ? subject.policy().with(Policy.Trait.ENDS_AT_VIOLATION, true)
                 : subject.policy();

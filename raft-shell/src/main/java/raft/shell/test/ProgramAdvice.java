@@ -13,7 +13,7 @@ import java.nio.file.Path;
 record ProgramAdvice(Programs tested, Settings settings) {
     /** Returns the command that shrinks a failed run, or "" if it has none. */
     String shrink(Path scenario) {
-        return tested.isVirtual()
+        return tested.mode().runsInMemory()
                         && settings.asked().availability() == null
                         && tested.choice().binArguments().isEmpty()
                 ? ShellWords.lab("sim shrink ") + ShortPath.argument(scenario)
@@ -22,7 +22,9 @@ record ProgramAdvice(Programs tested, Settings settings) {
 
     /** Returns advice on how to test more after a valid run, or "". It may have several lines. */
     String searchMore(Results results) {
-        if (!tested.isVirtual() && settings.members().size() > 1 && !results.faults().isEmpty()) {
+        if (!tested.mode().runsInMemory()
+                && settings.members().size() > 1
+                && !results.faults().isEmpty()) {
             return results.leaders().isEmpty()
                     ? "No leader was known, so faults hit random nodes. To target the leader, let"
                             + " your\n"
@@ -30,7 +32,7 @@ record ProgramAdvice(Programs tested, Settings settings) {
                     : "";
         }
         String workload = settings.load().workload();
-        return tested.isVirtual() && tested.choice().binArguments().isEmpty()
+        return tested.mode().runsInMemory() && tested.choice().binArguments().isEmpty()
                 ? "One run proves little. Search more: "
                         + ShellWords.lab("search")
                         + bin()

@@ -69,7 +69,7 @@ final class ProgramTest {
 
     /** Warns if a program in virtual time answers differently in two runs of one seed. */
     void checkRepeats(long seed, int nodes, boolean transactions, Consumer<String> progress) {
-        if (tested.isVirtual()) {
+        if (tested.mode().runsInMemory()) {
             ProgramRuns runs = tested.runs();
             String difference =
                     runs.difference(
@@ -129,7 +129,7 @@ final class ProgramTest {
         SimOptions usual =
                 SimOptions.defaults(settings.seed(), settings.members().size())
                         .withNames(settings.members());
-        return tested.isVirtual() && options.maelstrom.latencyMillis == 0
+        return tested.mode().runsInMemory() && options.maelstrom.latencyMillis == 0
                 ? usual
                 : usual.withNetwork(options.maelstrom.network());
     }

@@ -42,14 +42,14 @@ final class ProgramTestOptions {
     boolean isOfNight;
 
     /** Returns what is wrong with the options, or "". */
-    String problem(boolean hasProgram, boolean isVirtual) {
+    String problem(boolean hasProgram, boolean runsInMemory) {
         if (search != null && (search.isZero() || replay != null || chapter != null)) {
             return "--search needs a time above 0, and cannot be used with --replay or --chapter";
         }
         if (!hasProgram) {
             return !maelstrom.arguments.isEmpty()
                     ? "unexpected argument '" + maelstrom.arguments.getFirst() + "'"
-                    : maelstrom.isGiven() || (replay != null && !isVirtual) || chapter != null
+                    : maelstrom.isGiven() || (replay != null && !runsInMemory) || chapter != null
                             ? "--replay, --chapter and the options of Maelstrom need --bin PROGRAM"
                             : "";
         }

@@ -40,9 +40,8 @@ final class SearchConsole implements SearchListener, AutoCloseable {
     }
 
     /** Returns the default options, and notes that the user has asked to test these nodes. */
-    static SearchOptions options(Subject subject, Path root) {
-
-        SearchOptions options = new SearchOptions(root);
+    static SearchOptions.Builder options(Subject subject, Path root) {
+        var options = new SearchOptions.Builder(root);
         options.context = OneTest.context(subject);
         options.labCommit = COMMIT.get();
         return options;

@@ -10,6 +10,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
+import raft.harness.cluster.ClusterKind;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.Search;
 import raft.harness.search.SearchOptions;
@@ -17,8 +18,9 @@ import raft.harness.search.SearchResult;
 import raft.harness.search.shards.ShardFolders;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Subject;
+import raft.harness.subject.Subjects;
 import raft.shell.command.Candidates;
-import raft.shell.command.ClusterKind;
+import raft.shell.command.ClusterOption;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
 import raft.shell.command.InSession;
@@ -109,7 +111,7 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
             names = "--cluster",
             paramLabel = "docker|sim",
             description = "where our own node runs (default: sim)")
-    @Nullable ClusterKind cluster;
+    @Nullable ClusterOption cluster;
 
     @Option(
             names = "--node-image",
@@ -197,7 +199,7 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
             if (choice.bin() == null && !shards.isMerge()) {
                 Subject elsewhere = SubjectOptions.subject(choice);
                 shards.needsOwnImage = elsewhere.needsUserFiles();
-                shards.withEngine = elsewhere.kind().equals("docker");
+                shards.withEngine = elsewhere.kind().isInContainers();
             }
             return shards.collect(root, List.of(), parts -> merge(root, parts));
         }
@@ -205,7 +207,7 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
         subject.prepare(choice.bin() == null ? List.of("n1") : List.of("n1", "n2", "n3"));
         SearchOptions options = options(subject, root);
         try (Stopping stop =
-                subject.isVirtual()
+                subject.mode().runsInMemory()
                         ? Stopping.bySignal(command.getErr())
                         : new Stopping(session, () -> status)) {
             SearchResult result;
@@ -227,11 +229,11 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
                 && (choice.run() != null || knows("--node-image"))) {
             choice = tested.choice(shards.image, cluster, List.of());
         }
-        return choice.leavesClusterOpen() ? choice.withCluster("sim") : choice;
+        return choice.leavesClusterOpen() ? choice.withCluster(ClusterKind.SIM) : choice;
     }
 
     private void validate(Choice choice) {
-        boolean isOfUser = !"sim".equals(choice.cluster());
+        boolean isOfUser = !choice.isSimulation();
         require(
                 (count == null || count >= 1) && jobs >= 1 && jobs <= 256,
                 "--count and --jobs must be at least 1, --jobs at most 256");
@@ -254,15 +256,16 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
 
     private SearchOptions options(Subject subject, Path root) {
         require(
-                !subject.isVirtual() || waive.waived().isEmpty(),
+                !subject.mode().runsInMemory() || waive.waived().isEmpty(),
                 "--waive needs nodes in real time; leave it out");
-        SearchOptions options = SearchConsole.options(subject, root);
+        require(nodes <= 0 || subject.nodes().isEmpty(), Subjects.FIXED_NODES);
+        SearchOptions.Builder options = SearchConsole.options(subject, root);
         options.nodes = nodes;
         options.workload = workload == null ? null : ProgramOptions.ownName(workload);
         options.time = isGiven("--time-limit") ? Duration.ofSeconds(seconds) : null;
         options.faults = faults;
         options.plan = plan;
-        options.virtualTime = time.isVirtual;
+        options.mode = time.mode;
         options.waived = waive.waived();
         options.firstSeed = firstSeed;
         options.count = count == null ? 0 : count;
@@ -273,9 +276,10 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
         options.failsFast = shards.failFast || plan != null;
         // A command that names its seeds gets exactly those.
         options.retries = Stream.of("--seed", "--count", "--shard").noneMatch(this::isGiven);
-        String refusal = Search.whyNot(subject, options);
+        SearchOptions built = options.build(subject);
+        String refusal = Search.whyNot(subject, built);
         require(refusal.isEmpty(), refusal);
-        return options;
+        return built;
     }
 
     /** Returns the time for shrinking each failure; null for the usual one. */

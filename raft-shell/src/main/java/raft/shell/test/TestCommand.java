@@ -10,6 +10,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
+import raft.harness.cluster.ClusterKind;
 import raft.harness.explain.report.Comparison;
 import raft.harness.explain.report.Results;
 import raft.harness.explain.report.SavedRun;
@@ -36,7 +37,7 @@ import raft.harness.support.files.FileTools;
 import raft.harness.virtual.sim.ScenarioFile;
 import raft.harness.virtual.sim.Showed;
 import raft.harness.workload.Workloads;
-import raft.shell.command.ClusterKind;
+import raft.shell.command.ClusterOption;
 import raft.shell.command.DurationOption;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.HelpText;
@@ -213,8 +214,7 @@ public final class TestCommand
             Choice choice = tested.choice(programs.maelstrom.arguments);
             Path file = programs.replay;
             boolean simulates = file != null && choice.bug() != null && choice.leavesClusterOpen();
-            Subject subject =
-                    subject(simulates ? choice.withCluster(ClusterKind.SIM.toString()) : choice);
+            Subject subject = subject(simulates ? choice.withCluster(ClusterKind.SIM) : choice);
             subject = time.demandsVirtual() ? subject.inVirtualTime(this::tell) : subject;
             ProgramTest program =
                     subject instanceof Programs bin ? new ProgramTest(bin, programs) : null;
@@ -225,7 +225,7 @@ public final class TestCommand
                         program.interpret(
                                 load.looksPrinted(seed) ? asked.inEarlierRelease() : asked);
             }
-            if (file == null || (program == null && !subject.isVirtual())) {
+            if (file == null || (program == null && !subject.mode().runsInMemory())) {
                 return validate(new TestRequest(subject, program, members, asked, null, null));
             }
             Scenario replayed = ScenarioFile.read(file);
@@ -289,7 +289,9 @@ public final class TestCommand
         if (against != null) {
             var _ = Subjects.of(choice.against(against), LabFiles.HERE);
         }
-        String problem = programs.problem(request.program() != null, request.subject().isVirtual());
+        String problem =
+                programs.problem(
+                        request.program() != null, request.subject().mode().runsInMemory());
         require(problem.isEmpty(), problem);
         String refusal = request.subject().whyNot(request.asked().workload());
         if (request.program() != null && !refusal.isEmpty()) {
@@ -341,7 +343,7 @@ public final class TestCommand
         }
         boolean mayDiffer =
                 request.asked().faults().planFile() != null
-                        || (isReplay && !request.subject().isVirtual());
+                        || (isReplay && !request.subject().mode().runsInMemory());
         if (passCount > 0 && mayDiffer && original == null) {
             status = ExitStatus.VALID;
             printer().printCaveats(List.of(ReplayCaveats.ofPlan(passCount, isReplay)));
@@ -363,15 +365,15 @@ public final class TestCommand
                 time.demandsVirtual() ? subject(request.subject().choice()) : request.subject();
 
         subject.prepare(request.members());
-        SearchOptions options = SearchConsole.options(subject, root());
+        SearchOptions.Builder options = SearchConsole.options(subject, root());
         options.firstSeed = firstSeed;
         options.budget = budget;
-        options.virtualTime = time.isVirtual;
+        options.mode = time.mode;
         options.isOfNight = programs.isOfNight;
         options.precedeTest(subject, request.asked(), request.members().size(), keepsSize());
         SearchResult result;
         try (var console = new SearchConsole(spec.commandLine(), stopped, output)) {
-            result = Search.run(subject, options, console);
+            result = Search.run(subject, options.build(subject), console);
             searchTime = SearchTime.of(result, console.whyReal());
         }
         searched = result.totals();
@@ -407,15 +409,13 @@ public final class TestCommand
     /** Decides all about one test, and prints what is about to happen. */
     OneTest plan(TestRequest given, long nextSeed) throws IOException, InterruptedException {
         Choice choice = given.subject().choice();
-        EngineException problem = choice.leavesClusterOpen() ? ClusterKind.engineProblem() : null;
+        EngineException problem = choice.leavesClusterOpen() ? ClusterOption.engineProblem() : null;
         TestRequest request =
                 problem == null
                         ? given
-                        : given.with(
-                                SubjectOptions.subject(
-                                        choice.withCluster(ClusterKind.SIM.toString())));
+                        : given.with(SubjectOptions.subject(choice.withCluster(ClusterKind.SIM)));
         String reason =
-                problem == null ? "" : " (" + ClusterKind.whySimulated(problem, this::tell) + ")";
+                problem == null ? "" : " (" + ClusterOption.whySimulated(problem, this::tell) + ")";
         Subject subject = request.subject();
         subject.prepare(request.members());
         String cluster = subject.words(request.members()) + reason;
@@ -497,7 +497,7 @@ public final class TestCommand
                     RepeatedRun.ofScheduled(original, new SavedRun(Path.of(results.run())));
             printer().printCaveats(finding.note().isEmpty() ? List.of() : List.of(finding.note()));
             status = status == ExitStatus.VALID && finding.doubtful() ? ExitStatus.UNKNOWN : status;
-        } else if (status == ExitStatus.VALID && test.request.subject().isVirtual()) {
+        } else if (status == ExitStatus.VALID && test.request.subject().mode().runsInMemory()) {
             RepeatedRun.Finding finding = judgeRepetition(test, Path.of(results.run()));
             if (!finding.note().isEmpty()) {
                 tell(finding.note());

@@ -145,7 +145,7 @@ record TestOutput(
             }
             Subject subject = test.request.subject();
             if (!subject.choice().isOwnNode()
-                    && !subject.isVirtual()
+                    && !subject.mode().runsInMemory()
                     && subject.choice().binArguments().isEmpty()
                     && isLastTest
                     && searched == null
@@ -187,6 +187,7 @@ record TestOutput(
         var advisor =
                 new CoverageAdvisor(
                         test.request.subject(),
+                        test.request.subject().mode(),
                         test.settings.members().size(),
                         test.settings.asked().waived(),
                         coverage.goals());

@@ -61,7 +61,7 @@ record TestRequest(
             PlanFile.Content saved = PlanFile.content(file, members);
             FaultPlan plan = saved.plan();
             // A plan may name an extra node, which our simulated cluster cannot have.
-            boolean hasSpare = program != null || !subject.isVirtual();
+            boolean hasSpare = program != null || !subject.mode().runsInMemory();
             return asked.withFinding(saved.finding())
                     .withPlan(hasSpare ? plan : plan.without(FaultPlan.spareBeside(members)), file);
         } catch (NoSuchFileException e) {

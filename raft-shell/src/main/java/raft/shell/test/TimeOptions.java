@@ -4,14 +4,14 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Option;
 
-import java.util.Objects;
+import raft.harness.cluster.ExecutionMode;
 
 /** The options that choose between virtual and real time for {@code --run}. */
 final class TimeOptions {
     /**
      * Null unless the user has chosen. The command line comes after the project's file, so it wins.
      */
-    @Nullable Boolean isVirtual;
+    @Nullable ExecutionMode mode;
 
     @Option(
             names = "--virtual-time",
@@ -20,7 +20,7 @@ final class TimeOptions {
                             + " (docs/virtual-time.md)")
     void setVirtual(boolean isGiven) {
         if (isGiven) {
-            isVirtual = true;
+            mode = ExecutionMode.SCHEDULED;
         }
     }
 
@@ -29,11 +29,11 @@ final class TimeOptions {
             description = "with --run: use real time (default for a test; a search chooses)")
     void setReal(boolean isGiven) {
         if (isGiven) {
-            isVirtual = false;
+            mode = ExecutionMode.REAL;
         }
     }
 
     boolean demandsVirtual() {
-        return Objects.equals(isVirtual, true);
+        return mode == ExecutionMode.SCHEDULED;
     }
 }

@@ -11,6 +11,7 @@ import picocli.CommandLine.Parameters;
 
 import raft.checker.history.HistoryHeader;
 import raft.checker.model.Isolation;
+import raft.harness.cluster.ClusterKind;
 import raft.harness.explain.report.RunList;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.why.Failure;
@@ -30,7 +31,6 @@ import raft.harness.subject.follow.EventCursor;
 import raft.harness.subject.follow.FollowedCluster;
 import raft.harness.support.files.ShellWords;
 import raft.harness.virtual.bin.ProgramRuns;
-import raft.harness.virtual.scheduled.ScheduledCluster;
 import raft.harness.virtual.sim.Divergence;
 import raft.harness.virtual.sim.NodeCode;
 import raft.harness.virtual.sim.ScenarioFile;
@@ -141,7 +141,7 @@ public final class LoadCommand extends Verb {
         if (what != null && seed == null) {
             Path named = named(what);
             if (Files.isDirectory(named)
-                    && new SavedRun(named).parameters().cluster().equals(ScheduledCluster.KIND)) {
+                    && new SavedRun(named).parameters().kind() == ClusterKind.SCHEDULED) {
                 return recorded(named);
             }
             Path file = file(named, what);

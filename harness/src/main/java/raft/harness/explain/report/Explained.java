@@ -10,6 +10,7 @@ import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryIndex;
 import raft.checker.model.Invariant;
 import raft.checker.model.Models;
+import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.Intervention;
 import raft.harness.cluster.ThreadDumps;
 import raft.harness.explain.why.Change;
@@ -188,7 +189,7 @@ public record Explained(
                         new NearFailure<>(failureMicros, countMax),
                         _ -> {});
         List<Sent> sent = List.copyOf(messages.items());
-        boolean isProgram = run.parameters().cluster().equals("bin");
+        boolean isProgram = run.parameters().kind() == ClusterKind.BIN;
         boolean reportsLog =
                 isProgram && !changes.isEmpty() && lanes.stream().allMatch(NodeLane::reportsState);
         // Logs that a client has sampled are late and have gaps.

@@ -65,8 +65,8 @@ final class NodeMessages {
                         && !nodes.contains(from)) {
                     // In virtual time, the messages are on the clock of the nodes' status.
                     long begin = NodeLane.beginUtcMicros(runFolder);
-                    boolean isVirtual = begin != Long.MIN_VALUE && begin < UTC_MICROS_MIN;
-                    aheadMicros = isVirtual ? begin : sent - firstRequestMicros(history);
+                    boolean isSimulatedClock = begin != Long.MIN_VALUE && begin < UTC_MICROS_MIN;
+                    aheadMicros = isSimulatedClock ? begin : sent - firstRequestMicros(history);
                 } else if (aheadMicros == Long.MIN_VALUE
                         && sent > UTC_MICROS_MIN
                         && nodes.contains(from)) {

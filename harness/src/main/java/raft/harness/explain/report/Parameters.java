@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.ClusterKind;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultPlan;
 import raft.harness.plan.Load;
@@ -21,7 +22,7 @@ import java.util.stream.Stream;
  * The format of test.json, which is saved before a run starts.
  *
  * @param run the run's id, unique on this machine
- * @param cluster "docker", "sim" or "bin" (programs of the user)
+ * @param cluster the label of a {@link ClusterKind}
  * @param system name of the system under test; "raft" for our own node, "bin" for a program of the
  *     user
  * @param image the node's container image, or null if the user named none
@@ -236,7 +237,11 @@ public record Parameters(
     /** Returns whether the run is a history that {@code history import} has saved. */
     @JsonIgnore
     public boolean isImported() {
-        return cluster.equals("import");
+        return kind() == ClusterKind.IMPORT;
+    }
+
+    public ClusterKind kind() {
+        return ClusterKind.ofLabel(cluster);
     }
 
     /** Says that the lab itself has made the nodes wrong, or returns "". */

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.ClusterKind;
 import raft.harness.judge.Outcome;
 
 import tools.jackson.core.JacksonException;
@@ -27,7 +28,7 @@ import java.util.Map;
  *     they change
  * @param verdict {@link Outcome#label}, or {@link #UNFINISHED} or {@link #UNREADABLE}
  * @param started start time in UTC, for example "2026-11-24 02:19:12"
- * @param cluster "docker", "sim", "bin" (programs of the user) or "import"
+ * @param cluster the label of a {@link ClusterKind}
  * @param operations number of operations that clients started, -1 if unknown
  * @param seconds duration of the run
  * @param bytes size of the history, -1 if there is none
@@ -159,5 +160,9 @@ public record RunSummary(
     /** Returns the number of successful operations per second, 0 if unknown. */
     public double throughput() {
         return seconds > 0 && succeeded >= 0 ? succeeded / seconds : 0;
+    }
+
+    public ClusterKind kind() {
+        return ClusterKind.ofLabel(cluster);
     }
 }

@@ -1,5 +1,7 @@
 package raft.harness.explain.report;
 
+import raft.harness.cluster.ClusterKind;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -155,7 +157,7 @@ public final class RunsPage {
         List<RunSummary> oldestFirst =
                 runs.stream()
                         .filter(run -> run.plantedBug() == null && run.succeeded() > 0)
-                        .filter(run -> !run.cluster().equals("import"))
+                        .filter(run -> run.kind() != ClusterKind.IMPORT)
                         .limit(TREND_RUNS_MAX)
                         .toList()
                         .reversed();

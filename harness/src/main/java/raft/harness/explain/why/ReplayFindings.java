@@ -180,6 +180,13 @@ final class ReplayFindings {
     }
 
     private String undone(FileChange change) {
+        // Times count from the first request.
+        if (change.micros() < 0) {
+            return (change.verb().equals("write")
+                            ? "its writes to %s since the cluster started"
+                            : "its rename of %s while the cluster started")
+                    .formatted(file(change));
+        }
         return (change.verb().equals("write")
                         ? "its writes to %s since %s"
                         : "its rename of %s at %s")

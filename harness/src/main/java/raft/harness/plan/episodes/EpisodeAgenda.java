@@ -5,6 +5,7 @@ import com.google.common.collect.Multiset;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.ExecutionMode;
 import raft.harness.faults.ClientPattern;
 import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
@@ -55,7 +56,7 @@ public final class EpisodeAgenda {
         private final SplittableRandom seeds;
         private int seriesTurnsLeft;
         private double seriesCredit = 0.5;
-        private boolean isVirtual;
+        private ExecutionMode mode = ExecutionMode.REAL;
 
         private @Nullable SnapshotTrial trial;
 
@@ -76,9 +77,12 @@ public final class EpisodeAgenda {
             return number % 3 == 2;
         }
 
-        /** Virtual time has turns to spare, for drawn episodes and for the long series. */
-        public void playInVirtualTime() {
-            isVirtual = true;
+        /**
+         * Sets the mode. Virtual time has turns to spare, for drawn episodes and for the long
+         * series.
+         */
+        public void playIn(ExecutionMode present) {
+            mode = present;
         }
 
         /** Adds an episode with this goal in front of the drawn ones. */
@@ -211,7 +215,7 @@ public final class EpisodeAgenda {
         if (!isMature && !threshold.hasSeenSnapshot()) {
             return YOUNG_SHARE;
         }
-        return storm.isVirtual ? EVEN_SHARE : MATURE_SHARE;
+        return storm.mode.repeatsExactly() ? EVEN_SHARE : MATURE_SHARE;
     }
 
     private @Nullable Turn nextDrawn(Storm storm, ClusterCapabilities cluster) {
@@ -279,7 +283,7 @@ public final class EpisodeAgenda {
             // What a node has saved does not depend on the size.
             kind = "power";
         }
-        return rotation.next(cluster, kind, isWanted, storm.isVirtual);
+        return rotation.next(cluster, kind, isWanted, storm.mode);
     }
 
     private static ClusterCapabilities withFastClocks(ClusterCapabilities cluster) {

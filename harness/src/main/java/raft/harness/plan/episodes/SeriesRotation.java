@@ -2,6 +2,8 @@ package raft.harness.plan.episodes;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.ExecutionMode;
+
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -50,13 +52,13 @@ final class SeriesRotation {
             ClusterCapabilities cluster,
             String kind,
             Predicate<Episode> isWanted,
-            boolean isVirtual) {
+            ExecutionMode mode) {
         Place next = null;
         double leastCost = Double.MAX_VALUE;
         for (Episodes.Series series : Episodes.SERIES) {
             String name = series.name() + "/" + kind;
             long turn = turns.getOrDefault(name, 0);
-            int length = isVirtual ? series.length() : series.realLength();
+            int length = mode.repeatsExactly() ? series.length() : series.realLength();
             double cost = (turn + randomFor(name).nextDouble()) * length;
             List<Episode> list =
                     cost >= leastCost

@@ -2,6 +2,7 @@ package raft.harness.real.docker;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.SlowStep;
 import raft.harness.faults.Needs;
 import raft.harness.real.docker.engine.Cleaner;
@@ -110,8 +111,8 @@ public final class DockerCluster extends HostCluster {
     }
 
     @Override
-    public String kind() {
-        return "docker";
+    public ClusterKind kind() {
+        return ClusterKind.DOCKER;
     }
 
     /** Returns a node's pod, for tests that check the containers themselves. */

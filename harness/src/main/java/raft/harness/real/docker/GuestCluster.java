@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.clients.protocol.ProtocolClients;
 import raft.harness.clients.protocol.ProtocolSystem;
 import raft.harness.clients.protocol.StatusProbe;
+import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.Inspection;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.Transition;
@@ -46,8 +47,8 @@ public final class GuestCluster extends GuestOfNodes {
     }
 
     @Override
-    public String kind() {
-        return "docker";
+    public ClusterKind kind() {
+        return ClusterKind.DOCKER;
     }
 
     @Override

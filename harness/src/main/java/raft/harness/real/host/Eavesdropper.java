@@ -63,6 +63,9 @@ public interface Eavesdropper extends MessageView, AutoCloseable {
 
     default void healed(long fault) {}
 
+    /** A client sends a read to this node. */
+    default void readBegins(String node) {}
+
     /** Waits until all messages so far have been read. */
     default void catchUp() {}
 

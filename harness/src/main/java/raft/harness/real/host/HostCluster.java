@@ -13,6 +13,7 @@ import raft.harness.cluster.Exit;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.MessageView;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.cluster.Outcomes;
 import raft.harness.cluster.SlowStep;
 import raft.harness.cluster.Timeline;
 import raft.harness.faults.ActiveFault;
@@ -323,9 +324,7 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
         if (clients.handlesTimeouts()) {
             flags.add(ClusterTraits.Flag.HANDLES_TIMEOUTS);
         }
-        if (!timeline.equals(Timeline.real())) {
-            flags.add(ClusterTraits.Flag.IS_SCHEDULED);
-        }
+
         long restartMillis = settings.equipment.shutdownMillis() + settings.startupTimeoutMillis;
         return new ClusterTraits(
                 kind(),
@@ -344,6 +343,9 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
 
     @Override
     public void invoke(Invocation invocation) {
+        if (Outcomes.isRead(invocation.f())) {
+            eavesdropper.readBegins(invocation.node());
+        }
         clients.invoke(
                 invocation.within(settings.equipment.clock().trueNanos(invocation.timeoutNanos())));
     }

@@ -3,6 +3,7 @@ package raft.harness.real.host;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Cluster;
+import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.ClusterTraits;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Inspection;
@@ -56,7 +57,7 @@ public abstract class ObservedCluster implements Cluster, Inspection {
     }
 
     /** See {@link ClusterTraits#kind}. */
-    public abstract String kind();
+    public abstract ClusterKind kind();
 
     @Override
     public ClusterTraits traits() {

@@ -1,5 +1,6 @@
 package raft.harness.real.netns;
 
+import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.ClusterReport;
 import raft.harness.real.host.Equipment;
 import raft.harness.real.host.Forwarding;
@@ -11,8 +12,6 @@ import java.util.function.Consumer;
 
 /** A cluster of processes of this machine, each in namespaces of its own. */
 public final class LocalCluster extends HostCluster {
-    /** The name that a run's results use for such a cluster. */
-    public static final String KIND = "run";
 
     private final LocalHosts hosts;
 
@@ -46,8 +45,8 @@ public final class LocalCluster extends HostCluster {
     }
 
     @Override
-    public String kind() {
-        return KIND;
+    public ClusterKind kind() {
+        return ClusterKind.LOCAL;
     }
 
     @Override

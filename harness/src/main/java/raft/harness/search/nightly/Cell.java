@@ -1,5 +1,7 @@
 package raft.harness.search.nightly;
 
+import raft.harness.cluster.ClusterKind;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -9,7 +11,7 @@ import java.util.Map;
  * One cell of the test matrix.
  *
  * @param faults names of fault families, kinds or recipes joined by "+", or "none", or "all"
- * @param cluster where the nodes run: "docker", "sim" or "bin"
+ * @param cluster the label of a {@link ClusterKind}
  */
 public record Cell(String workload, String faults, String cluster, int nodes) {
     /** Returns a unique, readable name, for example "register, partition+kill, docker, 5 nodes". */
@@ -18,11 +20,11 @@ public record Cell(String workload, String faults, String cluster, int nodes) {
     }
 
     boolean isSimulated() {
-        return cluster.equals("sim");
+        return ClusterKind.ofLabel(cluster).isSimulation();
     }
 
-    boolean isInContainers() {
-        return cluster.equals("docker");
+    public boolean isInContainers() {
+        return ClusterKind.ofLabel(cluster).isInContainers();
     }
 
     /**

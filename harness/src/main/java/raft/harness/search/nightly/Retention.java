@@ -1,5 +1,6 @@
 package raft.harness.search.nightly;
 
+import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.LinkTraffic;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.support.files.FileTools;
@@ -61,7 +62,7 @@ public final class Retention {
         } else if (!run.isValid() && isSurplus(run, alike)) {
             discard(night, run);
             return run.representedBy(alike.getFirst());
-        } else if (run.isValid() && run.cluster().equals("sim")) {
+        } else if (run.isValid() && ClusterKind.ofLabel(run.cluster()).isSimulation()) {
             for (String name : TRACES) {
                 Files.deleteIfExists(Path.of(run.run(), name));
             }
@@ -75,7 +76,7 @@ public final class Retention {
             return true;
         }
         return !alike.isEmpty()
-                && run.cluster().equals("sim")
+                && ClusterKind.ofLabel(run.cluster()).isSimulation()
                 && bytesOf(run) > FURTHER_RUN_BYTES_MAX;
     }
 

@@ -2,6 +2,7 @@ package raft.harness.subject.follow;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.Outcomes.Ending;
@@ -24,7 +25,7 @@ import java.util.Objects;
 /** A cluster as the files of its run show it. If its nodes can be reached, it also has clients. */
 public final class FollowedCluster extends GuestOfNodes {
     private final Host host;
-    private final String kind;
+    private final ClusterKind kind;
     private final List<String> nodes;
     private final Recording recording;
     private final @Nullable Playhead playhead;
@@ -33,7 +34,7 @@ public final class FollowedCluster extends GuestOfNodes {
 
     private FollowedCluster(
             Host host,
-            String kind,
+            ClusterKind kind,
             List<String> nodes,
             Recording recording,
             @Nullable Playhead playhead) {
@@ -46,7 +47,7 @@ public final class FollowedCluster extends GuestOfNodes {
     }
 
     /** Follows a run that another process is still writing. */
-    public static FollowedCluster live(Host host, String kind, List<String> nodes) {
+    public static FollowedCluster live(Host host, ClusterKind kind, List<String> nodes) {
         return new FollowedCluster(
                 host,
                 kind,
@@ -70,7 +71,7 @@ public final class FollowedCluster extends GuestOfNodes {
 
     /** Plays a run that has ended. */
     public static FollowedCluster played(
-            Path folder, String kind, List<String> nodes, Playhead playhead) {
+            Path folder, ClusterKind kind, List<String> nodes, Playhead playhead) {
         return new FollowedCluster(
                 new Host(String.valueOf(folder.getFileName()), 0, folder.toString()),
                 kind,
@@ -116,7 +117,7 @@ public final class FollowedCluster extends GuestOfNodes {
     }
 
     @Override
-    public String kind() {
+    public ClusterKind kind() {
         return kind;
     }
 

@@ -20,6 +20,10 @@ final class GoalCounter {
     private final Set<ObservedNode> nodes = new HashSet<>();
     private final Set<ObservedNode> withSnapshot = new HashSet<>();
     private final Map<ObservedNode, Rpc> lastVotes = new HashMap<>();
+
+    /** The commit index of each leader at its election; missing if nothing was committed then. */
+    private final Map<ObservedNode, Long> commitsAtElection = new HashMap<>();
+
     private long leaderTerm;
     private long committed;
     private boolean hasRival;
@@ -60,6 +64,22 @@ final class GoalCounter {
                     CoverageGoal.LONG_BACKLOG);
             leaderTerm = term;
             hasRival = false;
+            // Without earlier commits, a read cannot miss anything.
+            if (committed > 0 || leader.state.commit() > 0) {
+                commitsAtElection.put(leader, leader.state.commit());
+            }
+        }
+    }
+
+    /** Takes a client's read at this node. */
+    void read(ObservedNode node) {
+        long term = node.termAsLeader();
+        if (term >= 0 && term < leaderTerm) {
+            reach(CoverageGoal.READ_AT_OLD_LEADER);
+        } else if (term >= 0) {
+            reachIf(
+                    node.state.commit() == commitsAtElection.getOrDefault(node, -1L),
+                    CoverageGoal.READ_AT_NEW_LEADER);
         }
     }
 

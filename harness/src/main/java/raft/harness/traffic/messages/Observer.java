@@ -245,7 +245,7 @@ public final class Observer implements MessageView {
     private void elected(ObservedNode leader, long term) {
         electionCount++;
         raftMessages.goals.elected(leader, term);
-        hardRequests.elected(leader);
+
         onElection.run();
     }
 

@@ -290,4 +290,9 @@ public final class RaftMessages {
     public Understanding understanding() {
         return understanding;
     }
+
+    /** Takes a client's read at this node. It counts only for the coverage. */
+    public void read(ObservedNode node) {
+        goals.read(node);
+    }
 }

@@ -257,6 +257,16 @@ public final class Wiretap implements Eavesdropper {
     }
 
     @Override
+    public void readBegins(String name) {
+        ObservedNode node = nodes.get(name);
+        if (node != null) {
+            synchronized (messages) {
+                messages.read(node);
+            }
+        }
+    }
+
+    @Override
     public boolean showsRoles() {
         synchronized (messages) {
             return !isToldRoles.getAsBoolean() && messages.showsLeaders();

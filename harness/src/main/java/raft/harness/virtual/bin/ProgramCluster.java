@@ -9,6 +9,7 @@ import raft.harness.clients.program.NodeProcess;
 import raft.harness.clients.program.ProcessGuard;
 import raft.harness.clients.program.ProcessStates;
 import raft.harness.cluster.Cluster;
+import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.ClusterTraits;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Inspection;
@@ -191,7 +192,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking, Over
 
     @Override
     public ClusterTraits traits() {
-        return ClusterTraits.of("bin");
+        return ClusterTraits.of(ClusterKind.BIN);
     }
 
     @Override

@@ -7,6 +7,7 @@ import raft.harness.clients.program.Init;
 import raft.harness.clients.program.Message;
 import raft.harness.clients.program.NodeProcess;
 import raft.harness.clients.program.ProcessStates;
+import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.ClusterTraits;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.ScaledClock;
@@ -166,7 +167,7 @@ public final class RealTimeCluster extends ProgramCluster {
 
     @Override
     public ClusterTraits traits() {
-        return ClusterTraits.of("bin", ClusterTraits.Flag.MUST_RECOVER);
+        return ClusterTraits.of(ClusterKind.BIN, ClusterTraits.Flag.MUST_RECOVER);
     }
 
     // ---- Time ----

@@ -8,6 +8,7 @@ import raft.harness.clients.program.NodeProcess;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.LogWindow;
 import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.GoalCounts;
 import raft.harness.plan.Keyed;
 import raft.harness.plan.Keyed.Purpose;
 import raft.harness.plan.coverage.Coverage;
@@ -643,5 +644,13 @@ public class StepCluster extends ProgramCluster implements Steppable {
     @Override
     public boolean failSync(long sequence, long faultId) {
         return false;
+    }
+
+    /** The observer counts these goals when they are reached. */
+    @Override
+    public GoalCounts innerGoals() {
+        GoalCounts none = new GoalCounts();
+        none.watch(CoverageGoal.Need.VIRTUAL_TIME);
+        return none;
     }
 }

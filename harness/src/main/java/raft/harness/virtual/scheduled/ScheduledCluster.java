@@ -1,11 +1,14 @@
 package raft.harness.virtual.scheduled;
 
+import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.ClusterReport;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Intervention;
 import raft.harness.faults.ActiveFault;
+import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.Findings;
+import raft.harness.faults.GoalCounts;
 import raft.harness.real.host.Equipment;
 import raft.harness.real.host.HostCluster;
 import raft.harness.system.SystemUnderTest;
@@ -17,8 +20,6 @@ import java.util.function.Consumer;
 
 /** A cluster of unchanged programs in virtual time. The same seed and the same calls repeat it. */
 public final class ScheduledCluster extends HostCluster {
-    /** The name that a run's results use for such a cluster. */
-    public static final String KIND = "virtual";
 
     private final ScheduledHosts hosts;
     private final Set<Long> omittedFaults = new HashSet<>();
@@ -88,8 +89,16 @@ public final class ScheduledCluster extends HostCluster {
     }
 
     @Override
-    public String kind() {
-        return KIND;
+    public ClusterKind kind() {
+        return ClusterKind.SCHEDULED;
+    }
+
+    @Override
+    public GoalCounts innerGoals() {
+        GoalCounts all = new GoalCounts();
+        all.watch(CoverageGoal.Need.VIRTUAL_TIME);
+        nodes().forEach(node -> all.addAll(hosts.host(node).goals));
+        return all;
     }
 
     @Override

@@ -5,6 +5,8 @@ import com.google.common.collect.Multiset;
 
 import raft.harness.cluster.FileChange;
 import raft.harness.cluster.Timeline;
+import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.GoalCounts;
 import raft.harness.faults.Needs;
 import raft.harness.real.host.Forwarding;
 import raft.harness.real.host.Instruments;
@@ -45,6 +47,8 @@ final class ScheduledHost implements NodeHost {
 
     private boolean losesData = true;
 
+    final GoalCounts goals = new GoalCounts();
+
     ScheduledHost(Scheduler scheduler, LocalHost place, Forwarding.Mode mode) throws IOException {
         this.scheduler = scheduler;
         this.place = place;
@@ -66,6 +70,7 @@ final class ScheduledHost implements NodeHost {
             seen = new String(event.bytes(), StandardCharsets.UTF_8);
         } else if (event.kind() == SchedulerPipes.Kind.POWER) {
             loss.complete(event.number());
+            goals.add(CoverageGoal.UNSYNCED_LOST, Math.min(1, event.number()));
         } else if (event.kind() == SchedulerPipes.Kind.CHANGE) {
             record(event);
         } else if (event.number() > 0) {
@@ -86,6 +91,9 @@ final class ScheduledHost implements NodeHost {
                         event.number(),
                         (VirtualTimeline.WALL_ORIGIN_NANOS + Long.parseLong(words[2])) / 1_000,
                         (VirtualTimeline.WALL_ORIGIN_NANOS + event.nanos()) / 1_000);
+        if (change.fate() == FileChange.Fate.PREVENTED) {
+            goals.add(CoverageGoal.KILLED_WHILE_SAVING, 1);
+        }
         try {
             FileFormat.FILE_CHANGE_LINES.append(
                     place.command().log().resolveSibling(FileChange.FILE), change);

@@ -161,6 +161,11 @@ public final class ScheduledHosts implements Hosts, ClientHost {
 
     @Override
     public String whyNot(FaultAction action) {
+        return obstacle(action);
+    }
+
+    /** Returns why the scheduler cannot inject an action that works in real time, or "". */
+    public static String obstacle(FaultAction action) {
         return action instanceof FaultAction.LogDamage
                 ? "damaged files need real time; leave --virtual-time out"
                 : "";

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+import raft.harness.cluster.ExecutionMode;
 import raft.harness.faults.ClientPattern;
 import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
@@ -85,12 +86,14 @@ final class EpisodeAgendaTest {
 
     @Test
     void realTimeGivesTheLongSeriesFewerTurns() {
-        assertThat(snapshotTurns(false)).isPositive().isLessThan(snapshotTurns(true));
+        assertThat(snapshotTurns(ExecutionMode.REAL))
+                .isPositive()
+                .isLessThan(snapshotTurns(ExecutionMode.SCHEDULED));
     }
 
-    private static long snapshotTurns(boolean isVirtual) {
+    private static long snapshotTurns(ExecutionMode mode) {
         var rotation = new SeriesRotation(new OutlinePosition(1, 1, 1, Map.of()));
-        return Stream.generate(() -> rotation.next(THREE, "3", _ -> true, isVirtual))
+        return Stream.generate(() -> rotation.next(THREE, "3", _ -> true, mode))
                 .limit(100)
                 .filter(place -> place.episode().goal() == CoverageGoal.SNAPSHOT)
                 .count();

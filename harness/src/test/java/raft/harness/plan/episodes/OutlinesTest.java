@@ -11,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import raft.harness.cluster.ExecutionMode;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.GoalCounts;
 import raft.harness.faults.PlannedFault;
@@ -42,7 +43,14 @@ final class OutlinesTest {
     }
 
     private static List<Episode> play(SeriesRotation rotation, int count) {
-        return Stream.generate(() -> rotation.next(FOUR, "4", Episode::isDirected, true).episode())
+        return Stream.generate(
+                        () ->
+                                rotation.next(
+                                                FOUR,
+                                                "4",
+                                                Episode::isDirected,
+                                                ExecutionMode.SCHEDULED)
+                                        .episode())
                 .limit(count)
                 .toList();
     }

@@ -15,6 +15,7 @@ import raft.harness.clients.program.Program;
 import raft.harness.clients.protocol.ProtocolSystem;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.ScaledClock;
+import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Needs;
 import raft.harness.plan.SimOptions;
@@ -26,6 +27,7 @@ import raft.harness.system.Operator;
 import raft.harness.system.SystemUnderTest;
 import raft.harness.virtual.bin.ProgramClusters;
 import raft.harness.virtual.bin.ProgramSettings;
+import raft.harness.virtual.scheduled.ScheduledHosts;
 import raft.testing.NeedsPrograms;
 
 import java.io.IOException;
@@ -94,14 +96,22 @@ final class FaultTableTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"our node, Docker", "`--run`", "`--image`", "`--compose`", "`--system`"})
+            strings = {
+                "our node, Docker",
+                "`--run`",
+                "`--run`, virtual time",
+                "`--image`",
+                "`--compose`",
+                "`--system`"
+            })
     void realNodes(String column) throws IOException {
         assertColumn(column, met -> FaultKind.impossible(obstacles(column, met)::to));
     }
 
     private Obstacles obstacles(String column, Set<String> met) throws IOException {
         boolean ours = column.startsWith("our node");
-        boolean run = column.equals("`--run`");
+        boolean run = column.startsWith("`--run`");
+        boolean isScheduled = column.endsWith("virtual time");
         boolean compose = column.equals("`--compose`");
         boolean files = !compose || met.contains("volume");
         Instruments instruments =
@@ -112,7 +122,7 @@ final class FaultTableTest {
                         !run && !compose && met.contains("size"),
                         Tool.of(new Launcher(Launcher.at(folder), Needs.ALL)),
                         tool(NodeFiles.class, files),
-                        tool(PowerSwitch.class, run ? met.contains("root") : files));
+                        tool(PowerSwitch.class, run ? isScheduled || met.contains("root") : files));
         NodeControl process =
                 fake(
                         NodeControl.class,
@@ -141,12 +151,26 @@ final class FaultTableTest {
                                 "transfersLeadership", administers,
                                 "rejoinsEmpty", met.contains("rejoin")));
         return new Obstacles(
-                fake(Hosts.class, Map.of("all", hosts)),
+                isScheduled ? scheduled(hosts) : fake(Hosts.class, Map.of("all", hosts)),
                 ours || column.equals("`--image`")
                         ? ProtocolSystem.ofImage("node")
                         : fake(SystemUnderTest.class, Map.of("cannot", Map.of(), "name", "store")),
                 () -> operator,
-                Eavesdropper.NONE);
+                isScheduled
+                        ? fake(Eavesdropper.class, Map.of("carrier", fake(Carrier.class, Map.of())))
+                        : Eavesdropper.NONE);
+    }
+
+    private static Hosts scheduled(List<NodeHost> hosts) {
+        Hosts plain = fake(Hosts.class, Map.of("all", hosts));
+        return (Hosts)
+                Proxy.newProxyInstance(
+                        Hosts.class.getClassLoader(),
+                        new Class<?>[] {Hosts.class},
+                        (_, method, arguments) ->
+                                method.getName().equals("whyNot")
+                                        ? ScheduledHosts.obstacle((FaultAction) arguments[0])
+                                        : method.invoke(plain, arguments));
     }
 
     /** A cell's conditions must be enough together, and each of them must be necessary. */

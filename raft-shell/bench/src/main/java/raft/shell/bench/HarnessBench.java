@@ -12,6 +12,7 @@ import raft.checker.history.HistoryWriter;
 import raft.checker.model.Models;
 import raft.harness.clients.protocol.ProtocolClients;
 import raft.harness.cluster.Cluster;
+import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.ClusterTraits;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
@@ -142,7 +143,7 @@ public final class HarnessBench {
 
         @Override
         public ClusterTraits traits() {
-            return ClusterTraits.of("instant");
+            return ClusterTraits.of(ClusterKind.UNKNOWN);
         }
 
         @Override

@@ -171,14 +171,14 @@ final class MistakesBench implements Callable<Integer> {
     private String search(Path file, Path saved) throws IOException, InterruptedException {
         Subject subject = SubjectOptions.subject(new RunOptions().choice(file.toString(), null));
         subject.prepare(List.of("n1", "n2", "n3"));
-        SearchOptions options = new SearchOptions(ProcessGuard.LAB.temporaryFolder());
+        var options = new SearchOptions.Builder(ProcessGuard.LAB.temporaryFolder());
         options.firstSeed = firstSeed;
         options.budget = Duration.ofSeconds(seconds);
         options.jobs = 1;
         options.failsFast = true;
         options.shrinking = Duration.ZERO;
 
-        SearchResult result = Search.run(subject, options, new SearchListener() {});
+        SearchResult result = Search.run(subject, options.build(subject), new SearchListener() {});
         if (result.failures().isEmpty()) {
             return "";
         }

@@ -6,6 +6,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 import raft.harness.clients.program.ProcessGuard;
+import raft.harness.cluster.ClusterKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.SimOptions;
@@ -92,13 +93,14 @@ public final class SimBench implements Callable<Integer> {
 
     private static SearchTotals search(int jobs, int count)
             throws IOException, InterruptedException {
-        SearchOptions options = new SearchOptions(ProcessGuard.LAB.temporaryFolder());
+        var options = new SearchOptions.Builder(ProcessGuard.LAB.temporaryFolder());
         options.jobs = jobs;
         options.count = count;
 
         Subject own =
-                SubjectOptions.subject(new RunOptions().choice(null, null).withCluster("sim"));
-        return Search.run(own, options, new SearchListener() {}).totals();
+                SubjectOptions.subject(
+                        new RunOptions().choice(null, null).withCluster(ClusterKind.SIM));
+        return Search.run(own, options.build(own), new SearchListener() {}).totals();
     }
 
     private static double simulatedSecondsPerSecond(NodeCode code, int runs) {

@@ -9,7 +9,7 @@ import picocli.CommandLine.Spec;
 
 import raft.harness.explain.report.SavedRun;
 import raft.harness.support.files.ShellWords;
-import raft.shell.command.ClusterKind;
+import raft.shell.command.ClusterOption;
 import raft.shell.command.Home;
 
 import java.io.IOException;
@@ -65,7 +65,7 @@ final class StartBench implements Callable<Integer> {
                     "containers",
                     Stream.concat(run.stream(), Stream.of("--image", image)).toList());
         }
-        if (ClusterKind.engineProblem() == null) {
+        if (ClusterOption.engineProblem() == null) {
             ways.put("our node in containers", List.of("--cluster", "docker"));
         }
         TestRounds.compare(

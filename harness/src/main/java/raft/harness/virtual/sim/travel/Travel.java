@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryEvent;
 import raft.harness.cluster.Cluster;
+import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.ClusterTraits;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Inspection;
@@ -241,7 +242,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
 
     @Override
     public ClusterTraits traits() {
-        return ClusterTraits.of("sim");
+        return ClusterTraits.of(ClusterKind.SIM);
     }
 
     @Override

@@ -13,6 +13,7 @@ import raft.core.LogEnd;
 import raft.core.Message;
 import raft.core.NodeId;
 import raft.core.Raft;
+import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.ClusterTraits;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
@@ -145,7 +146,7 @@ public final class SimCluster implements Steppable {
 
     @Override
     public ClusterTraits traits() {
-        return ClusterTraits.of("sim");
+        return ClusterTraits.of(ClusterKind.SIM);
     }
 
     @Override

@@ -36,7 +36,7 @@ import java.util.function.BooleanSupplier;
  * Groups the failing seeds of a search in virtual time by their signatures. At the end, it shrinks
  * one seed of each group and records it as a run, which has a report like any other.
  */
-final class VirtualFindings {
+final class SeedFindings {
     private static final int SHRINK_SECONDS = 20;
     private static final int SHRUNK_MAX = 3;
     private static final Duration CHECK_TIME = Duration.ofSeconds(60);
@@ -63,7 +63,7 @@ final class VirtualFindings {
     private final Map<FindingSignature, Example> examples = new HashMap<>();
     private final Map<FindingSignature, Long> counts = new HashMap<>();
 
-    VirtualFindings(
+    SeedFindings(
             Subject subject,
             NodeCode code,
             SearchOptions options,
@@ -90,7 +90,7 @@ final class VirtualFindings {
         FindingSignature signature = example.signature();
         // Nothing shrinks the finding of a test, so it takes the shortest run.
         Comparator<Example> bySize =
-                Comparator.comparingLong(one -> options.isOfTest ? one.eventCount : 0);
+                Comparator.comparingLong(one -> options.isOfTest() ? one.eventCount : 0);
         examples.merge(
                 signature, example, BinaryOperator.minBy(bySize.thenComparingLong(Example::seed)));
         return counts.merge(signature, 1L, Long::sum);
@@ -98,9 +98,9 @@ final class VirtualFindings {
 
     void saveAll() throws IOException, InterruptedException {
         int seconds =
-                options.shrinking == null
+                options.shrinking() == null
                         ? SHRINK_SECONDS
-                        : Math.toIntExact(options.shrinking.toSeconds());
+                        : Math.toIntExact(options.shrinking().toSeconds());
         // Ctrl-C ends only the phase in which it was pressed.
         BooleanSupplier stopped = listener.isStopped() ? () -> false : listener::isStopped;
         List<Example> all = new ArrayList<>(examples.values());
@@ -132,7 +132,7 @@ final class VirtualFindings {
             latest = latest == null && recorded != null ? evidence : latest;
         }
         if (latest != null) {
-            RunFolder.pointLatest(options.root.toAbsolutePath(), latest.toAbsolutePath());
+            RunFolder.pointLatest(options.root().toAbsolutePath(), latest.toAbsolutePath());
         }
     }
 
@@ -181,10 +181,10 @@ final class VirtualFindings {
                         scenario.options(),
                         SubjectRun.ProgramOrigin.of(subject, members),
                         file,
-                        options.isOfTest ? options.context : options.context.inSearch());
+                        options.isOfTest() ? options.context() : options.context().inSearch());
         var control =
                 new TestRun.Control(
-                        options.root,
+                        options.root(),
                         new Budget(CHECK_TIME, Runtime.getRuntime().maxMemory() / 2),
                         _ -> {},
                         _ -> {},
@@ -198,7 +198,8 @@ final class VirtualFindings {
                         scenario,
                         Set.of(),
                         results,
-                        RunResult.VIRTUAL_TIME,
+                        subject.mode(),
+                        1,
                         0,
                         false,
                         RunResult.Cost.NONE);

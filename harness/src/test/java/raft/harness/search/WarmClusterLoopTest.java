@@ -30,12 +30,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /** Tests the decisions of the search, on nodes that only pretend to run. */
-final class RealLoopTest {
+final class WarmClusterLoopTest {
 
     private Path folder;
     @TempDir private Path root;
@@ -81,17 +82,17 @@ final class RealLoopTest {
     }
 
     private ClusterResults search(Runner nodes, int count, Duration budget) throws Exception {
-        SearchOptions options = new SearchOptions(root);
+        var options = new SearchOptions.Builder(root);
         options.count = count;
         options.jobs = 1;
         options.shrinking = Duration.ofHours(1);
         options.failsFast = count == Integer.MAX_VALUE;
         try (var loop =
-                new RealLoop(
+                new WarmClusterLoop(
                         nodes,
                         null,
                         3,
-                        options,
+                        options.build(List.of(), Set.of()),
                         CampaignFolder.create(root, 1, Instant.EPOCH),
                         new Listener())) {
             loop.generate(Deadline.after(budget));
@@ -192,7 +193,7 @@ final class RealLoopTest {
                         saved,
                         saved.failures().getFirst().seed(),
                         false,
-                        new SearchOptions(saved.path()));
+                        new SearchOptions.Builder(saved.path()).build(List.of(), Set.of()));
         assertThat(scenarios.getFirst().plan().faults()).hasSize(1);
         assertThat(scenarios.getLast().plan().faults()).hasSizeGreaterThan(1);
     }
@@ -471,7 +472,10 @@ final class RealLoopTest {
                         failure.seed(),
                         failure.finding(),
                         SavedFailure.read(
-                                first, failure.seed(), false, new SearchOptions(first.path())),
+                                first,
+                                failure.seed(),
+                                false,
+                                new SearchOptions.Builder(first.path()).build(List.of(), Set.of())),
                         null);
         assertThat(saved.scenarios().getFirst().plan().faults()).hasSize(1);
 
@@ -487,7 +491,13 @@ final class RealLoopTest {
                         });
         Deadline far = Deadline.after(Duration.ofHours(1));
         try (var loop =
-                new RealLoop(harder, null, 3, new SearchOptions(root), first, new Listener())) {
+                new WarmClusterLoop(
+                        harder,
+                        null,
+                        3,
+                        new SearchOptions.Builder(root).build(List.of(), Set.of()),
+                        first,
+                        new Listener())) {
             assertThat(loop.retry(saved, far, far).retry()).isEqualTo(SavedFailure.Retry.CAME_BACK);
         }
     }
@@ -503,12 +513,13 @@ final class RealLoopTest {
                 });
         CampaignFolder first = CampaignFolder.newestFirst(root).getFirst();
         CampaignFolder.Failure lost = first.failures().getFirst();
-        SearchOptions options = new SearchOptions(root);
+        var options = new SearchOptions.Builder(root);
         SavedFailure saved =
                 new SavedFailure(
                         lost.seed(),
                         lost.finding(),
-                        SavedFailure.read(first, lost.seed(), false, options),
+                        SavedFailure.read(
+                                first, lost.seed(), false, options.build(List.of(), Set.of())),
                         null);
         Runner fixed =
                 new FakeRunner(
@@ -520,7 +531,14 @@ final class RealLoopTest {
                         });
         Deadline far = Deadline.after(Duration.ofHours(1));
 
-        try (var loop = new RealLoop(fixed, null, 3, options, first, new Listener())) {
+        try (var loop =
+                new WarmClusterLoop(
+                        fixed,
+                        null,
+                        3,
+                        options.build(List.of(), Set.of()),
+                        first,
+                        new Listener())) {
             assertThat(saved.words(loop.retry(saved, far, far)))
                     .endsWith(
                             "(a lost or wrong write) did not come back this time. Another finding"

@@ -2,14 +2,14 @@ package raft.shell.command;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.ClusterKind;
 import raft.harness.real.docker.engine.Engine;
 import raft.harness.real.docker.engine.EngineException;
 
-import java.util.Locale;
 import java.util.function.Consumer;
 
 /** Says whether a test's nodes run in Docker or in the simulation. */
-public enum ClusterKind {
+public enum ClusterOption {
     DOCKER,
     SIM;
 
@@ -35,9 +35,13 @@ public enum ClusterKind {
         return "Docker cannot be used";
     }
 
+    public ClusterKind kind() {
+        return this == DOCKER ? ClusterKind.DOCKER : ClusterKind.SIM;
+    }
+
     /** Returns the name as it is written on the command line and in results. */
     @Override
     public String toString() {
-        return name().toLowerCase(Locale.ROOT);
+        return kind().label();
     }
 }

@@ -38,7 +38,7 @@ import java.util.function.Consumer;
  * test: it tests the client, and fits the load to the nodes. What the runs learn is in the {@link
  * ProgramProfile}.
  */
-public final class RealRunner implements Runner {
+public final class ProcessRunner implements Runner {
     private static final Duration CHECK_TIME = Duration.ofSeconds(10);
 
     private final Subject subject;
@@ -55,13 +55,13 @@ public final class RealRunner implements Runner {
      * @param root the folder of all runs
      * @param notices receives sentences for the user, on any thread
      */
-    public RealRunner(
+    public ProcessRunner(
             Subject subject, Path root, SubjectRun.Context context, Consumer<String> notices) {
         this.subject = subject;
         this.root = root;
         this.context = context;
         this.notices = notices;
-        this.profile = new ProgramProfile(subject.policy().has(Policy.Trait.IS_SCHEDULED), notices);
+        this.profile = new ProgramProfile(subject.mode(), notices);
     }
 
     @Override
@@ -92,7 +92,7 @@ public final class RealRunner implements Runner {
         Scenario first = playback.scenarios().getFirst();
         var warm =
                 new WarmCluster(
-                        new ProgramProfile(true, _ -> {}),
+                        new ProgramProfile(subject.mode(), _ -> {}),
                         first,
                         EpisodeSource.NONE,
                         conditions,
@@ -125,7 +125,7 @@ public final class RealRunner implements Runner {
         List<Path> folders = new ArrayList<>();
         List<UnservedException> unserved = new ArrayList<>();
         ScheduledSteering scheduled =
-                profile.isScheduled ? new ScheduledSteering(warm, first, playback) : null;
+                profile.mode.usesScheduler() ? new ScheduledSteering(warm, first, playback) : null;
         SubjectRun.Starter starter =
                 setup -> {
                     folders.add(setup.folder());
@@ -167,7 +167,8 @@ public final class RealRunner implements Runner {
                         run.played(results),
                         conditions.waived(),
                         results,
-                        scheduled == null ? warm.clock.topSpeed() : RunResult.VIRTUAL_TIME,
+                        subject.mode(),
+                        warm.clock.topSpeed(),
                         warm.trueFromFault(),
                         handle.isAborted(),
                         warm.cost());
@@ -187,7 +188,7 @@ public final class RealRunner implements Runner {
     private boolean isLasting(UnservedException unserved, WarmCluster warm) {
         return switch (unserved.obstacle()) {
             case SILENCE -> true;
-            case FAILED_ELECTIONS -> !profile.isScheduled && warm.clock.topSpeed() == 1;
+            case FAILED_ELECTIONS -> !profile.mode.usesScheduler() && warm.clock.topSpeed() == 1;
             case MAYBE_NO_LEADER, OTHER -> false;
         };
     }

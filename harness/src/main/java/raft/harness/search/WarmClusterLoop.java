@@ -16,19 +16,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
  * Tries storms on real processes until its budget ends (docs/search.md).
  *
- * <p>This loop starts one cluster at a time, in the kind of time that the {@link TimeChoice} says.
- * Each cluster takes its episodes from a {@link StormFeed} until it retires or fails. Its
- * violation, if it has one, goes to the {@link Triage}. When the budget ends, the clusters do their
- * final reads.
+ * <p>The {@link TimeChoice} gives this loop the {@link StartPolicy} of one kind of time. Each
+ * cluster takes its episodes from a {@link StormFeed} until it retires or fails. Its violation, if
+ * it has one, goes to the {@link Triage}. When the budget ends, the clusters do their final reads.
  */
-final class RealLoop implements SearchLoop {
+final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
 
     /** After the budget, runs get this long to come to their end. */
     static final Duration GRACE = Duration.ofSeconds(6);
@@ -42,46 +40,44 @@ final class RealLoop implements SearchLoop {
     /** The size for a command that does not tell its nodes their number. */
     private static final int FIXED_SIZE = 5;
 
-    private final int widthMax;
     private final CampaignFolder folder;
     private final SearchOptions options;
-    private final RunPool pool;
+    private final ClusterPool pool;
     private final SearchListener listener;
 
     private final ClusterRota rota;
     private final EpisodeAgenda agenda;
 
-    private final Parallelism parallelism;
     private final Triage triage;
     private final SearchStatistics statistics;
     private final List<RunPool.Job> clusters = new ArrayList<>();
-    private final List<RunPool.Job> virtualClusters = new ArrayList<>();
+
     private final List<RunResult> failures = new ArrayList<>();
     private final Retries retries;
     private final TimeChoice time;
     private final Recurrences recurrences = new Recurrences();
     private @Nullable RunResult sample;
     private Deadline budget = Deadline.after(Duration.ZERO);
-    private RunPool.@Nullable Job tiny;
-    private int failuresInARow;
-    private double lookedSeconds;
 
-    static RealLoop of(
+    private int failuresInARow;
+
+    static WarmClusterLoop of(
             Subject subject, SearchOptions options, CampaignFolder folder, SearchListener listener)
             throws IOException {
-        RealRunner runner =
-                new RealRunner(subject, options.root, options.context.inSearch(), listener::tell);
+        ProcessRunner runner =
+                new ProcessRunner(
+                        subject, options.root(), options.context().inSearch(), listener::tell);
         Subject scheduled = TimeChoice.scheduled(subject, options, listener);
         runner.buildImages();
-        int size = options.nodes > 0 || subject.takesAnySize() ? options.nodes : FIXED_SIZE;
-        return new RealLoop(
+        int size = options.nodes() > 0 || subject.takesAnySize() ? options.nodes() : FIXED_SIZE;
+        return new WarmClusterLoop(
                 runner,
                 scheduled == null
                         ? null
-                        : new RealRunner(
+                        : new ProcessRunner(
                                 scheduled,
-                                options.root,
-                                options.context.inSearch(),
+                                options.root(),
+                                options.context().inSearch(),
                                 listener::tell),
                 size,
                 options,
@@ -93,9 +89,9 @@ final class RealLoop implements SearchLoop {
      * @param scheduled null if the nodes must run in real time
      * @param size 0 if the sizes take turns
      */
-    RealLoop(
+    WarmClusterLoop(
             Runner runner,
-            @Nullable RealRunner scheduled,
+            @Nullable ProcessRunner scheduled,
             int size,
             SearchOptions options,
             CampaignFolder folder,
@@ -104,30 +100,28 @@ final class RealLoop implements SearchLoop {
         this.options = options;
         this.folder = folder;
         this.listener = listener;
-        this.pool = new RunPool(runner, scheduled, listener);
-        long count = options.count > 0 ? options.share(options.count) : Integer.MAX_VALUE;
+        this.pool = new ClusterPool(runner, scheduled, listener);
+        long count = options.count() > 0 ? options.share(options.count()) : Integer.MAX_VALUE;
         this.rota = new ClusterRota(size);
         OutlinePosition start =
                 Objects.requireNonNullElse(
-                        options.isOfNight ? OutlinePosition.read(options.root) : null,
+                        options.isOfNight() ? OutlinePosition.read(options.root()) : null,
                         new OutlinePosition(
-                                options.firstSeed,
-                                options.shard.number(),
-                                options.shard.of(),
+                                options.firstSeed(),
+                                options.shard().number(),
+                                options.shard().of(),
                                 Map.of()));
         this.agenda =
                 new EpisodeAgenda(
                         options.seed(0),
                         LongStream.range(0, count).map(options::seed).iterator(),
                         start,
-                        options.faults == null);
+                        options.faults() == null);
         this.statistics = new SearchStatistics(agenda);
-        this.widthMax =
-                options.jobs > 0 ? options.jobs : 2 * Runtime.getRuntime().availableProcessors();
-        this.parallelism = new Parallelism(widthMax);
+
         this.triage = new Triage(options, pool, listener);
         this.retries = new Retries(options, pool, statistics, listener);
-        this.time = new TimeChoice(options, pool, listener);
+        this.time = new TimeChoice(options, pool, rota, listener);
     }
 
     @Override
@@ -147,7 +141,8 @@ final class RealLoop implements SearchLoop {
         reportFindings();
         chooseTime();
         while (goesOn()) {
-            adjustClusters();
+            time.look(budget);
+            time.policy().adjust(this);
             listener.progress(progress());
             pool.poll();
             triage.advanceConfirmations(confirmationEnd());
@@ -168,8 +163,8 @@ final class RealLoop implements SearchLoop {
             throw new IOException(String.join("; ", reasons));
         }
         pool.keepOnly(result.runs());
-        if (options.isOfNight) {
-            agenda.position().write(options.root);
+        if (options.isOfNight()) {
+            agenda.position().write(options.root());
         }
         new FailureSaver(options, folder, triage).save(result);
         statistics.coverage.reached(agenda.constellations());
@@ -177,12 +172,12 @@ final class RealLoop implements SearchLoop {
     }
 
     private void chooseTime() throws IOException, InterruptedException {
-        if (!pool.hasVirtualTime() || options.plan != null || !goesOn()) {
+        if (options.plan() != null || !goesOn()) {
             return;
         }
         long sinceNanos = System.nanoTime();
         RunResult trial = time.choose(rota.firstSize(), budget);
-        if (!options.isOfNight) {
+        if (!options.isOfNight()) {
             budget = budget.plus(Duration.ofNanos(System.nanoTime() - sinceNanos));
         }
         if (trial != null) {
@@ -198,12 +193,12 @@ final class RealLoop implements SearchLoop {
     /** Without a budget from the user, a cluster that seems stuck may show whether it is. */
     private Deadline lastEnd() {
         return (triage.isConfirming() ? confirmationEnd() : budget)
-                .plus(options.budget.isZero() ? STALL_GRACE : GRACE);
+                .plus(options.budget().isZero() ? STALL_GRACE : GRACE);
     }
 
     /** Without a budget from the user, a suspicion gets the time that it needs. */
     private Deadline confirmationEnd() {
-        return options.budget.isZero() ? budget.plus(OVERTIME) : budget;
+        return options.budget().isZero() ? budget.plus(OVERTIME) : budget;
     }
 
     @Override
@@ -227,94 +222,43 @@ final class RealLoop implements SearchLoop {
         return failuresInARow >= (pool.startSeconds() == 0 ? 2 : FAILURES_MAX);
     }
 
-    private boolean mayStart() {
-        int starts =
-                pool.isVirtual() || clusters.stream().allMatch(job -> job.equals(tiny))
-                        ? 1
-                        : StormFeed.STARTS_PER_LIFE;
-        return options.plan == null
-                && agenda.hasNextStorm()
-                && budget.secondsLeft() > starts * pool.startSeconds();
-    }
-
     // ---- Clusters
 
-    private void adjustClusters() {
-        time.look(budget);
-        if (pool.isVirtual()) {
-            adjustInVirtualTime();
-        } else {
-            virtualClusters.forEach(job -> job.handle.finish());
-            adjustInRealTime();
-        }
+    @Override
+    public List<RunPool.Job> running() {
+        return clusters;
     }
 
-    /** Clusters cannot disturb each other there. But the first must measure the timers for all. */
-    private void adjustInVirtualTime() {
-        boolean isMeasuring = options.demandsVirtualTime() && agenda.stormCount() == 0;
-        if (budget.hasPassed() && pool.startSeconds() > 0) {
-            clusters.forEach(job -> job.handle.finish());
-        } else if (mayStart() && clusters.size() < (isMeasuring ? 1 : options.virtualWidth())) {
-            ClusterRota.Shape small =
-                    agenda.stormCount() == 0 ? null : rota.nextTiny(statistics.seconds());
-            virtualClusters.retainAll(clusters);
-            virtualClusters.add(start(small == null ? nextShape() : small));
-        }
+    @Override
+    public boolean mayStart() {
+        return options.plan() == null
+                && agenda.hasNextStorm()
+                && budget.secondsLeft()
+                        > time.policy().startsPerCluster(clusters) * pool.startSeconds();
     }
 
-    private ClusterRota.Shape nextShape() {
-        return pool.startSeconds() == 0 || !rota.hasBegun() ? rota.first() : rota.next();
+    @Override
+    public boolean hasStorm() {
+        return agenda.stormCount() > 0;
     }
 
-    private void adjustInRealTime() {
-        List<RunHandle> active =
-                clusters.stream()
-                        .filter(job -> !job.equals(tiny))
-                        .map(job -> job.handle)
-                        .filter(one -> !one.isFinishing())
-                        .toList();
-        double now = statistics.seconds();
-        double load = listener.load();
-        // Beside a costly cluster, a tiny one takes the place of a second.
-        int taken =
-                active.size()
-                        + (clusters.contains(tiny) && !active.isEmpty() && !pool.startsCheaply()
-                                ? 1
-                                : 0);
-        if (active.size() == parallelism.width() && !pool.isAnyStarting()) {
-            parallelism.saw(
-                    now - lookedSeconds,
-                    active.stream().mapToInt(RunHandle::speed).sum(),
-                    load,
-                    pool.startSeconds());
-        }
-        lookedSeconds = now;
-        // The first start may end with its own error, which says more than "out of time".
-        // Nodes that start slowly also need long for their final reads.
-        if (budget.secondsLeft() <= pool.startSeconds() / 3 && pool.startSeconds() > 0) {
-            clusters.forEach(job -> job.handle.finish());
-        } else if (active.size() > parallelism.width()) {
-            active.getFirst().finish();
-        } else if (mayStart() && !isStartBlocked(active)) {
-            boolean hasRoom = taken < parallelism.width();
-            boolean fitsTiny =
-                    widthMax > 1
-                            && agenda.stormCount() > 0
-                            && !active.isEmpty()
-                            && !clusters.contains(tiny)
-                            && (hasRoom
-                                    || pool.startsCheaply()
-                                    || (taken == 1 && !triage.isConfirming()));
-            ClusterRota.Shape shape = fitsTiny ? rota.nextTiny(now) : null;
-            if (shape != null) {
-                tiny = start(shape);
-            } else if (hasRoom) {
-                var _ = start(nextShape());
-            }
-        }
+    @Override
+    public boolean isConfirming() {
+        return triage.isConfirming();
     }
 
-    private RunPool.Job start(ClusterRota.Shape shape) {
+    @Override
+    public Deadline budget() {
+        return budget;
+    }
+
+    @Override
+    public double seconds() {
+        return statistics.seconds();
+    }
+
+    @Override
+    public RunPool.Job start(ClusterRota.Shape shape) {
         StormFeed feed =
                 new StormFeed(
                         shape,
@@ -330,18 +274,12 @@ final class RealLoop implements SearchLoop {
                         feed,
                         feed.conditions(
                                 triage.endsRunsAtWrongAnswers(),
-                                pool.isVirtual() && recurrences.areUnavoidable()),
+                                time.policy().playsPastViolations()
+                                        && recurrences.areUnavoidable()),
                         run -> ended(feed, run));
         job.mayFail = shape.isExtra();
         clusters.add(job);
         return job;
-    }
-
-    private boolean isStartBlocked(List<RunHandle> active) {
-        // A confirmation starts at true speed, which may take long.
-        return (pool.startsCheaply() || active.isEmpty())
-                ? active.stream().anyMatch(RunHandle::isStarting)
-                : pool.isAnyStarting();
     }
 
     private void ended(StormFeed feed, RunResult run) throws IOException {
@@ -392,7 +330,7 @@ final class RealLoop implements SearchLoop {
     private void noteRecurrence(StormFeed feed, RunResult run, @Nullable Finding known)
             throws IOException {
         recurrences.clusterEnded(known);
-        if (run.isVirtual() && recurrences.areUnavoidable()) {
+        if (time.policy(run.mode()).playsPastViolations() && recurrences.areUnavoidable()) {
             for (FindingSignature later : run.results().signatures()) {
                 triage.saw(Finding.of(run, later), budget);
             }
@@ -415,17 +353,13 @@ final class RealLoop implements SearchLoop {
             Finding reported =
                     triage.report(
                             sure,
-                            sure.run().isVirtual()
-                                    ? options.virtualWidth()
-                                    : pool.startsCheaply()
-                                            ? Math.min(widthMax, parallelism.width() + 2)
-                                            : 1,
+                            time.policy(sure.run().mode()).replayWidth(),
                             !sure.isOfStart() && agenda.stormCount() > 0);
             if (reported != null) {
                 folder.findings().add(reported.saved(1), seconds);
             }
             budget = budget.plus(Duration.ofNanos(System.nanoTime() - sinceNanos));
-            lookedSeconds = statistics.seconds();
+            time.policy().resumeAt(statistics.seconds());
         }
     }
 
@@ -433,19 +367,12 @@ final class RealLoop implements SearchLoop {
 
     private String progress() {
         String left =
-                options.count > 0
+                options.count() > 0
                         ? ""
                         : ", " + Math.max(0, Math.round(budget.secondsLeft())) + " s left";
         if (agenda.stormCount() == 0 && !triage.isConfirming()) {
-            return (pool.startSeconds() == 0 || pool.isVirtual()
-                            ? "starting the nodes"
-                            : "measuring the nodes' timers")
-                    + left;
+            return time.policy().startWords() + left;
         }
-        String speeds =
-                clusters.stream()
-                        .map(job -> job.handle.isStarting() ? "starting" : "×" + job.handle.speed())
-                        .collect(Collectors.joining(" "));
         return "storm %d, %d leaders%s%s%s"
                 .formatted(
                         agenda.stormCount(),
@@ -453,7 +380,7 @@ final class RealLoop implements SearchLoop {
                                 + clusters.stream()
                                         .mapToLong(job -> job.handle.leaderChanges())
                                         .sum(),
-                        speeds.isEmpty() || pool.isVirtual() ? "" : ", clusters: " + speeds,
+                        time.policy().clusterWords(clusters),
                         triage.isConfirming() ? ", confirming" : "",
                         left);
     }

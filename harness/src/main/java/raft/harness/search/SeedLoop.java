@@ -39,7 +39,7 @@ import java.util.stream.Stream;
  * Runs many seeds on several threads. Each run stays in memory and on one thread, and depends only
  * on its seed.
  */
-final class VirtualLoop implements SearchLoop {
+final class SeedLoop implements SearchLoop {
     /** The usual length of a run of our node, which a command need not name. */
     static final int FULL_SECONDS = 60;
 
@@ -57,7 +57,7 @@ final class VirtualLoop implements SearchLoop {
     private final SearchListener listener;
     private final NodeCode code;
     private final ScenarioGenerator storms;
-    private final VirtualFindings findings;
+    private final SeedFindings findings;
     private final EpisodeCoverage episodes = new EpisodeCoverage();
     private final long startNanos;
     private final AtomicLong startedCount = new AtomicLong();
@@ -71,7 +71,7 @@ final class VirtualLoop implements SearchLoop {
     /** Why the runs cannot test or save anything, or null. */
     private volatile @Nullable IOException error;
 
-    VirtualLoop(
+    SeedLoop(
             Subject subject,
             SearchOptions options,
             CampaignFolder.Parameters parameters,
@@ -84,19 +84,19 @@ final class VirtualLoop implements SearchLoop {
         this.listener = listener;
         this.code = subject.code();
         this.storms =
-                code.program() == null && options.faults == null
+                code.program() == null && options.faults() == null
                         ? ScenarioGenerator.ofOwnNode(
-                                parameters.workSeconds() * 1_000L, options.workload)
+                                parameters.workSeconds() * 1_000L, options.workload())
                         : new ScenarioGenerator(
                                 options.allowed(Search.faults(subject)),
-                                options.nodes,
+                                options.nodes(),
                                 parameters.workSeconds() * 1_000L,
-                                Objects.requireNonNullElse(options.workload, Scenario.REGISTER));
+                                Objects.requireNonNullElse(options.workload(), Scenario.REGISTER));
         episodes.addPossible(Episodes.possibleOn(storms.largest()));
-        this.findings = new VirtualFindings(subject, code, options, folder, listener);
+        this.findings = new SeedFindings(subject, code, options, folder, listener);
         String difference =
                 subject instanceof Programs bin
-                        ? bin.runs().difference(scenario(options.firstSeed))
+                        ? bin.runs().difference(scenario(options.firstSeed()))
                         : "";
         if (!difference.isEmpty()) {
             listener.tell("a seed does not repeat the run: " + difference);
@@ -105,11 +105,11 @@ final class VirtualLoop implements SearchLoop {
     }
 
     private Scenario scenario(long seed) {
-        if (options.faults != null) {
+        if (options.faults() != null) {
             return storms.onlyFaults(seed);
         }
         return code.program() == null
-                ? Scenario.ofSeed(seed, storms.runMillis(), options.workload)
+                ? Scenario.ofSeed(seed, storms.runMillis(), options.workload())
                 : storms.scenario(seed);
     }
 
@@ -128,7 +128,7 @@ final class VirtualLoop implements SearchLoop {
             }
             retry =
                     result.judgment().outcome() == Outcome.VALID
-                            ? saved.passed(result.messages(), options.waived)
+                            ? saved.passed(result.messages(), options.waived())
                             : SavedFailure.Retry.UNCHECKED;
         }
         return new SavedFailure.Result(retry, null);
@@ -136,7 +136,7 @@ final class VirtualLoop implements SearchLoop {
 
     @Override
     public SearchTotals generate(Deadline budget) throws IOException, InterruptedException {
-        int jobs = options.jobs > 0 ? options.jobs : USUAL_JOBS;
+        int jobs = options.jobs() > 0 ? options.jobs() : USUAL_JOBS;
         try (ExecutorService workers = Executors.newFixedThreadPool(jobs)) {
             for (int i = 0; i < jobs; i++) {
                 workers.execute(
@@ -214,7 +214,8 @@ final class VirtualLoop implements SearchLoop {
         } catch (IOException e) {
             error = e;
         }
-        long enough = options.failsFast ? 1 : options.hasLimit() ? Long.MAX_VALUE : ENOUGH_FAILURES;
+        long enough =
+                options.failsFast() ? 1 : options.hasLimit() ? Long.MAX_VALUE : ENOUGH_FAILURES;
         if (error != null || totals.failureCount() >= enough) {
             isOver = true;
         }
@@ -224,18 +225,18 @@ final class VirtualLoop implements SearchLoop {
         FindingSignature signature = Objects.requireNonNull(result.signature());
         long count = findings.add(seed, scenario, result, seconds());
         // A night may have thousands of seeds that fail alike.
-        if (options.isOfTest && count > 1) {
+        if (options.isOfTest() && count > 1) {
             return;
         }
         listener.print("seed " + seed + ": " + signature.words());
-        boolean needsFile = options.faults != null || returned.contains(seed);
+        boolean needsFile = options.faults() != null || returned.contains(seed);
         List<String> words = new ArrayList<>(List.of(Seed.here(seed).toString()));
         ShellWords.add(
                 words,
                 "--time-limit",
                 parameters.workSeconds() == FULL_SECONDS ? null : parameters.workSeconds() + "s");
-        ShellWords.add(words, "--workload", options.workload);
-        ShellWords.add(words, "--nodes", options.nodes == 0 ? null : options.nodes);
+        ShellWords.add(words, "--workload", options.workload());
+        ShellWords.add(words, "--nodes", options.nodes() == 0 ? null : options.nodes());
         String run =
                 (needsFile
                                 ? ShortPath.argument(folder.wholeScenario(seed))

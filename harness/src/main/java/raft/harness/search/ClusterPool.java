@@ -1,0 +1,130 @@
+package raft.harness.search;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.cluster.ExecutionMode;
+import raft.harness.judge.CoverageTotals;
+import raft.harness.plan.Scenario;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Objects;
+
+/** Runs the scenarios of a search on clusters of real processes, in real or in virtual time. */
+final class ClusterPool extends RunPool {
+
+    /** A cluster that starts faster leaves enough of the processor to start others at once. */
+    static final double CHEAP_START_SECONDS = 3;
+
+    private final Runner real;
+    private final @Nullable ProcessRunner scheduled;
+
+    private ExecutionMode mode = ExecutionMode.REAL;
+    private long seedCount;
+    private Deadline booted = Deadline.after(Duration.ZERO);
+    private CoverageTotals replayed = CoverageTotals.NONE;
+
+    /**
+     * @param scheduled null if the nodes cannot run in virtual time
+     */
+    ClusterPool(Runner real, @Nullable ProcessRunner scheduled, SearchListener observer) {
+        super(observer);
+        this.real = real;
+        this.scheduled = scheduled;
+    }
+
+    boolean hasVirtualTime() {
+        return scheduled != null;
+    }
+
+    /** Returns the mode of new storms. */
+    ExecutionMode mode() {
+        return mode;
+    }
+
+    void setMode(ExecutionMode next) {
+        mode = next;
+    }
+
+    Runner real() {
+        return real;
+    }
+
+    /** Only if it {@link #hasVirtualTime}. */
+    ProcessRunner scheduled() {
+        return Objects.requireNonNull(scheduled);
+    }
+
+    private Runner runner() {
+        return mode.usesScheduler() ? scheduled() : real;
+    }
+
+    double startSeconds() {
+        return runner().startSeconds();
+    }
+
+    boolean startsCheaply() {
+        return runner().bootSeconds() < CHEAP_START_SECONDS;
+    }
+
+    /** Returns whether the newest cluster has had the time to boot. */
+    boolean hasBooted() {
+        return booted.hasPassed();
+    }
+
+    @Override
+    Job start(Work task, Receiver receiver) {
+        booted = Deadline.after(Duration.ofMillis((long) (1e3 * runner().bootSeconds())));
+        return super.start(task, receiver);
+    }
+
+    Job start(
+            Scenario first,
+            Runner.EpisodeSource more,
+            Runner.Conditions conditions,
+            Receiver receiver) {
+        Runner present = runner();
+        return start(handle -> present.run(first, more, conditions, handle), receiver);
+    }
+
+    /** Starts a run in virtual time. */
+    Job play(Playback playback, Runner.Conditions conditions, Receiver receiver) {
+        return start(handle -> scheduled().play(playback, conditions, handle), counting(receiver));
+    }
+
+    /** Returns null if the run has not come to its end in time. */
+    @Nullable RunResult playToEnd(
+            Playback playback, Runner.Conditions conditions, Deadline end, String progress)
+            throws IOException, InterruptedException {
+        Job job = play(playback, conditions, _ -> {});
+        return await(job, end::hasPassed, progress);
+    }
+
+    /** Starts a run that tries to show a finding again, in the same kind of time. */
+    Job replay(Scenario scenario, Finding finding, boolean atTrueSpeed, Receiver receiver) {
+        Runner.Conditions conditions = Runner.Conditions.ofReplay(finding, atTrueSpeed);
+        return finding.run().mode().usesScheduler()
+                ? play(Playback.of(scenario, true).withLaterSeed(++seedCount), conditions, receiver)
+                : start(
+                        handle -> real.run(scenario, Runner.EpisodeSource.NONE, conditions, handle),
+                        counting(receiver));
+    }
+
+    private Receiver counting(Receiver receiver) {
+        return result -> {
+            replayed = replayed.plus(CoverageTotals.ofAuxiliary(result.results().messages()));
+            receiver.ended(result);
+        };
+    }
+
+    /** Returns what the messages of all replays have shown. */
+    CoverageTotals replayedMessages() {
+        return replayed;
+    }
+
+    @Override
+    public void close() {
+        super.close();
+        real.cleanUp();
+    }
+}
