@@ -32,6 +32,7 @@ import raft.shell.machine.DoctorCommand;
 import raft.shell.subject.InitCommand;
 import raft.shell.subject.ProjectFile;
 import raft.shell.test.NightlyCommand;
+import raft.shell.test.ReplayCommand;
 import raft.shell.test.SearchCommand;
 import raft.shell.test.SimCommand;
 import raft.shell.test.TestCommand;

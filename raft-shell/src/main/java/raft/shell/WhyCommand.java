@@ -405,7 +405,7 @@ public final class WhyCommand implements Callable<Integer> {
         words.append("```\n\n## What the cluster was doing\n\n");
         words.append(diagnosis.situation()).append(diagnosis.situation().isEmpty() ? "" : "\n\n");
         diagnosis.surroundings().forEach(line -> words.append("* ").append(line).append('\n'));
-        if (files.test().has("seed")) {
+        if (files.hasSeed()) {
             words.append("\n## Origin\n\n");
             words.append("* cluster: ").append(files.parameters().cluster());
             words.append("\n* seed: ").append(files.parameters().seed());

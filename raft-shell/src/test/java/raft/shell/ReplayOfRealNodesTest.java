@@ -83,7 +83,7 @@ final class ReplayOfRealNodesTest {
         String found = run(1, List.of("search", "--fail-fast", "--budget", "2m"));
         Files.copy(project.resolve("histories/latest/plan.json"), project.resolve("kept.json"));
 
-        assertThat(run(1, PrintedCommands.repeats(found).getFirst())).contains("Saved failure");
+        assertThat(run(1, PrintedCommands.repeats(found).getFirst())).contains("CAME BACK");
         run(1, List.of("replay", "kept.json", "--budget", "2m"));
     }
 }

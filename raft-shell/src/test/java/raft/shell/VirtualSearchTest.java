@@ -44,11 +44,10 @@ final class VirtualSearchTest extends ThreadsProject {
                 Files.copy(
                         project.resolve("histories/latest/plan.json"),
                         project.resolve("kept.json"));
-        assertThat(run(1, "replay")).contains("came back", SAME);
+        assertThat(run(1, "replay")).contains("CAME BACK", SAME);
 
         edit(NO_SYNC, SYNC);
-        assertThat(run(0, "replay kept.json --budget 8s"))
-                .containsPattern("it failed in 0 of \\d+ runs now");
+        assertThat(run(0, "replay kept.json --budget 8s")).containsPattern("in 0 of \\d+ runs now");
 
         Files.writeString(kept, Files.readString(kept).replace("\"faults\" : 0", "\"faults\" : 7"));
         assertThat(run(255, "replay kept.json")).contains("does not fit the faults");
@@ -62,7 +61,7 @@ final class VirtualSearchTest extends ThreadsProject {
         run(1, "search --virtual-time --fail-fast --no-shrink --faults disk-lost-writes-all");
         Files.createFile(luck);
         assertThat(run(2, "replay --budget 8s"))
-                .contains("could not be checked", "This replay is not the original run");
+                .contains("DIVERGED", "This replay is not the original run");
     }
 
     @Test
@@ -74,7 +73,8 @@ final class VirtualSearchTest extends ThreadsProject {
         run(1, "replay");
         edit(NO_SYNC, SYNC);
         assertThat(run(0, "replay"))
-                .containsPattern("failed in [1-9]\\d* of \\d+ runs before, and in 0 of \\d+ now");
+                .containsPattern(
+                        "failed in [1-9]\\d* of \\d+ runs before, and in 0 of \\d+ runs now");
     }
 
     @Test

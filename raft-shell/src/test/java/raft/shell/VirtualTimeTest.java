@@ -73,17 +73,12 @@ final class VirtualTimeTest extends ThreadsProject {
         assertThat(run(254, "shell -c", "load latest; drop next")).contains("but not change it");
 
         edit(nothing, sync);
-        assertThat(run(0, "replay", found.toString()))
+        assertThat(run(0, "replay --budget 1s", found.toString()))
                 .contains("not the original run", "node.py has changed");
 
-        // Without a visible change, the pass is no news about the bug.
+        // The content of a file counts, and not its time.
         Files.setLastModifiedTime(project.resolve("node.py"), FileTime.fromMillis(0));
-        assertThat(run(2, "replay", found.toString()))
-                .contains("not the original run", "does not control");
-
-        variables = List.of("ONE_MORE=1");
-        assertThat(run(2, "replay", found.toString()))
-                .contains("the variable ONE_MORE is not the same");
+        assertThat(run(0, "replay --budget 1s", found.toString())).contains("node.py has changed");
     }
 
     @Test

@@ -501,7 +501,7 @@ public enum FaultKind {
     }
 
     /** Picks random values for a generated plan. */
-    SortedMap<String, Long> drawParameters(Random random) {
+    public SortedMap<String, Long> drawParameters(Random random) {
         SortedMap<String, Long> all = new TreeMap<>();
         if (parameter != null) {
             all.put(parameter.name(), parameter.draw(random));

@@ -166,6 +166,22 @@ public record PlannedFault(
                 newClients);
     }
 
+    /** Returns the same fault with other parameters. */
+    public PlannedFault with(SortedMap<String, Long> newParameters) {
+        return new PlannedFault(
+                id,
+                kind,
+                target,
+                trigger,
+                startMillis,
+                until,
+                endMillis,
+                order,
+                newParameters,
+                references,
+                clients);
+    }
+
     /**
      * Returns whether it waits for a leader. Beside references, the target is only a preference.
      */

@@ -118,8 +118,10 @@ public sealed interface Trigger {
 
     /** This much time passes. */
     record Lapse(long millis) implements Trigger {
+        public static final long MILLIS_MAX = 86_400_000;
+
         public Lapse {
-            if (millis < 1 || millis > 86_400_000) {
+            if (millis < 1 || millis > MILLIS_MAX) {
                 throw new IllegalArgumentException(
                         "a wait lasts 1 ms to a day, got " + millis + " ms");
             }

@@ -143,7 +143,21 @@ public record Asked(
                         faults.finding));
     }
 
-    Asked waiving(Set<Promise> promises) {
+    /**
+     * Returns this for a plan that the seed has yet to generate, with faults as in {@code
+     * --faults}.
+     */
+    public Asked withFaults(String names) {
+        return with(
+                new Faults(
+                        names, faults.length, faults.interval, null, null, false, faults.finding));
+    }
+
+    public Asked withAvailability(@Nullable Double share) {
+        return new Asked(clients, faults, time, share, waived);
+    }
+
+    public Asked waiving(Set<Promise> promises) {
         return new Asked(clients, faults, time, availability, promises);
     }
 

@@ -1,6 +1,7 @@
 package raft.harness.plan;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.google.common.hash.Hashing;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,11 +22,13 @@ import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /** Reads and writes plan.json, a fault plan that users can read, edit and share. */
 public final class PlanFile {
@@ -47,7 +50,18 @@ public final class PlanFile {
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean staleRead,
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable FindingSignature signature,
             List<PlannedFault.Line> faults,
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Reproducer virtualTime) {
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Reproducer virtualTime,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Recording recording,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String recordedFaults) {
+
+        /** Returns a checksum of the faults, for the field "recordedFaults". */
+        private String faultChecksum() {
+            return Hashing.sha256()
+                    .hashString(JSON.writeValueAsString(faults), StandardCharsets.UTF_8)
+                    .toString()
+                    .substring(0, 8);
+        }
+
         private @Nullable FindingSignature finding() {
             if (brokenRule == null) {
                 return null;
@@ -63,9 +77,23 @@ public final class PlanFile {
      * A plan, and the violation that it once showed, if its file names one.
      *
      * @param reproducer null unless a search in virtual time has saved the plan
+     * @param recording null if the file has none, or if the user has changed its faults since
      */
     public record Content(
-            FaultPlan plan, @Nullable FindingSignature finding, @Nullable Reproducer reproducer) {}
+            FaultPlan plan,
+            @Nullable FindingSignature finding,
+            @Nullable Reproducer reproducer,
+            @Nullable Recording recording) {
+
+        /** Returns how often the plan has shown its finding with other seeds. */
+        public FailureRate rate() {
+            if (reproducer != null) {
+                var counted = new FailureRate(reproducer.failures(), reproducer.runs());
+                return counted.isPossible() ? counted : FailureRate.UNKNOWN;
+            }
+            return recording == null ? FailureRate.UNKNOWN : recording.rate();
+        }
+    }
 
     /**
      * Returns the content of plan.json. If the record of a run is given, the content also says
@@ -93,6 +121,8 @@ public final class PlanFile {
                 plan.faults().stream()
                         .map(fault -> PlannedFault.Line.of(fault, resolved.get(fault.id())))
                         .toList(),
+                null,
+                null,
                 null);
     }
 
@@ -102,6 +132,30 @@ public final class PlanFile {
      * @param finding what a replay must check
      */
     public static void keep(Reproducer reproducer, @Nullable FindingSignature finding, Path file)
+            throws IOException {
+        keep(file, finding, _ -> reproducer, null);
+    }
+
+    /**
+     * Adds to a saved plan what its run has tested.
+     *
+     * @param finding what a replay must check
+     */
+    public static void keep(Recording recording, @Nullable FindingSignature finding, Path file)
+            throws IOException {
+        FailureRate rate = recording.rate();
+        keep(
+                file,
+                finding,
+                saved -> saved == null ? null : saved.counted(rate.failures(), rate.runs()),
+                recording);
+    }
+
+    private static void keep(
+            Path file,
+            @Nullable FindingSignature finding,
+            UnaryOperator<@Nullable Reproducer> reproducer,
+            @Nullable Recording recording)
             throws IOException {
         Document saved = UserJson.read(file, "a fault plan").as(Document.class, JSON);
         Document named = document(FaultPlan.NONE, null, finding);
@@ -114,7 +168,9 @@ public final class PlanFile {
                         named.staleRead,
                         finding,
                         saved.faults,
-                        reproducer);
+                        reproducer.apply(saved.virtualTime),
+                        recording,
+                        recording == null ? null : saved.faultChecksum());
         FileTools.replace(
                 file, JSON.writerWithDefaultPrettyPrinter().writeValueAsString(whole) + "\n");
     }
@@ -233,11 +289,17 @@ public final class PlanFile {
                 throw new IOException(file + ", fault " + line.id() + ": " + e.getMessage(), e);
             }
         }
+        Recording recording = document.recording;
+        boolean isRecorded =
+                recording != null
+                        && recording.isWhole()
+                        && document.faultChecksum().equals(document.recordedFaults);
         try {
             return new Content(
                     plan(document.schema, faults, document.storm, document.electionMillis),
                     document.finding(),
-                    document.virtualTime);
+                    document.virtualTime,
+                    isRecorded ? recording : null);
         } catch (IllegalArgumentException e) {
             throw new IOException(file + ": " + e.getMessage(), e);
         }

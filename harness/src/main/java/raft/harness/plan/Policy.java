@@ -74,6 +74,11 @@ public record Policy(
         IS_SCHEDULED,
         /** The nodes print what their Raft delivers; see {@link DeliveryRules}. */
         REPORTS_DELIVERIES,
+        /**
+         * No seed and no file of the user gives the plan, so only the run's own copy repeats it.
+         */
+        OWNS_PLAN,
+
         /** The nodes are known to save nothing, so durability is waived. */
         LACKS_PERSISTENCE
     }

@@ -107,13 +107,10 @@ public final class TestRun {
                         settings.seed(),
                         Instant.now());
         RunContext context = new RunContext(policy, origin, folder, control);
-        // Only its own plan can repeat a run of a search.
+        boolean ownsPlan = context.isOfSearch() || policy.has(Policy.Trait.OWNS_PLAN);
         Path ownPlan = Path.of(ShortPath.of(folder.path().resolve(SavedRun.PLAN)));
         RecordedRun recorded =
-                record(
-                        context,
-                        context.isOfSearch() ? settings.withPlanFile(ownPlan) : settings,
-                        starter);
+                record(context, ownsPlan ? settings.withPlanFile(ownPlan) : settings, starter);
 
         long count = recorded.evidence().record().invokedCount();
         if (count > 0) {

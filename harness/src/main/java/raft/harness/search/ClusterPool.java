@@ -110,6 +110,11 @@ final class ClusterPool extends RunPool {
                         counting(receiver));
     }
 
+    /** See {@link Runner#record}. */
+    void record(Finding finding) throws IOException {
+        (finding.run().mode().usesScheduler() ? scheduled() : real).record(finding);
+    }
+
     private Receiver counting(Receiver receiver) {
         return result -> {
             replayed = replayed.plus(CoverageTotals.ofAuxiliary(result.results().messages()));

@@ -4,6 +4,8 @@ import java.time.Duration;
 
 /** A moment in true time. */
 record Deadline(long nanos) {
+    static final Deadline NEVER = after(Duration.ofDays(3_650));
+
     static Deadline after(Duration time) {
         return new Deadline(System.nanoTime()).plus(time);
     }

@@ -13,14 +13,11 @@ import raft.harness.judge.FindingKind;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rules;
-import raft.harness.plan.PlanFile;
-import raft.harness.plan.Reproducer;
 import raft.harness.plan.Scenario;
 
 import java.io.IOException;
 import java.util.List;
 import java.util.LongSummaryStatistics;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -141,12 +138,6 @@ public record Finding(
                 other.outcome() == Outcome.VIOLATION
                         && (place == 0 || (place > 0 && !isFirstOfRun()));
         return isShown ? of(other, signature) : null;
-    }
-
-    /** Saves with the plan of its run in virtual time how often other seeds have failed. */
-    void keepCounts() throws IOException {
-        Reproducer saved = Objects.requireNonNull(PlanFile.content(run.planFile()).reproducer());
-        PlanFile.keep(saved.counted(failedCount, runCount), signature, run.planFile());
     }
 
     boolean isSame(@Nullable Finding other) {

@@ -11,8 +11,11 @@ import raft.harness.cluster.UnservedException;
 import raft.harness.explain.report.Parameters;
 import raft.harness.explain.report.Results;
 import raft.harness.explain.report.SavedRun;
+import raft.harness.judge.FindingSignature;
 import raft.harness.plan.Asked;
+import raft.harness.plan.FailureRate;
 import raft.harness.plan.Load;
+import raft.harness.plan.NodeEnvironment;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.Policy;
 import raft.harness.plan.Reproducer;
@@ -38,7 +41,7 @@ import java.util.function.Consumer;
  * test: it tests the client, and fits the load to the nodes. What the runs learn is in the {@link
  * ProgramProfile}.
  */
-public final class ProcessRunner implements Runner {
+final class ProcessRunner implements Runner {
     private static final Duration CHECK_TIME = Duration.ofSeconds(10);
 
     private final Subject subject;
@@ -55,7 +58,7 @@ public final class ProcessRunner implements Runner {
      * @param root the folder of all runs
      * @param notices receives sentences for the user, on any thread
      */
-    public ProcessRunner(
+    ProcessRunner(
             Subject subject, Path root, SubjectRun.Context context, Consumer<String> notices) {
         this.subject = subject;
         this.root = root;
@@ -191,6 +194,27 @@ public final class ProcessRunner implements Runner {
             case FAILED_ELECTIONS -> !profile.mode.usesScheduler() && warm.clock.topSpeed() == 1;
             case MAYBE_NO_LEADER, OTHER -> false;
         };
+    }
+
+    /** Returns a runner of the same nodes, with the paths and variables of a saved run. */
+    ProcessRunner inEnvironment(NodeEnvironment saved) throws IOException {
+        return new ProcessRunner(subject.inEnvironment(saved), root, context, notices);
+    }
+
+    @Override
+    public ReplayBaseline baseline(@Nullable ReplaySource source, FindingSignature finding)
+            throws IOException {
+        return source == null ? ReplayBaseline.of(finding) : ReplayBaseline.of(source, subject);
+    }
+
+    @Override
+    public void record(Finding finding) throws IOException {
+        Recordings.keep(
+                subject,
+                finding.run().folder(),
+                finding.signature(),
+                new FailureRate(finding.failedCount(), finding.runCount()),
+                null);
     }
 
     void buildImages() throws IOException {

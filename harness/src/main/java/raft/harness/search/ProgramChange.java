@@ -4,7 +4,14 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.clients.program.Program;
 import raft.harness.clients.program.ProgramFiles;
+import raft.harness.explain.report.Parameters;
+import raft.harness.explain.report.ProjectLocator;
 import raft.harness.explain.report.SavedRun;
+import raft.harness.explain.why.Project;
+import raft.harness.plan.Recording;
+import raft.harness.subject.ProgramDigest;
+import raft.harness.subject.Programs;
+import raft.harness.subject.Subject;
 import raft.harness.support.files.Git;
 import raft.harness.support.files.UserJson;
 import raft.harness.virtual.sim.ScenarioFile;
@@ -18,14 +25,101 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Finds out whether the user's program has changed since a scenario was saved. Without evidence of
- * a change, the program counts as unchanged, because the opposite mistake would call a bug fixed.
+ * Whether the user's program has changed since a run was saved. Only evidence makes it count as
+ * changed, because that mistake could call a bug fixed.
+ *
+ * @param parts the names of the changed files or images, as far as they are known
  */
-final class ProgramChange {
+public record ProgramChange(State state, List<String> parts) {
+
+    /** Only the files of older releases leave it unknown. */
+    public enum State {
+        CHANGED,
+        UNCHANGED,
+        UNKNOWN
+    }
+
+    static final ProgramChange NONE = new ProgramChange(State.UNCHANGED, List.of());
+    static final ProgramChange UNKNOWN = new ProgramChange(State.UNKNOWN, List.of());
+    static final ProgramChange SOME = new ProgramChange(State.CHANGED, List.of());
+
     /** Files that are copied or unpacked together get times that differ by less than this. */
     private static final Duration SAME_COPY = Duration.ofSeconds(2);
 
-    private ProgramChange() {}
+    /** Compares a prepared subject with the program that a saved run or file has tested. */
+    static ProgramChange of(ReplaySource source, Subject subject) throws IOException {
+        SavedRun run = source.run();
+        Path scenario = source.scenario();
+        Recording recording = source.recording();
+        ProgramDigest listed = run == null ? null : Recordings.program(run.folder());
+        if (listed != null) {
+            List<String> parts = ProgramDigest.of(subject).changesSince(listed);
+            return parts.isEmpty() ? NONE : new ProgramChange(State.CHANGED, parts);
+        }
+        String checksum =
+                recording != null
+                        ? recording.program()
+                        : scenario == null ? null : ScenarioFile.project(scenario);
+        if (checksum != null) {
+            ProgramDigest today = ProgramDigest.of(subject);
+            if (recording != null && !today.options().equals(recording.options())) {
+                return new ProgramChange(State.CHANGED, List.of(ProgramDigest.OPTIONS));
+            }
+            return checksum.equals(today.checksum()) ? NONE : SOME;
+        }
+        if (scenario != null
+                && subject instanceof Programs bin
+                && !evidence(
+                                scenario,
+                                ScenarioFile.showed(scenario),
+                                ProgramFiles.of(bin.program()))
+                        .isEmpty()) {
+            return SOME;
+        }
+        return run == null ? UNKNOWN : byTimes(run, subject);
+    }
+
+    /**
+     * Judges a run without checksums. The times of a copy's files say nothing, and neither does a
+     * program without sources.
+     */
+    private static ProgramChange byTimes(SavedRun run, Subject subject) {
+        Parameters.Source before = run.parameters().source();
+        Project project = ProjectLocator.of(run);
+        if (before == null
+                || project == null
+                || !Path.of("").toAbsolutePath().toString().equals(before.folder())) {
+            return UNKNOWN;
+        }
+        String part =
+                before.arguments().equals(subject.arguments())
+                        ? project.changedSince(
+                                run.folder().resolve(SavedRun.TEST).toFile().lastModified())
+                        : ProgramDigest.OPTIONS;
+        if (!part.isEmpty()) {
+            return new ProgramChange(State.CHANGED, List.of(part));
+        }
+        return subject.kind().isInContainers() ? UNKNOWN : NONE;
+    }
+
+    public boolean isCertain() {
+        return state == State.CHANGED;
+    }
+
+    /** Returns it as a clause. */
+    public String words() {
+        if (state != State.CHANGED) {
+            return state == State.UNCHANGED
+                    ? "the program is unchanged"
+                    : "the saved file does not say which program failed";
+        }
+        return switch (parts.size()) {
+            case 0 -> "the program has changed";
+            case 1 -> parts.getFirst() + " has changed";
+            case 2 -> parts.getFirst() + " and " + parts.getLast() + " have changed";
+            default -> parts.getFirst() + " and " + (parts.size() - 1) + " more files have changed";
+        };
+    }
 
     /** Returns the evidence of a change, as a clause for the user, or "" if there is none. */
     static String evidence(Path scenario, Showed showed, ProgramFiles now) {
@@ -106,11 +200,12 @@ final class ProgramChange {
         if (showed.nodes() != null) {
             return showed.nodes().bin();
         }
-        boolean isOfRun = scenario.endsWith(ScenarioFile.NAME);
-        Path record = scenario.resolveSibling(isOfRun ? SavedRun.TEST : "campaign.json");
-        return UserJson.read(record, "a record of a run")
+        if (scenario.endsWith(ScenarioFile.NAME)) {
+            return new SavedRun(scenario.resolveSibling("")).parameters().bin();
+        }
+        return UserJson.read(scenario.resolveSibling("campaign.json"), "a record of a run")
                 .tree()
-                .path(isOfRun ? "bin" : "program")
+                .path("program")
                 .stringValue(null);
     }
 }

@@ -1,26 +1,29 @@
 package raft.harness.search;
 
-import org.jspecify.annotations.Nullable;
-
 import raft.harness.clients.program.ProgramFiles;
+import raft.harness.explain.report.ShortPath;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Gate;
 import raft.harness.judge.Outcome;
-import raft.harness.judge.RunRecord;
+import raft.harness.plan.FailureRate;
 import raft.harness.plan.NodeChoice;
 import raft.harness.plan.Scenario;
+import raft.harness.subject.Programs;
+import raft.harness.subject.Subject;
+import raft.harness.support.files.ShellWords;
 import raft.harness.virtual.sim.NodeCode;
 import raft.harness.virtual.sim.Showed;
 import raft.harness.virtual.sim.SimRun;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Set;
-import java.util.function.LongSupplier;
+import java.util.Objects;
 
 /**
- * Finds a saved failure again. Another version of the simulation gives other events for the same
- * scenario, so a replay can miss a bug that is still there.
+ * Finds a saved failure again, for the commands that show one simulated run. Another version of the
+ * simulation gives other events for the same scenario, so a replay can miss a bug that is still
+ * there.
  *
  * @param scenario the run to show: the saved one, or a similar one that fails
  * @param note what the user must know about it, or ""
@@ -44,37 +47,30 @@ public record Reproduction(Scenario scenario, String note, Pass pass, Showed ori
     /** After a change to the program, a pass is expected, and regression tests must stay fast. */
     private static final Duration SEARCH_AFTER_CHANGE = Duration.ofSeconds(3);
 
-    public static Reproduction of(Original original, NodeCode code) {
+    public static Reproduction of(Original original, NodeCode code)
+            throws IOException, InterruptedException {
         Scenario saved = original.scenario();
         Showed showed = original.showed();
-        SimRun.Result replay = showed.isFailureElsewhere() ? SimRun.run(saved, code, null) : null;
-        if (replay == null || replay.failed()) {
+        if (!showed.isFailureElsewhere()) {
             return new Reproduction(saved, "", Pass.PLAIN, showed);
         }
         String change = change(original, code);
-        boolean isFixed = !change.isEmpty() && faultsRan(saved, replay);
-        // A program's work is in other processes, so only the wall clock can measure it.
-        LongSupplier clock = code.program() == null ? Score::cpuNanos : System::nanoTime;
-        long endNanos = clock.getAsLong() + (isFixed ? SEARCH_AFTER_CHANGE : SEARCH).toNanos();
-        int tried = 0;
-        do {
-            long seed = saved.options().seed() + ++tried;
-            Scenario near = saved.with(saved.options().withSeed(seed));
-            if (SimRun.run(near, code, null).failed()) {
-                return new Reproduction(
-                        near,
-                        showed.notReproduced()
-                                + " The same scenario fails with the nearby seed "
-                                + seed
-                                + ", so that run is used.",
-                        Pass.PLAIN,
-                        showed);
-            }
-        } while (tried < SEEDS_MAX && clock.getAsLong() - endNanos < 0);
-        if (failedGate(showed, replay) != null) {
-            return new Reproduction(saved, showed.notReproduced(), Pass.DOUBTFUL, showed);
+        var player = new MemoryPlayer(saved, showed, code);
+        ReplayResult result = replay(player, !change.isEmpty());
+        ReplayRun failed = result.shown();
+        if (failed != null) {
+            Scenario near = player.scenario(failed.variation());
+            String note =
+                    failed.variation().isExact()
+                            ? ""
+                            : showed.notReproduced()
+                                    + " The same scenario fails with the nearby seed "
+                                    + near.options().seed()
+                                    + ", so that run is used.";
+            return new Reproduction(near, note, Pass.PLAIN, showed);
         }
-        if (isFixed) {
+        int tried = result.runs().size() - 1;
+        if (result.outcome() == Outcome.VALID) {
             return new Reproduction(
                     saved,
                     "The program has changed since the failure was saved: "
@@ -97,6 +93,32 @@ public record Reproduction(Scenario scenario, String note, Pass pass, Showed ori
                 showed);
     }
 
+    /**
+     * Any violation counts as the saved one, because the other simulation may have judged it
+     * otherwise.
+     */
+    private static ReplayResult replay(MemoryPlayer player, boolean hasChanged)
+            throws IOException, InterruptedException {
+        Duration time = hasChanged ? SEARCH_AFTER_CHANGE : SEARCH;
+        var baseline =
+                new ReplayBaseline(
+                        null,
+                        true,
+                        FailureRate.UNKNOWN,
+                        hasChanged ? ProgramChange.SOME : ProgramChange.UNKNOWN,
+                        true,
+                        null,
+                        null);
+        ReplayQuota quota =
+                ReplayQuota.brief(1 + SEEDS_MAX, 1 + SEEDS_MAX)
+                        .atMost(() -> player.runCount() < 2 || player.spent().compareTo(time) < 0);
+        SearchListener silent = new SearchListener() {};
+        try (RunPool pool = new RunPool(silent)) {
+            return Objects.requireNonNull(
+                    new Replay(player, baseline, quota, pool, silent).play(1, Deadline.NEVER));
+        }
+    }
+
     /** Returns the evidence that the program has changed since the scenario was saved, or "". */
     private static String change(Original original, NodeCode code) {
         Path file = original.file();
@@ -110,14 +132,34 @@ public record Reproduction(Scenario scenario, String note, Pass pass, Showed ori
     }
 
     /**
-     * Returns whether the replay injected every fault that came due. A plan may have more faults
-     * than fit into its run, above all after shrinking.
+     * Returns what the user must know about a valid test that was meant to repeat a saved scenario.
      */
-    private static boolean faultsRan(Scenario saved, SimRun.Result replay) {
-        return replay.faults().isEmpty()
-                ? saved.plan().faults().stream()
-                        .allMatch(fault -> fault.startMillis() * 1_000_000 >= saved.runNanos())
-                : replay.faults().stream().noneMatch(RunRecord.FaultRecord::wasSkipped);
+    public static Reproduction ofTest(Path file, Subject subject)
+            throws IOException, InterruptedException {
+        Original original = Original.ofFile(file);
+        Showed showed = original.showed();
+        if (!showed.isFailureElsewhere()) {
+            return new Reproduction(original.scenario(), "", Pass.PLAIN, showed);
+        }
+        Reproduction found =
+                subject instanceof Programs programs ? of(original, programs.runs().code()) : null;
+        if (found != null && found.pass == Pass.FIXED) {
+            return found;
+        }
+        String doubt =
+                found != null && found.pass == Pass.DOUBTFUL
+                        ? found.note
+                        : "Another version of the simulation saved a failure of this test, and this"
+                                + " run does not show that it is fixed.";
+        return new Reproduction(
+                original.scenario(),
+                doubt
+                        + " To repeat the saved run: "
+                        + ShellWords.lab("sim replay ")
+                        + ShortPath.argument(file)
+                        + subject.choice().simulatedNodes().words(),
+                Pass.DOUBTFUL,
+                showed);
     }
 
     /** Says why a pass does not count as a fix. */
@@ -150,20 +192,12 @@ public record Reproduction(Scenario scenario, String note, Pass pass, Showed ori
 
     /** Says that a passing replay did not test the saved failure's rule, or returns "". */
     private String caveat(SimRun.Result replay) {
-        Gate gate = failedGate(original, replay);
+        Gate gate = MemoryPlayer.failedGate(original, replay);
         if (gate != null) {
             return "This pass shows no fix: " + gate.words() + ".";
         }
         FindingSignature finding = original.finding();
         return finding == null || replay.failed() ? "" : finding.caveat(replay.messages());
-    }
-
-    /** Returns null unless the replay passed while the saved failure's rule was off. */
-    private static @Nullable Gate failedGate(Showed saved, SimRun.Result replay) {
-        FindingSignature finding = saved.finding();
-        return finding == null || replay.judgment().outcome() != Outcome.VALID
-                ? null
-                : finding.failedGate(replay.messages(), Set.of());
     }
 
     /**
@@ -172,7 +206,7 @@ public record Reproduction(Scenario scenario, String note, Pass pass, Showed ori
      * @param usual the verdict if nothing puts the replay in doubt
      */
     public Outcome outcome(SimRun.Result replay, Outcome usual) {
-        if (failedGate(original, replay) != null) {
+        if (MemoryPlayer.failedGate(original, replay) != null) {
             return Outcome.INSUFFICIENT_EVIDENCE;
         }
         return pass == Pass.DOUBTFUL ? Outcome.UNKNOWN : usual;

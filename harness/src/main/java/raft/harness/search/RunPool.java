@@ -79,7 +79,9 @@ sealed class RunPool implements AutoCloseable permits ClusterPool {
     @Nullable RunResult await(Job job, BooleanSupplier isLate, String progress)
             throws IOException, InterruptedException {
         while (isRunning(job) && !isLate.getAsBoolean() && !observer.isStopped()) {
-            observer.progress(progress);
+            if (!progress.isEmpty()) {
+                observer.progress(progress);
+            }
             poll();
         }
         if (isRunning(job)) {

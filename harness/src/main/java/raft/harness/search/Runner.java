@@ -4,13 +4,14 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.Promise;
 import raft.harness.judge.FindingKind;
+import raft.harness.judge.FindingSignature;
 import raft.harness.plan.Scenario;
 
 import java.io.IOException;
 import java.util.Set;
 
 /** Runs scenarios for a search. Each run has a new cluster and a new folder. Thread-safe. */
-public interface Runner {
+interface Runner {
     /** Supplies the episodes that follow a scenario on the same cluster. */
     @FunctionalInterface
     interface EpisodeSource {
@@ -30,6 +31,11 @@ public interface Runner {
             boolean hasDiskFaults,
             boolean endsAtWrongAnswer,
             boolean endsAtBrokenRule) {
+        /** Returns the conditions under which no violation ends a run. */
+        static Conditions toTheEnd(Set<Promise> waived) {
+            return new Conditions(waived, false, false, false, false);
+        }
+
         /** A stale read must not end a run before it can show a worse finding. */
         static Conditions ofReplay(Finding finding, boolean atTrueSpeed) {
             return new Conditions(
@@ -61,6 +67,17 @@ public interface Runner {
     default double bootSeconds() {
         return startSeconds();
     }
+
+    /**
+     * @param source null if only the faults of the finding are known
+     */
+    default ReplayBaseline baseline(@Nullable ReplaySource source, FindingSignature finding)
+            throws IOException {
+        return ReplayBaseline.of(finding);
+    }
+
+    /** Saves with the run of a finding what a replay must know. */
+    default void record(Finding finding) throws IOException {}
 
     /** Removes what its runs have shared, and the clusters that did not end in time. */
     default void cleanUp() {}

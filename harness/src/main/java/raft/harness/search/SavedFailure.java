@@ -29,10 +29,10 @@ import java.util.Set;
  * never a program or a name from its files.
  *
  * @param scenarios the smallest first. In real time, only their plans and their size count
- * @param virtualPlan its plan, if the scheduler can repeat that
+ * @param planFile the plan that the user has named, or one that the scheduler can repeat
  */
 record SavedFailure(
-        long seed, FindingSignature finding, List<Scenario> scenarios, @Nullable Path virtualPlan) {
+        long seed, FindingSignature finding, List<Scenario> scenarios, @Nullable Path planFile) {
     private static final int COUNT_MAX = 10;
     private static final int LAST_EPISODES = 3;
 
@@ -54,20 +54,13 @@ record SavedFailure(
 
     /**
      * @param other what showed instead of it, or null
-     * @param evidence sentences about its runs under the scheduler, or ""
+     * @param evidence sentences about its runs, or ""
      */
     record Result(Retry retry, @Nullable FindingSignature other, String evidence) {
         static final Result NO_TIME = new Result(Retry.NO_TIME, null);
 
         Result(Retry retry, @Nullable FindingSignature other) {
             this(retry, other, "");
-        }
-
-        /** Returns the result of both tries. */
-        Result followedBy(Result next) {
-            return next.retry == Retry.NO_TIME
-                    ? this
-                    : new Result(next.retry, other == null ? next.other : other, next.evidence);
         }
     }
 
@@ -79,27 +72,38 @@ record SavedFailure(
     static SavedFailure named(
             Path file, Subject subject, SearchOptions options, CampaignFolder.Parameters wanted)
             throws IOException {
-        IOException refusal =
-                new IOException(
-                        file
-                                + " is not the plan of a search's finding; play it with 'raft"
-                                + " test --plan'");
-        if (subject.mode().runsInMemory() || size(file) < 1 || size(file) > Search.NODES_MAX) {
-            throw refusal;
+        if (subject.mode().runsInMemory()) {
+            throw refusal(file);
         }
-        Scenario whole = ofPlan(file, options.firstSeed(), options);
-        FindingSignature finding =
-                PlanFile.content(file, Scenario.members(whole.options())).finding();
-        if (finding == null || !whole.plan().isPaced()) {
-            throw refusal;
-        }
-        if (!fits(whole, options, wanted, subject)) {
+        SavedFailure saved = ofPlan(file, options);
+        if (!fits(saved.scenarios.getFirst(), options, wanted, subject)) {
             throw new IOException(
                     file
                             + " has nodes or faults that this search rules out; check --nodes,"
                             + " --faults and --waive, or use 'raft test --plan'");
         }
-        return new SavedFailure(options.firstSeed(), finding, List.of(whole), ifVirtual(file));
+        return saved;
+    }
+
+    /**
+     * @throws IOException with one sentence, unless the plan is that of a search's finding
+     */
+    static SavedFailure ofPlan(Path file, SearchOptions options) throws IOException {
+        if (size(file) < 1 || size(file) > Search.NODES_MAX) {
+            throw refusal(file);
+        }
+        Scenario whole = ofPlan(file, options.firstSeed(), options);
+        FindingSignature finding =
+                PlanFile.content(file, Scenario.members(whole.options())).finding();
+        if (finding == null || !whole.plan().isPaced()) {
+            throw refusal(file);
+        }
+        return new SavedFailure(options.firstSeed(), finding, List.of(whole), file);
+    }
+
+    private static IOException refusal(Path file) {
+        return new IOException(
+                file + " is not the plan of a search's finding; play it with 'raft test --plan'");
     }
 
     String words(Result result) {
@@ -215,14 +219,12 @@ record SavedFailure(
                 : playback.scenarios().getFirst().options().nodeCount();
     }
 
-    private static @Nullable Path ifVirtual(Path plan) throws IOException {
-        return Files.isRegularFile(plan) && Playback.read(plan) != null ? plan : null;
-    }
-
     private static @Nullable Path ifFitting(
             Path plan, SearchOptions options, CampaignFolder.Parameters wanted, Subject subject)
             throws IOException {
-        return ifVirtual(plan) != null && fits(ofPlan(plan, 0, options), options, wanted, subject)
+        return Files.isRegularFile(plan)
+                        && Playback.read(plan) != null
+                        && fits(ofPlan(plan, 0, options), options, wanted, subject)
                 ? plan
                 : null;
     }

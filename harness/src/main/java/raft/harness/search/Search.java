@@ -51,7 +51,6 @@ public final class Search {
     static final int USUAL_COUNT = 1_000;
     private static final Duration USUAL_BUDGET = Duration.ofMinutes(2);
     private static final Duration PLAN_BUDGET = Duration.ofSeconds(45);
-    private static final Duration NO_LIMIT = Duration.ofDays(365);
 
     /** Saved failures get a quarter of the budget. */
     private static final int BUDGET_PER_RETRIES = 4;
@@ -115,14 +114,19 @@ public final class Search {
             Duration usual = options.plan() == null ? USUAL_BUDGET : PLAN_BUDGET;
             Duration time = options.budget().isZero() ? usual : options.budget();
             Deadline budget =
-                    Deadline.after(
-                            options.budget().isZero() && parameters.count() < Integer.MAX_VALUE
-                                    ? NO_LIMIT
-                                    : time);
+                    options.budget().isZero() && parameters.count() < Integer.MAX_VALUE
+                            ? Deadline.NEVER
+                            : Deadline.after(time);
             if (options.plan() == null) {
                 retry(saved, loop, Deadline.after(time.dividedBy(BUDGET_PER_RETRIES)), listener);
             } else {
-                repeat(saved.getFirst(), loop, Deadline.after(time), listener);
+                listener.print(
+                        saved.getFirst()
+                                .words(
+                                        loop.retry(
+                                                saved.getFirst(),
+                                                Deadline.after(time),
+                                                Deadline.NEVER)));
                 // The plan has used up the budget, and what it has shown may need a confirmation.
                 budget = Deadline.after(USUAL_BUDGET);
             }
@@ -191,20 +195,6 @@ public final class Search {
             listener.print(
                     one.words(hasTime ? loop.retry(one, share, end) : SavedFailure.Result.NO_TIME));
         }
-    }
-
-    /** Plays one failure on cluster after cluster. A round that has begun comes to its end. */
-    private static void repeat(
-            SavedFailure saved, SearchLoop loop, Deadline end, SearchListener listener)
-            throws IOException, InterruptedException {
-        SavedFailure.Result result = SavedFailure.Result.NO_TIME;
-        do {
-            result = result.followedBy(loop.retry(saved, end, Deadline.after(NO_LIMIT)));
-        } while (result.retry() == SavedFailure.Retry.PASSED
-                && result.evidence().isEmpty()
-                && !end.hasPassed()
-                && !listener.isStopped());
-        listener.print(saved.words(result));
     }
 
     private static CampaignFolder.Parameters parameters(Subject subject, SearchOptions options) {

@@ -6,10 +6,10 @@ import raft.harness.faults.GoalCounts;
 import raft.harness.faults.Promise;
 import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.FaultTotals;
-import raft.harness.judge.Outcome;
 import raft.harness.plan.coverage.Coverage;
 import raft.harness.plan.episodes.EpisodeAgenda;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -88,17 +88,15 @@ public final class SearchStatistics {
         }
     }
 
-    /** Counts each round of the plan that the user has named as a storm. */
-    void addRounds(int roundCount, RunResult run) {
-        stormCount += Math.max(roundCount, run.outcome() == Outcome.VIOLATION ? 1 : 0);
-        nodeSeconds += run.results().seconds();
-        messages = messages.plus(CoverageTotals.of(run.results().messages()));
-        provenFaults = provenFaults.plus(run.results().provenFaults());
-    }
-
-    /** Takes whether that plan has passed. */
-    void setPassed(boolean hasPassed) {
+    /** Takes the replay of the plan that the user has named. Each round of it counts as a storm. */
+    void addReplay(int roundCount, List<RunResult> runs, boolean hasPassed) {
+        stormCount += roundCount;
         hasCompleteStorm = hasPassed;
+        for (RunResult run : runs) {
+            nodeSeconds += run.results().seconds();
+            messages = messages.plus(CoverageTotals.of(run.results().messages()));
+            provenFaults = provenFaults.plus(run.results().provenFaults());
+        }
     }
 
     /** Returns the true time since the search began. */

@@ -31,8 +31,7 @@ public record SearchVerdict(Outcome outcome, String caveat) {
                                     + " --plan")
                     : new SearchVerdict(
                             Outcome.INSUFFICIENT_EVIDENCE,
-                            "the plan did not pass with all its faults and with its rule on; 'raft"
-                                    + " test --plan' shows why");
+                            "the plan has shown no fix; 'raft replay' says why");
         }
         if (!hasCompleteStorm) {
             return new SearchVerdict(

@@ -7,6 +7,7 @@ import raft.harness.explain.report.Results;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Rules;
 import raft.harness.plan.Asked;
+import raft.harness.plan.FailureRate;
 import raft.harness.plan.NodeChoice;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
@@ -204,6 +205,7 @@ final class SeedFindings {
                         false,
                         RunResult.Cost.NONE);
         if (signature.isAmong(results.signatures())) {
+            Recordings.keep(subject, result.folder(), signature, FailureRate.UNKNOWN, null);
             return Finding.withoutPreconditions(result);
         }
         FileTools.deleteTree(result.folder());

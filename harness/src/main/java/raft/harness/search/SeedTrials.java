@@ -6,26 +6,19 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
-import java.util.stream.Stream;
 
 /** Plays the same episodes with one seed after another, and counts how often a finding shows. */
 final class SeedTrials {
     static final int USUAL_COUNT = 50;
 
-    /** If a bug that is still there passes more often than this, the passes show no fix. */
-    private static final double CHANCE_MAX = 0.05;
-
     /** The seeds of shrinking are lower, so the count is not biased by its choice. */
-    private static final long FIRST_DIFFERENCE = 10_000;
+    static final long FIRST_DIFFERENCE = 10_000;
 
     private final ClusterPool pool;
     private final SearchListener listener;
     private final FindingSignature finding;
     private final List<RunResult> failed = new ArrayList<>();
     private final List<RunResult> passed = new ArrayList<>();
-
-    /** The runs that say nothing about the finding. */
-    private final List<RunResult> others = new ArrayList<>();
 
     SeedTrials(ClusterPool pool, FindingSignature finding, SearchListener listener) {
         this.pool = pool;
@@ -71,8 +64,8 @@ final class SeedTrials {
         }
         if (finding.isAmong(run.results().signatures())) {
             failed.add(run);
-        } else {
-            (run.hasTested(finding) ? passed : others).add(run);
+        } else if (run.hasTested(finding)) {
+            passed.add(run);
         }
     }
 
@@ -80,38 +73,7 @@ final class SeedTrials {
         return failed;
     }
 
-    List<RunResult> all() {
-        return Stream.of(failed, passed, others).flatMap(List::stream).toList();
-    }
-
     int runCount() {
         return failed.size() + passed.size();
-    }
-
-    /** Compares the runs of a changed program with those of the plan's search. */
-    record Comparison(int failedBefore, int before, int failedNow, int now) {
-        boolean showsFix() {
-            // Fisher's exact test: the chance that all failures fall among the earlier runs.
-            double chance = 1;
-            for (int i = 0; i < failedBefore; i++) {
-                chance *= (double) (before - i) / (before + now - i);
-            }
-            return failedNow == 0 && chance <= CHANCE_MAX;
-        }
-
-        String words() {
-            String counts =
-                    before == 0
-                            ? "With other seeds, it failed in %d of %d runs now; the search has made no such count."
-                                    .formatted(failedNow, now)
-                            : "With other seeds, it failed in %d of %d runs before, and in %d of %d now."
-                                    .formatted(failedBefore, before, failedNow, now);
-            if (failedNow > 0 || showsFix()) {
-                return counts;
-            }
-            return counts
-                    + " That does not show a fix; "
-                    + (failedBefore == 0 ? "search again." : "raise --budget for more runs.");
-        }
     }
 }

@@ -213,9 +213,7 @@ final class Triage {
             observer.tell("its smallest plan shows an earlier finding");
             return null;
         }
-        if (repeats) {
-            best.keepCounts();
-        }
+        pool.record(best);
         if (repeats
                 && usual > 0
                 && sure.runCount() == 0

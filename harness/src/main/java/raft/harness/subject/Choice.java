@@ -89,6 +89,7 @@ public record Choice(
             }
             Path kit = lab.kits();
             if (program == null
+                    && !Kits.ownPython().startsWith("/")
                     && FileTools.program("python3", System.getenv().getOrDefault("PATH", ""))
                             .isEmpty()) {
                 throw new IOException(
@@ -101,7 +102,7 @@ public record Choice(
                             : new Program(
                                     Stream.concat(
                                                     Program.find(
-                                                            "python3",
+                                                            Kits.ownPython(),
                                                             List.of(
                                                                     kit.resolve("raftlab_stores.py")
                                                                             .toString()))

@@ -12,6 +12,7 @@ import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.ExecutionMode;
 import raft.harness.cluster.ScaledClock;
 import raft.harness.faults.Needs;
+import raft.harness.plan.NodeEnvironment;
 import raft.harness.plan.Policy;
 import raft.harness.real.compose.ComposedSystem;
 import raft.harness.real.docker.DockerCluster;
@@ -36,8 +37,10 @@ import raft.harness.support.files.ShellWords;
 import raft.harness.support.os.OperatingSystem;
 import raft.harness.system.ImageSource;
 import raft.harness.traffic.messages.Names;
+import raft.harness.virtual.scheduled.RestoredEnvironment;
 import raft.harness.virtual.scheduled.ScheduledCluster;
 import raft.harness.virtual.scheduled.ScheduledHosts;
+import raft.harness.virtual.scheduled.Variables;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,6 +51,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -63,6 +67,8 @@ final class Command implements Subject {
     private static final String DATA_IN_CONTAINERS = "/raftlab-data";
     private static final String FILES_IN_CONTAINERS = "/raftlab-files";
 
+    private static final Pattern WAY_UP = Pattern.compile("(\\.\\./)+");
+
     private final Choice choice;
     private final String command;
     private final String port;
@@ -77,14 +83,22 @@ final class Command implements Subject {
     private final boolean isLocal;
 
     private final boolean isScheduled;
+
+    private final RestoredEnvironment restored;
     private @Nullable Program compiledClient;
 
     Command(Choice choice, String command, Installation lab) throws IOException {
-        this(choice, command, lab, false);
+        this(choice, command, lab, false, RestoredEnvironment.NONE);
     }
 
-    private Command(Choice choice, String command, Installation lab, boolean isScheduled)
+    private Command(
+            Choice choice,
+            String command,
+            Installation lab,
+            boolean isScheduled,
+            RestoredEnvironment restored)
             throws IOException {
+        this.restored = restored;
         this.isScheduled = isScheduled;
         this.choice = choice;
         this.lab = lab;
@@ -230,8 +244,35 @@ final class Command implements Subject {
             return this;
         }
         return isLocal
-                ? new Command(choice, written(), lab, true)
+                ? new Command(choice, written(), lab, true, restored)
                 : Subject.super.inVirtualTime(remarks);
+    }
+
+    @Override
+    public @Nullable NodeEnvironment environment() throws IOException {
+        NodeEnvironment saved = restored.saved();
+        return !isScheduled
+                ? null
+                : saved == null
+                        ? Variables.today(workingFolder, ProjectFiles.interpreters(parts()))
+                        : saved;
+    }
+
+    @Override
+    public Subject inEnvironment(NodeEnvironment saved) throws IOException {
+        // A path that leaves the working folder must still lead to today's files.
+        int levelsUp =
+                Stream.concat(templates(), choice.client().words().stream())
+                        .flatMap(text -> WAY_UP.matcher(text).results())
+                        .mapToInt(way -> way.group().length() / "../".length())
+                        .max()
+                        .orElse(0);
+        return new Command(
+                choice,
+                written(),
+                lab,
+                isScheduled,
+                RestoredEnvironment.of(saved, workingFolder, levelsUp));
     }
 
     @Override
@@ -339,7 +380,8 @@ final class Command implements Subject {
                         new Workplace(
                                 workingFolder,
                                 data == null ? null : Path.of(data),
-                                choice.diskBytes()));
+                                choice.diskBytes(),
+                                restored.ids()));
         if (isScheduled) {
             return startScheduled(hosts, user, mode, startupMillis, setup);
         }
@@ -388,7 +430,8 @@ final class Command implements Subject {
                     setup.progress());
             Path built = build == null ? ClientCompiler.folderOf(compiledClient()) : build.folder();
             var hosts =
-                    new ScheduledHosts(places, tools.get(), built, mode, setup.simulation().seed());
+                    new ScheduledHosts(
+                            places, tools.get(), built, mode, setup.simulation().seed(), restored);
             opened = hosts;
             // The client's decoder belongs to the lab, so it stays outside the simulation.
             user.runInside(places.launcher(), ClientHost.MACHINE);
@@ -439,6 +482,7 @@ final class Command implements Subject {
     public ProgramParts parts() {
         List<Path> paths = new ArrayList<>(List.of(workingFolder));
         paths.addAll(ProgramParts.namedIn(workingFolder, List.of(written())));
+        paths.addAll(ProgramParts.onSearchPaths(workingFolder, choice.nodes().environment()));
         paths.addAll(choice.client().files());
         if (build != null) {
             paths.addAll(build.solution().files());

@@ -71,4 +71,9 @@ final class OwnNode extends InContainers {
     public Cluster attach(RunningCluster at, Path folder) {
         return FollowedCluster.guest(at);
     }
+
+    @Override
+    public ProgramParts parts() {
+        return ProgramParts.ofOwnNode(choice(), lab);
+    }
 }

@@ -1,126 +1,141 @@
 package raft.harness.subject;
 
-import com.google.common.hash.Hasher;
+import com.google.common.collect.MapDifference;
+import com.google.common.collect.Maps;
 import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
 
 import raft.harness.real.docker.engine.Images;
-import raft.harness.support.files.Git;
+import raft.harness.support.files.SecretVariables;
+import raft.harness.support.files.ShellWords;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Computes a checksum of a program's files and images, which stays the same if the files move.
+ * The checksums of a program's files, images and options. They stay the same if the files move.
  *
- * <p>In a folder, only code, settings and the files in Git count. The rest may be logs, which
- * change while the program stays the same.
+ * @param parts by name; a file of the project has its path from the project's top
  */
-public final class ProgramDigest {
-    private static final int VISITS_MAX = 100_000;
+public record ProgramDigest(SortedMap<String, String> parts) {
+
+    /** The name of the part that is no file and no image. */
+    public static final String OPTIONS = "the command of the nodes or of the client";
 
     /** After so many bytes, the size and time of a file stand for its content. */
     private static final long BYTES_MAX = 500L << 20;
 
     private static final int DIGITS = 16;
 
-    private static final Pattern CODE =
-            Pattern.compile(
-                    "(?:Docker|Make)file.*|raft\\.names|package(?:-lock)?\\.json|requirements.*\\.txt"
-                        + "|.*\\.(?:py|go|java|kts?|scala|clj|[cm]?js|ts|rs|[ch](?:c|pp)?|[cf]s|rb|exs?|erl|hs|ml|swift|zig|lua|php|pl|sh"
-                        + "|jar|class|so|dll|beam|wasm|proto|mod|lock|gradle|ya?ml|toml|ini|conf|cfg|env|properties)|pom\\.xml|.*conf.*\\.(?:json|xml)");
-
-    private static final Pattern SKIPPED_FOLDER =
-            Pattern.compile("\\..*|histories|node_modules|__pycache__");
-
-    private final Hasher hasher = Hashing.sha256().newHasher();
-    private long byteCount;
-
-    private ProgramDigest() {}
-
     /**
      * @param progress receives a sentence if an image must be pulled
      */
-    public static String of(ProgramParts parts, Consumer<String> progress) {
-        ProgramDigest digest = new ProgramDigest();
-        digest.add(parts.settings());
-        parts.images().forEach(image -> digest.add(Images.id(image, progress)));
-        for (Path path : parts.paths().stream().distinct().toList()) {
-            if (Files.isDirectory(path)) {
-                digest.addFolder(path.toAbsolutePath().normalize());
-            } else {
-                digest.addContent(path);
-            }
+    public static ProgramDigest of(ProgramParts program, Consumer<String> progress) {
+        SortedMap<String, String> parts =
+                new TreeMap<>(Map.of(OPTIONS, checksum(program.settings())));
+        program.images()
+                .forEach(
+                        image ->
+                                parts.put(
+                                        "the image " + image,
+                                        checksum(Images.id(image, progress))));
+        long byteCount = 0;
+        for (Map.Entry<String, Path> file : ProjectFiles.of(program).entrySet()) {
+            byteCount += file.getValue().toFile().length();
+            parts.put(file.getKey(), checksum(file.getValue(), byteCount <= BYTES_MAX));
         }
-        return digest.hasher.hash().toString().substring(0, DIGITS);
+        return new ProgramDigest(parts);
     }
 
-    private void add(String text) {
-        hasher.putString(text, StandardCharsets.UTF_8).putByte((byte) 0);
+    /** Returns the digest of all that the user can change about a prepared subject. */
+    public static ProgramDigest of(Subject subject) {
+        ProgramParts program = subject.parts();
+        Choice choice = subject.choice();
+        List<String> paths = new ArrayList<>(choice.variantWords());
+        Stream.of(choice.bin(), choice.client().program())
+                .filter(Objects::nonNull)
+                .forEach(paths::add);
+        // The folders in these paths differ with the place from which the user starts the lab.
+        paths.replaceAll(text -> text.replaceAll("[^\\s'\":]*/", ""));
+        List<String> variables = new ArrayList<>();
+        new TreeMap<>(choice.nodes().environment())
+                .forEach((name, value) -> ShellWords.add(variables, "--env", name + "=" + value));
+        String options =
+                List.of(
+                                paths,
+                                program.settings(),
+                                String.valueOf(choice.run()),
+                                choice.binArguments(),
+                                choice.client().builtIn(),
+                                String.valueOf(choice.client().port()),
+                                SecretVariables.withoutValues(variables),
+                                choice.services())
+                        .toString();
+        Path project = program.project();
+        options =
+                project == null
+                        ? options
+                        : options.replace(project.toAbsolutePath().normalize().toString(), "");
+        return of(
+                new ProgramParts(program.project(), program.paths(), program.images(), options),
+                _ -> {});
     }
 
-    private void addFolder(Path folder) {
-        Set<Path> files = new TreeSet<>(Git.files(folder));
-        Deque<File> waiting = new ArrayDeque<>(entries(folder.toFile()));
-        for (int visits = 0; visits < VISITS_MAX && !waiting.isEmpty(); visits++) {
-            File entry = waiting.remove();
-            if (entry.isFile() && isCode(entry)) {
-                files.add(entry.toPath());
-            } else if (mayHoldCode(entry)) {
-                waiting.addAll(entries(entry));
-            }
-        }
-        for (Path file : files) {
-            add(folder.relativize(file).toString());
-            addContent(file);
-        }
+    /** Returns one checksum for all parts. */
+    public String checksum() {
+        return checksum(parts.toString());
     }
 
-    /** Some filesystems mark every file as executable. */
-    private static boolean isCode(File file) {
-        return CODE.matcher(file.getName()).matches()
-                || (file.canExecute()
-                        && !file.getName().matches(".*\\.(?:log|txt|jsonl?|html|index)"));
+    /** Returns the checksum of the options alone. */
+    public String options() {
+        return parts.getOrDefault(OPTIONS, "");
     }
 
-    private static List<File> entries(File folder) {
-        return Stream.of(Objects.requireNonNullElse(folder.listFiles(), new File[0]))
-                .sorted()
+    /**
+     * Returns the names of the parts that differ. A copy without Git has no list of its other
+     * files, so only code can be new or gone.
+     */
+    public List<String> changesSince(ProgramDigest earlier) {
+        MapDifference<String, String> difference = Maps.difference(earlier.parts, parts);
+        Stream<String> newOrGone =
+                Stream.concat(
+                        difference.entriesOnlyOnLeft().keySet().stream(),
+                        difference.entriesOnlyOnRight().keySet().stream());
+        return Stream.concat(
+                        difference.entriesDiffering().keySet().stream(),
+                        newOrGone.filter(ProjectFiles::hasNameOfCode))
+                .sorted(Comparator.comparing(name -> !ProjectFiles.hasNameOfCode(name)))
                 .toList();
     }
 
-    /** The lab's runs and nights may hold copies of the program's files. */
-    private static boolean mayHoldCode(File folder) {
-        return Files.isDirectory(folder.toPath(), LinkOption.NOFOLLOW_LINKS)
-                && !SKIPPED_FOLDER.matcher(folder.getName()).matches()
-                && !folder.getName().matches("\\d{8}T\\d{6}.*");
+    private static String checksum(String text) {
+        return Hashing.sha256()
+                .hashString(text, StandardCharsets.UTF_8)
+                .toString()
+                .substring(0, DIGITS);
     }
 
-    private void addContent(Path file) {
-        if (!Files.isRegularFile(file)) {
-            return;
-        }
+    private static String checksum(Path file, boolean readsIt) {
         try {
-            byteCount += Files.size(file);
-            add(
-                    byteCount > BYTES_MAX
-                            ? Files.size(file) + " " + Files.getLastModifiedTime(file)
-                            : MoreFiles.asByteSource(file).hash(Hashing.sha256()).toString());
+            return readsIt
+                    ? MoreFiles.asByteSource(file)
+                            .hash(Hashing.sha256())
+                            .toString()
+                            .substring(0, DIGITS)
+                    : checksum(Files.size(file) + " " + Files.getLastModifiedTime(file));
         } catch (IOException e) {
-            add("unreadable");
+            return "unreadable";
         }
     }
 }

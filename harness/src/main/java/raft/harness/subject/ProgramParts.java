@@ -2,6 +2,7 @@ package raft.harness.subject;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.run.PlantedBug;
 import raft.harness.support.files.FileTools;
 import raft.harness.support.files.Git;
 
@@ -9,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -20,7 +22,30 @@ import java.util.stream.Stream;
  */
 public record ProgramParts(
         @Nullable Path project, List<Path> paths, List<String> images, String settings) {
-    public static final ProgramParts NONE = new ProgramParts(null, List.of(), List.of(), "");
+    /** Returns the sources of our own node, and the user's planted bug. */
+    static ProgramParts ofOwnNode(Choice choice, Installation lab) {
+        String bug = choice.bug();
+        return new ProgramParts(
+                null,
+                bug != null && PlantedBug.isFile(bug)
+                        ? List.of(lab.nodeSources(), Path.of(bug))
+                        : List.of(lab.nodeSources()),
+                List.of(),
+                "");
+    }
+
+    /**
+     * Returns the files and folders in variables such as PYTHONPATH, from which a program loads its
+     * libraries.
+     */
+    static List<Path> onSearchPaths(Path folder, Map<String, String> variables) {
+        return variables.entrySet().stream()
+                .filter(one -> one.getKey().matches("(PYTHON|CLASS|NODE_|LD_LIBRARY_)PATH"))
+                .flatMap(one -> Stream.of(one.getValue().split(":")))
+                .filter(entry -> !entry.isEmpty())
+                .flatMap(entry -> named(folder, entry.replaceFirst("(/\\*)?$", "/*")))
+                .toList();
+    }
 
     /** Returns the project's commit, with a "+" if files were changed, or "". */
     public String commit() {

@@ -80,4 +80,9 @@ public final class Simulated implements Subject {
     public String words(List<String> members) {
         return members.size() + " simulated nodes";
     }
+
+    @Override
+    public ProgramParts parts() {
+        return ProgramParts.ofOwnNode(choice(), lab);
+    }
 }

@@ -1,17 +1,24 @@
 package raft.harness.subject;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.ExecutionMode;
 import raft.harness.faults.FaultKind.Family;
+import raft.harness.faults.FaultPlan;
+import raft.harness.plan.Asked;
+import raft.harness.plan.NodeEnvironment;
+import raft.harness.plan.PlanFile;
 import raft.harness.plan.Policy;
+import raft.harness.plan.Settings;
 import raft.harness.real.docker.engine.Cleaner;
 import raft.harness.real.docker.engine.RunningCluster;
-import raft.harness.run.PlantedBug;
 import raft.harness.subject.follow.FollowedCluster;
 import raft.harness.virtual.sim.NodeCode;
 
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -45,6 +52,33 @@ public sealed interface Subject permits InContainers, Simulated, Programs, Comma
     default void prepare(List<String> members) throws IOException, InterruptedException {}
 
     Policy policy();
+
+    /**
+     * Returns the policy for one test. A costly replay has nothing more to show after a violation.
+     */
+    default Policy policyFor(Settings test) {
+        boolean endsEarly = test.asked().faults().finding() != null && !mode().runsInMemory();
+        return endsEarly ? policy().with(Policy.Trait.ENDS_AT_VIOLATION, true) : policy();
+    }
+
+    /**
+     * Returns what is asked, with the plan of a file and its finding.
+     *
+     * @throws IOException with one sentence for the user
+     */
+    default Asked withPlan(Asked asked, Path file, List<String> members) throws IOException {
+        try {
+            PlanFile.Content saved = PlanFile.content(file, members);
+            // A plan may name an extra node, which our simulated cluster cannot have.
+            FaultPlan plan =
+                    kind().isSimulation()
+                            ? saved.plan().without(FaultPlan.spareBeside(members))
+                            : saved.plan();
+            return asked.withFinding(saved.finding()).withPlan(plan, file);
+        } catch (NoSuchFileException e) {
+            throw new IOException(file + " does not exist", e);
+        }
+    }
 
     /** Returns why it cannot run a workload, or "". */
     default String whyNot(String workload) {
@@ -92,6 +126,22 @@ public sealed interface Subject permits InContainers, Simulated, Programs, Comma
         }
         throw new IOException(
                 "--virtual-time needs --run COMMAND without containers; leave it out");
+    }
+
+    /**
+     * Returns what its nodes inherit from this machine; null unless that can change a run that
+     * should repeat.
+     */
+    default @Nullable NodeEnvironment environment() throws IOException {
+        return null;
+    }
+
+    /**
+     * Returns this subject with the paths and variables of a saved run. Only if it has an {@link
+     * #environment}.
+     */
+    default Subject inEnvironment(NodeEnvironment saved) throws IOException {
+        return this;
     }
 
     /**
@@ -166,10 +216,5 @@ public sealed interface Subject permits InContainers, Simulated, Programs, Comma
     }
 
     /** Returns the user's files and images that it runs. */
-    default ProgramParts parts() {
-        String bug = choice().bug();
-        return bug != null && PlantedBug.isFile(bug)
-                ? new ProgramParts(null, List.of(Path.of(bug)), List.of(), "")
-                : ProgramParts.NONE;
-    }
+    ProgramParts parts();
 }

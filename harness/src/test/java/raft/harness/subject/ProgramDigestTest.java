@@ -7,11 +7,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import raft.harness.support.files.Git;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 final class ProgramDigestTest {
     @TempDir private Path folder;
@@ -25,7 +29,7 @@ final class ProgramDigestTest {
         Path top = folder.resolve(project);
         List<Path> paths = new ArrayList<>(List.of(top));
         paths.addAll(ProgramParts.namedIn(top, List.of("../outside --peers=peers.txt")));
-        return ProgramDigest.of(new ProgramParts(top, paths, List.of(), ""), _ -> {});
+        return ProgramDigest.of(new ProgramParts(top, paths, List.of(), ""), _ -> {}).checksum();
     }
 
     @ParameterizedTest
@@ -58,5 +62,35 @@ final class ProgramDigestTest {
         }
 
         assertThat(digest("b")).isEqualTo(digest("a"));
+    }
+
+    @Test
+    void documentsAndSavedPlansInGitDoNotCountButOtherFilesDo() throws IOException {
+        write("a/node.py", "1");
+        write("a/schema.sql", "1");
+        Path top = folder.resolve("a");
+        Git.ask(top, "init");
+        Git.ask(top, "add", ".");
+        String before = digest("a");
+
+        write("a/README.md", "1");
+        write("a/cluster-bug.json", "{\n  \"schema\" : 10,\n  \"storm\" : true, \"faults\": []}");
+        Git.ask(top, "add", ".");
+        assertThat(digest("a")).isEqualTo(before);
+
+        write("a/schema.sql", "2");
+        assertThat(digest("a")).isNotEqualTo(before);
+    }
+
+    @Test
+    void aCopyWithoutGitHasNotChangedButOneWithNewCodeHas() {
+        var inGit = new ProgramDigest(new TreeMap<>(Map.of("node.py", "1", "schema.sql", "1")));
+
+        assertThat(new ProgramDigest(new TreeMap<>(Map.of("node.py", "1"))).changesSince(inGit))
+                .isEmpty();
+        assertThat(
+                        new ProgramDigest(new TreeMap<>(Map.of("node.py", "2", "wal.py", "1")))
+                                .changesSince(inGit))
+                .containsExactly("node.py", "wal.py");
     }
 }

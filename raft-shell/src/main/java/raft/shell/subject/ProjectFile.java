@@ -161,7 +161,20 @@ public final class ProjectFile implements IParameterPreprocessor, InSession {
      * @throws ParameterException if the file cannot be read
      */
     static List<String> subjectWords(Path file) {
-        CommandSpec spec = new CommandLine(new SubjectOptions.All()).getCommandSpec();
+        return words(file, new CommandLine(new SubjectOptions.All()).getCommandSpec());
+    }
+
+    /** Sets the options of an object to their values in the project's file, if there is one. */
+    public static void fill(Object options) {
+        Path file = Home.trustedProjectFile();
+        CommandLine parser =
+                new CommandLine(options).setExpandAtFiles(false).setOverwrittenOptionsAllowed(true);
+        if (file != null) {
+            parser.parseArgs(words(file, parser.getCommandSpec()).toArray(String[]::new));
+        }
+    }
+
+    private static List<String> words(Path file, CommandSpec spec) {
         List<String> words = new ArrayList<>();
         for (WrittenOption option : options(file, spec)) {
             String name = option.name().text().replace("--node-image", "--image");

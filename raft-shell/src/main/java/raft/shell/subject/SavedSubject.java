@@ -4,15 +4,23 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.ParameterException;
 
+import raft.harness.cluster.ClusterKind;
 import raft.harness.explain.report.Parameters;
+import raft.harness.explain.report.ProjectLocator;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.ShortPath;
 import raft.harness.plan.NodeChoice;
+import raft.harness.search.ReplaySource;
 import raft.harness.subject.Choice;
+import raft.harness.subject.ProjectFiles;
+import raft.harness.subject.Subject;
 import raft.harness.support.files.ShellWords;
+import raft.harness.virtual.sim.Showed;
+import raft.shell.command.ClusterOption;
 import raft.shell.command.Consent;
 import raft.shell.command.Home;
 import raft.shell.command.OwnPrograms;
+import raft.shell.command.Trust;
 import raft.shell.live.UsageException;
 
 import java.nio.file.Files;
@@ -22,15 +30,16 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * What a saved run has tested, as options for a replay.
+ * Finds the nodes of a replay. They are those of the project in which the user works, if the run
+ * belongs to that project or to a copy of it.
  *
  * <p>A run of the nodes in the project's file is repeated on the nodes that this file names today,
  * because a fix may have changed it. Any other run names its nodes itself.
- *
- * @param options they work in the working folder
- * @param programArguments the words after {@code --}
  */
-public record SavedSubject(List<String> options, List<String> programArguments) {
+public final class SavedSubject {
+
+    private SavedSubject() {}
+
     /**
      * Returns the project's file if it names exactly these nodes and their client, otherwise null.
      */
@@ -51,24 +60,94 @@ public record SavedSubject(List<String> options, List<String> programArguments) 
     /**
      * @throws UsageException if the run may not start its nodes, or its files are damaged
      */
-    public static SavedSubject of(SavedRun run, Consent consent) {
+    public static Choice of(ReplaySource source, Consent consent) {
+        if (source.run() != null) {
+            return ofRun(source.run(), consent);
+        }
+        return source.scenario() == null ? ofProject() : ofScenario(source, consent);
+    }
+
+    /** Returns a sentence if the replay starts code outside the project. */
+    public static List<String> notices(Subject subject) {
+        List<Path> outside =
+                subject.choice().isOwnNode() || subject.choice().system() != null
+                        ? List.of()
+                        : ProjectFiles.outside(subject.parts(), projectFolder());
+        return outside.stream()
+                .limit(1)
+                .map(path -> "this replay starts code outside your project: " + path)
+                .toList();
+    }
+
+    private static Path projectFolder() {
+        Path file = Home.trustedProjectFile();
+        return file == null ? Path.of("").toAbsolutePath() : file.resolveSibling("");
+    }
+
+    private static Choice ofProject() {
+        Path file = Home.projectFile();
+        if (file == null) {
+            throw new UsageException(
+                    "a plan does not name its nodes, and there is no "
+                            + Home.PROJECT_FILE
+                            + " here; replay it in your project, or give your options to 'test"
+                            + " --plan'");
+        }
+        String distrust = Trust.ofUser().problem(file);
+        if (!distrust.isEmpty()) {
+            throw new UsageException(distrust);
+        }
+        Choice choice = parse(ProjectFile.subjectWords(file), file).choice(List.of());
+        return choice.leavesClusterOpen() && ClusterOption.engineProblem() != null
+                ? choice.withCluster(ClusterKind.SIM)
+                : choice;
+    }
+
+    private static Choice ofScenario(ReplaySource source, Consent consent) {
+        NodeChoice nodes =
+                Objects.requireNonNullElse(source.showed().nodes(), new NodeChoice(null, null));
+        if (source.showed().simulation().equals(Showed.REAL_TIME) && nodes.bin() == null) {
+            throw new UsageException(
+                    source.path()
+                            + " does not say which nodes it ran on; name the run or the plan of its"
+                            + " finding");
+        }
+        consent.require(nodes, source.path());
+        Choice choice = new RunOptions().choice(nodes.bin(), nodes.bug());
+        return nodes.bin() == null ? choice.withCluster(ClusterKind.SIM) : choice;
+    }
+
+    private static Choice ofRun(SavedRun run, Consent consent) {
         Path saved = run.folder().resolve(SavedRun.TEST);
         Parameters.Source source = run.parameters().source();
-        List<String> arguments = source == null ? List.of() : source.programArguments();
-        Path project = projectOf(run);
+        ProjectLocator.Relocated place =
+                source == null
+                        ? new ProjectLocator.Relocated(
+                                Path.of(""), olderWords(run.parameters()), List.of(), true)
+                        : ProjectLocator.relocate(source, run.folder(), projectFolder());
+        List<String> arguments = place.programArguments();
+        Path project = projectOf(run, place.isHere());
         if (project != null && arguments.isEmpty()) {
-            return new SavedSubject(requireNodes(project), arguments);
+            return requireNodes(project);
         }
-        Path folder = Path.of(source == null ? "" : source.folder());
-        List<String> words = source == null ? olderWords(run.parameters()) : source.arguments();
         // A run from another machine may still fit the working folder.
         List<String> options =
-                new ArrayList<>(
-                        Files.isDirectory(folder) ? RelativePaths.rebased(words, folder) : words);
+                Files.isDirectory(place.folder())
+                        ? RelativePaths.rebased(place.arguments(), place.folder())
+                        : place.arguments();
         SubjectOptions.All parsed = parse(options, saved);
+        // A stranger's run must not get the user's secrets before the user agrees.
         parsed.environment.values().removeIf(RunOptions.INHERITED::equals);
         Choice choice = parsed.choice(arguments);
-        if (!OwnPrograms.ofUser().wasTested(folder, words, arguments)) {
+        OwnPrograms own = OwnPrograms.ofUser();
+        boolean wasTested =
+                own.wasTested(place.folder(), place.arguments(), arguments)
+                        || (source != null
+                                && own.wasTested(
+                                        Path.of(source.folder()),
+                                        source.arguments(),
+                                        source.programArguments()));
+        if (!wasTested) {
             NodeChoice simulated = choice.simulatedNodes();
             if (choice.isOwnNode()
                     || (arguments.isEmpty()
@@ -80,26 +159,20 @@ public record SavedSubject(List<String> options, List<String> programArguments) 
                         saved);
             }
         }
-        if (choice.isOwnNode() && choice.cluster() == null) {
-            options.addAll(
-                    List.of(
-                            "--cluster",
-                            run.parameters().kind().isSimulation() ? "sim" : "docker"));
-        }
-        return new SavedSubject(options, arguments);
-    }
-
-    /** Returns whether the project's file leaves no choice of the number of nodes. */
-    public static boolean projectFixesNodes() {
-        Path file = Home.trustedProjectFile();
-        return file != null && ProjectFile.subjectWords(file).contains("--compose");
+        Choice whole = parse(options, saved).choice(arguments);
+        return whole.isOwnNode() && whole.cluster() == null
+                ? whole.withCluster(
+                        run.parameters().kind().isSimulation()
+                                ? ClusterKind.SIM
+                                : ClusterKind.DOCKER)
+                : whole;
     }
 
     /**
      * Returns the file of the project in the working folder, unless the run belongs to another
      * project.
      */
-    private static @Nullable Path projectOf(SavedRun run) {
+    private static @Nullable Path projectOf(SavedRun run, boolean isCopy) {
         Parameters.Source source = run.parameters().source();
         String recorded =
                 source == null ? "" : Objects.requireNonNullElse(source.optionsFile(), "");
@@ -110,19 +183,17 @@ public record SavedSubject(List<String> options, List<String> programArguments) 
         // The run may be a download from CI, or the project may have been copied with its runs.
         boolean isInside =
                 run.folder().toAbsolutePath().normalize().startsWith(here.resolveSibling(""));
-        return here.equals(Path.of(recorded)) || isInside || !Files.exists(Path.of(recorded))
-                ? here
-                : null;
+        return isCopy || isInside || !Files.exists(Path.of(recorded)) ? here : null;
     }
 
     /** Without such an option, the replay would test the lab's own node, and pass. */
-    private static List<String> requireNodes(Path project) {
-        List<String> options = ProjectFile.subjectWords(project);
-        if (parse(options, project).choice(List.of()).isOwnNode()) {
+    private static Choice requireNodes(Path project) {
+        Choice choice = parse(ProjectFile.subjectWords(project), project).choice(List.of());
+        if (choice.isOwnNode()) {
             throw new UsageException(
                     ShortPath.of(project) + " names no nodes any more; add --run or --bin again");
         }
-        return options;
+        return choice;
     }
 
     private static SubjectOptions.All parse(List<String> options, Path file) {

@@ -356,14 +356,16 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
     private ProgramVersion version(Subject subject) {
         ProgramParts parts = subject.parts();
         if (!subject.choice().isOwnNode()) {
-            return new ProgramVersion(parts.commit(), ProgramDigest.of(parts, this::tell));
+            return new ProgramVersion(
+                    parts.commit(), ProgramDigest.of(parts, this::tell).checksum());
         }
         List<Path> paths =
                 Stream.concat(Stream.of(Home.nodeJar()), parts.paths().stream()).toList();
         String commit = Home.commit();
         return new ProgramVersion(
                 commit.equals(Home.UNKNOWN) ? "" : commit,
-                ProgramDigest.of(new ProgramParts(null, paths, List.of(), ""), this::tell));
+                ProgramDigest.of(new ProgramParts(null, paths, List.of(), ""), this::tell)
+                        .checksum());
     }
 
     /** Returns the time for the score that is not taken from the budget. */

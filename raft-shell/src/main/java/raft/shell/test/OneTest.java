@@ -10,7 +10,6 @@ import raft.harness.cluster.Cluster;
 import raft.harness.explain.report.Parameters;
 import raft.harness.explain.report.Results;
 import raft.harness.judge.Gate;
-import raft.harness.plan.Policy;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
 import raft.harness.plan.SimOptions;
@@ -96,19 +95,10 @@ final class OneTest {
         Budget budget = new Budget(checkTime, Runtime.getRuntime().maxMemory() / 2);
         Secrets secrets = subject.choice().nodes().newSecrets();
         return run.run(
-                policy(),
+                subject.policyFor(settings),
                 setup -> start(setup, stop),
                 new TestRun.Control(
                         root, budget, progress, _ -> {}, isStopped, searchGates, secrets, null));
-    }
-
-    /** A replay in real time has nothing more to show after a violation. */
-    private Policy policy() {
-        boolean replaysFinding =
-                settings.asked().faults().finding() != null && !subject.mode().runsInMemory();
-        return replaysFinding
-                ? subject.policy().with(Policy.Trait.ENDS_AT_VIOLATION, true)
-                : subject.policy();
     }
 
     /**

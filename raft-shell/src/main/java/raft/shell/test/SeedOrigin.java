@@ -2,32 +2,21 @@ package raft.shell.test;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.explain.report.Parameters;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.plan.Seed;
 import raft.harness.virtual.sim.ScenarioFile;
 
-import tools.jackson.databind.JsonNode;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** Finds the recorded run that a simulated test with {@code --seed} was meant to repeat. */
 final class SeedOrigin {
-    /** The fields of test.json that the command to repeat a run sets. */
-    private static final List<String> OPTIONS =
-            List.of(
-                    "bin",
-                    "plantedBug",
-                    "nodes",
-                    "workload",
-                    "timeMillis",
-                    "rate",
-                    "concurrency",
-                    "seed");
 
     private SeedOrigin() {}
 
@@ -38,7 +27,7 @@ final class SeedOrigin {
      * @return null if the store has no such run
      */
     static @Nullable Path scenario(Path run, Seed seed) throws IOException {
-        JsonNode test = new SavedRun(run).test();
+        Parameters test = new SavedRun(run).parameters();
         List<Path> sameSeed;
         try (Stream<Path> all = Files.list(run.resolveSibling(""))) {
             sameSeed =
@@ -48,10 +37,8 @@ final class SeedOrigin {
         }
         for (Path other : sameSeed) {
             Path file = other.resolve(ScenarioFile.NAME);
-            JsonNode earlier = new SavedRun(other).test();
-            if (ScenarioFile.isOne(file)
-                    && OPTIONS.stream().allMatch(name -> test.path(name).equals(earlier.path(name)))
-                    && hasNoOtherFaults(test, earlier)) {
+            Parameters earlier = new SavedRun(other).parameters();
+            if (ScenarioFile.isOne(file) && options(test).equals(options(earlier))) {
                 var showed = ScenarioFile.showed(file);
                 if (!showed.isRepeatable() && seed.fits(showed.simulation())) {
                     return file;
@@ -61,8 +48,31 @@ final class SeedOrigin {
         return null;
     }
 
-    /** A test without faults is no attempt to repeat one that had faults. */
-    private static boolean hasNoOtherFaults(JsonNode test, JsonNode earlier) {
-        return test.path("faults").isEmpty() == earlier.path("faults").isEmpty();
+    /**
+     * Returns what the command to repeat a run sets. A test without faults does not repeat one that
+     * had faults.
+     */
+    private static List<@Nullable Object> options(Parameters test) {
+        return Arrays.asList(
+                test.bin(),
+                test.plantedBug(),
+                test.nodes(),
+                test.workload(),
+                test.timeMillis(),
+                test.rate(),
+                test.concurrency(),
+                test.seed(),
+                test.faults().isEmpty());
+    }
+
+    /** Says that a seed of another simulation has given another run. */
+    static String otherSimulation(Seed seed) {
+        return "The seed "
+                + seed
+                + " is from another version of the simulation, so this was another run. To repeat"
+                + " the original, give its scenario.json to 'sim replay'. For this version's run,"
+                + " write --seed "
+                + Seed.here(seed.number())
+                + ".";
     }
 }

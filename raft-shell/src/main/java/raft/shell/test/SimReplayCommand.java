@@ -15,7 +15,6 @@ import raft.harness.plan.Scenario;
 import raft.harness.search.Original;
 import raft.harness.search.Reproduction;
 import raft.harness.search.SelfCheck;
-import raft.harness.virtual.sim.Divergence;
 import raft.harness.virtual.sim.NodeCode;
 import raft.harness.virtual.sim.RecordedReplay;
 import raft.harness.virtual.sim.Showed;
@@ -23,8 +22,6 @@ import raft.harness.virtual.sim.SimRun;
 import raft.harness.virtual.sim.SimulatedCluster;
 import raft.harness.virtual.sim.travel.Journey;
 import raft.harness.virtual.sim.travel.JourneyFile;
-import raft.harness.virtual.sim.travel.Moment;
-import raft.harness.virtual.sim.travel.Reenactment;
 import raft.shell.command.Consent;
 import raft.shell.command.ExitStatus;
 import raft.shell.view.ExplanationView;
@@ -35,7 +32,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.function.Consumer;
 
 /** {@code ./raft sim replay}: repeats a run or a saved session, and explains its failure. */
 @Command(
@@ -179,61 +175,9 @@ public class SimReplayCommand implements Callable<Integer> {
             consent.require(new NodeChoice(null, saved.plant()), Path.of(chosen.what));
         }
         NodeCode code = isNamed ? chosen.code(spec) : SimArguments.code(spec, saved.plant());
-        Reenactment.Result repeated = Reenactment.of(saved, code);
-        SimOutput.note(out, repeated.note());
-        Journey journey = repeated.journey();
-        Journey.Result result = journey.replay(code, events ? moments(out) : moment -> {});
-        if (check) {
-            Journey.Result again = journey.replay(code, moment -> {});
-            boolean equal = again.equals(result);
-            SimOutput.print(
-                    out,
-                    equal
-                            ? "the repeated run had the same events"
-                            : "the repeated run was NOT the same");
-            if (!equal) {
-                return ExitStatus.VIOLATION;
-            }
-        }
-        // Other events may miss a violation that the session showed.
-        boolean same = result.same() && !repeated.reenacted();
-        Outcome outcome =
-                same || result.judgment().isViolation()
-                        ? result.judgment().outcome()
-                        : Outcome.UNKNOWN;
-        SimOutput.print(
-                out,
-                String.format(
-                        Locale.ROOT,
-                        "%s after %d events, %.3f simulated seconds, digest %016x",
-                        outcome.label().toUpperCase(Locale.ROOT),
-                        result.eventCount(),
-                        result.nanos() / 1e9,
-                        result.digest()));
-        SimOutput.print(
-                out,
-                same
-                        ? "the replay matches the recording up to event #" + saved.eventCount()
-                        : "the replay does NOT match the recording up to event #"
-                                + saved.eventCount());
-        if (!result.same()) {
-            SimOutput.note(out, Divergence.ofSession(chosen.programs.isGiven()));
-        }
-        if (!result.judgment().words().isEmpty()) {
-            SimOutput.print(out, result.judgment().words());
-        }
-        return outcome.exitStatus();
-    }
-
-    private static Consumer<Moment> moments(PrintWriter out) {
-        return moment -> {
-            out.printf(
-                    Locale.ROOT,
-                    "%7d %11.6f %s%n",
-                    moment.number(),
-                    moment.occurrence().timeNanos() / 1e9,
-                    moment.occurrence().what());
-            moment.changes().forEach(change -> out.println("                    " + change));
-        };
+        return new SessionReplay(events, check, chosen.programs.isGiven())
+                .play(saved, code, out)
+                .outcome()
+                .exitStatus();
     }
 }

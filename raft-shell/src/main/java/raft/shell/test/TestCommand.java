@@ -14,13 +14,15 @@ import raft.harness.cluster.ClusterKind;
 import raft.harness.explain.report.Comparison;
 import raft.harness.explain.report.Results;
 import raft.harness.explain.report.SavedRun;
-import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Gate;
 import raft.harness.plan.Asked;
+import raft.harness.plan.FailureRate;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Seed;
 import raft.harness.plan.Settings;
 import raft.harness.real.docker.engine.EngineException;
+import raft.harness.search.Recordings;
+import raft.harness.search.Reproduction;
 import raft.harness.search.SavedFinding;
 import raft.harness.search.Search;
 import raft.harness.search.SearchListener;
@@ -153,8 +155,6 @@ public final class TestCommand
     private @Nullable Session session;
     private String fromFile = "";
 
-    private boolean isReplay;
-    private @Nullable SavedRun original;
     private boolean isLastTest;
     private @Nullable SearchTotals searched;
 
@@ -170,16 +170,6 @@ public final class TestCommand
     @Override
     public void tookOptions(String line) {
         fromFile = line;
-    }
-
-    /**
-     * Makes the tests tries of one saved run, so that an inconclusive one does not end them.
-     *
-     * @param exact the run, if the scheduler must repeat it
-     */
-    public void setReplay(@Nullable SavedRun exact) {
-        isReplay = true;
-        original = exact;
     }
 
     @Override
@@ -318,7 +308,6 @@ public final class TestCommand
         if (searchFinds(request, firstSeed, stop::isRequested)) {
             return;
         }
-        int passCount = 0;
 
         for (int done = 0; done < testCount; done++) {
             if (testCount > 1) {
@@ -328,12 +317,14 @@ public final class TestCommand
             status = ExitStatus.FAILURE;
             OneTest test = plan(request, firstSeed + done);
             Results results = run(test, stop);
+            Recordings.keepOfTest(
+                    test.request.subject(),
+                    results,
+                    done == 0 ? FailureRate.UNKNOWN : new FailureRate(1, done + 1));
             if (against != null && !stop.isRequested()) {
                 compare(test, results, against, stop);
             }
-            if (status == ExitStatus.VALID) {
-                passCount++;
-            } else if (!isReplay || status != ExitStatus.UNKNOWN) {
+            if (status != ExitStatus.VALID) {
                 return;
             }
             if (stop.isRequested() && !isLastTest) {
@@ -341,12 +332,8 @@ public final class TestCommand
                         "interrupted after " + (done + 1) + " of " + testCount + " tests");
             }
         }
-        boolean mayDiffer =
-                request.asked().faults().planFile() != null
-                        || (isReplay && !request.subject().mode().runsInMemory());
-        if (passCount > 0 && mayDiffer && original == null) {
-            status = ExitStatus.VALID;
-            printer().printCaveats(List.of(ReplayCaveats.ofPlan(passCount, isReplay)));
+        if (request.asked().faults().planFile() != null) {
+            printer().printPassesOfPlan(testCount);
         }
     }
 
@@ -481,40 +468,41 @@ public final class TestCommand
                         : runBesideOthers(test, root, stop);
         // With --chapter, the chapter's check has already failed. This run only shows the failure.
         status = programs.checksChapter() ? ExitStatus.VIOLATION : ExitStatus.of(results.verdict());
-        printer().print(test, results, status, isLastTest && !isReplay, searched);
-        FindingSignature saved = test.settings.asked().faults().finding();
-        if (saved != null && !saved.otherFinding(results.signatures()).isEmpty()) {
-            printer().printCaveats(List.of(saved.otherFinding(results.signatures())));
-        }
-        if (status == ExitStatus.VALID) {
-            printer()
-                    .printCaveats(
-                            ReplayCaveats.ofRun(
-                                    test.settings.asked().faults(), results.messages()));
-        }
-        if (original != null) {
-            RepeatedRun.Finding finding =
-                    RepeatedRun.ofScheduled(original, new SavedRun(Path.of(results.run())));
-            printer().printCaveats(finding.note().isEmpty() ? List.of() : List.of(finding.note()));
-            status = status == ExitStatus.VALID && finding.doubtful() ? ExitStatus.UNKNOWN : status;
-        } else if (status == ExitStatus.VALID && test.request.subject().mode().runsInMemory()) {
-            RepeatedRun.Finding finding = judgeRepetition(test, Path.of(results.run()));
-            if (!finding.note().isEmpty()) {
-                tell(finding.note());
-            }
-            status = finding.doubtful() ? ExitStatus.UNKNOWN : status;
+        printer().print(test, results, status, isLastTest, searched);
+        printer().printAboutPlan(test.settings.asked().faults(), results);
+        if (status == ExitStatus.VALID && test.request.subject().mode().runsInMemory()) {
+            compareWithSaved(test, Path.of(results.run()));
         }
         return results;
     }
 
-    private RepeatedRun.Finding judgeRepetition(OneTest test, Path run) throws IOException {
-        Subject subject = test.request.subject();
-        if (programs.replay != null) {
-            return RepeatedRun.ofScenario(programs.replay, subject);
+    /**
+     * A valid simulated test says little about a failure that another version of the simulation has
+     * saved.
+     */
+    private void compareWithSaved(OneTest test, Path run) throws IOException, InterruptedException {
+        Seed named = seed != null && seed.number() == test.settings.seed() ? seed : null;
+        Path saved =
+                programs.replay != null || named == null
+                        ? programs.replay
+                        : SeedOrigin.scenario(run, named);
+        String note = "";
+        boolean isDoubtful = false;
+        if (saved != null) {
+            Reproduction found = Reproduction.ofTest(saved, test.request.subject());
+            note = found.note();
+            isDoubtful = found.pass() == Reproduction.Pass.DOUBTFUL;
+        } else if (named != null) {
+            isDoubtful = named.isOfOtherSimulation();
+            note =
+                    isDoubtful
+                            ? SeedOrigin.otherSimulation(named)
+                            : load.looksPrinted(named) ? named.caveat() : "";
         }
-        return seed != null && seed.number() == test.settings.seed()
-                ? RepeatedRun.ofSeed(seed, run, subject, load.looksPrinted(seed))
-                : RepeatedRun.Finding.NONE;
+        if (!note.isEmpty()) {
+            tell(note);
+        }
+        status = isDoubtful ? ExitStatus.UNKNOWN : status;
     }
 
     private Results runBesideOthers(OneTest first, Path root, Stopping stop)

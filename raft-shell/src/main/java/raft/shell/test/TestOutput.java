@@ -14,7 +14,10 @@ import raft.harness.faults.FaultChoice;
 import raft.harness.faults.GoalCounts;
 import raft.harness.faults.Promise;
 import raft.harness.judge.CoverageTotals;
+import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
+import raft.harness.judge.Overheard;
+import raft.harness.plan.Asked;
 import raft.harness.plan.Settings;
 import raft.harness.plan.coverage.Coverage;
 import raft.harness.plan.coverage.CoverageSummary;
@@ -66,6 +69,43 @@ record TestOutput(
         TextLines.wrapEach(sentences, columns()).forEach(line -> say(to, line));
     }
 
+    /**
+     * Prints what a run of a saved plan has shown instead of its finding, or has left unchecked.
+     */
+    void printAboutPlan(Asked.Faults faults, Results results) {
+        FindingSignature finding = faults.finding();
+        Overheard.Reading messages = results.messages();
+        boolean hasPassed = Outcome.of(results.verdict()) == Outcome.VALID;
+        String caveat = "";
+        if (finding != null) {
+            caveat =
+                    hasPassed
+                            ? finding.caveat(messages)
+                            : finding.otherFinding(results.signatures());
+        } else if (hasPassed
+                && faults.planFile() != null
+                && messages != null
+                && !messages.rulesOff().isEmpty()) {
+            caveat =
+                    "The plan names no broken rule. This pass says nothing about the rules that"
+                            + " were off: "
+                            + String.join(", ", messages.rulesOff())
+                            + ".";
+        }
+        printCaveats(caveat.isEmpty() ? List.of() : List.of(caveat));
+    }
+
+    /** Prints the last words of a command whose runs of a plan have all passed. */
+    void printPassesOfPlan(int runCount) {
+        String passes =
+                runCount == 1 ? "One pass of a plan proves" : runCount + " passes of a plan prove";
+        printCaveats(
+                List.of(
+                        passes
+                                + " little: a bug may need another timing of the same faults. To"
+                                + " check a fix, use 'raft replay'."));
+    }
+
     static String summary(Settings settings) {
         Path plan = settings.asked().faults().planFile();
         String faults =
@@ -100,16 +140,7 @@ record TestOutput(
             out.println(json);
 
         } else {
-            Explained explained = explained(results, command.getErr());
-            int width = columns();
-            Summary.lines(
-                            results,
-                            explained == null
-                                    ? List.of()
-                                    : ExplanationView.brief(
-                                            explained, !Summary.tells(results, explained), width),
-                            lines -> TextLines.wrapEach(lines, width))
-                    .forEach(line -> say(out, line));
+            printSummary(results);
             ProgramAdvice advice =
                     program == null ? null : new ProgramAdvice(program.tested, test.settings);
             Path run = Path.of(results.run());
@@ -160,6 +191,24 @@ record TestOutput(
             }
         }
         out.flush();
+    }
+
+    /** Prints the verdict of a run, with a short explanation of its violation. */
+    void printSummary(Results results) {
+        Explained explained = explained(results, command.getErr());
+        int width = columns();
+        Summary.lines(
+                        results,
+                        explained == null
+                                ? List.of()
+                                : ExplanationView.brief(
+                                        explained, !Summary.tells(results, explained), width),
+                        lines -> TextLines.wrapEach(lines, width))
+                .forEach(line -> say(command.getOut(), line));
+    }
+
+    ObjectNode json(Results results) {
+        return json(results, null, CoverageTotals.of(results.messages()));
     }
 
     private static @Nullable Explained explained(Results results, PrintWriter err) {

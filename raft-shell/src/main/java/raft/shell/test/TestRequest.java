@@ -2,14 +2,11 @@ package raft.shell.test;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.faults.FaultPlan;
 import raft.harness.plan.Asked;
-import raft.harness.plan.PlanFile;
 import raft.harness.plan.Scenario;
 import raft.harness.subject.Subject;
 
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -54,18 +51,6 @@ record TestRequest(
      */
     Asked askedWithPlan() throws IOException {
         Path file = asked.faults().planFile();
-        if (file == null || repeated != null) {
-            return asked;
-        }
-        try {
-            PlanFile.Content saved = PlanFile.content(file, members);
-            FaultPlan plan = saved.plan();
-            // A plan may name an extra node, which our simulated cluster cannot have.
-            boolean hasSpare = program != null || !subject.mode().runsInMemory();
-            return asked.withFinding(saved.finding())
-                    .withPlan(hasSpare ? plan : plan.without(FaultPlan.spareBeside(members)), file);
-        } catch (NoSuchFileException e) {
-            throw new IOException(file + " does not exist", e);
-        }
+        return file == null || repeated != null ? asked : subject.withPlan(asked, file, members);
     }
 }

@@ -294,7 +294,7 @@ public final class LoadCommand extends Verb {
                 programs.query(planned, bug, workload, nodes));
     }
 
-    private int repeat(Original original, String words) throws IOException {
+    private int repeat(Original original, String words) throws IOException, InterruptedException {
         var _ = checkable(original.scenario());
         NodeCode code = code(bug);
         Reproduction found = Reproduction.of(original, code);

@@ -48,6 +48,20 @@ public final class Kits {
                 : Program.find("--client", command, List.of());
     }
 
+    /**
+     * Returns the interpreter for the lab's own clients. They need no packages, and the system's
+     * Python is the same for every user, so a run repeats with any PATH.
+     */
+    public static String ownPython() {
+        try {
+            Path system = Path.of("/usr/bin/python3");
+            boolean isRecent = system.toRealPath().toString().matches(".*/python3\\.(9|\\d\\d)");
+            return isRecent ? system.toString() : "python3";
+        } catch (IOException e) {
+            return "python3";
+        }
+    }
+
     /** Such a program runs only after {@link ClientCompiler#compiled}. */
     private static Program goSource(List<String> words) {
         List<String> command = new ArrayList<>(words);

@@ -221,6 +221,23 @@ public record Parameters(
         return source != null && source.fromSearch;
     }
 
+    /**
+     * Returns the first of its versions that another run does not share, or "". A version without
+     * its commit fits every commit.
+     */
+    public String otherVersion(Parameters other) {
+        return versions.stream()
+                .filter(
+                        own ->
+                                other.versions.stream()
+                                        .noneMatch(
+                                                theirs ->
+                                                        (own + " ").startsWith(theirs + " ")
+                                                                || theirs.startsWith(own + " ")))
+                .findFirst()
+                .orElse("");
+    }
+
     /** Returns a new ID for a run. */
     public static String newRunId() {
         return "r"

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -19,7 +20,7 @@ import java.util.stream.Stream;
  * Finds the source code of a saved run's nodes. If the run was recorded elsewhere, as in CI, its
  * project may be around the run's folder or the working folder.
  */
-final class ProjectLocator {
+public final class ProjectLocator {
     private static final int OPTIONS_BYTES_MAX = 100_000;
 
     private final Parameters.Source source;
@@ -36,12 +37,47 @@ final class ProjectLocator {
         this.optionsFile = file.isEmpty() ? null : Path.of(file).toAbsolutePath();
         this.recorded =
                 optionsFile == null
-                        ? workingFolder
+                        ? upper(workingFolder, source.arguments())
                         : optionsFile.resolveSibling("").toAbsolutePath();
     }
 
+    /** A command in a subfolder of its project has the project as its --workdir. */
+    private static Path upper(Path folder, List<String> arguments) {
+        int at = arguments.indexOf("--workdir");
+        boolean goesUp =
+                at >= 0
+                        && at + 1 < arguments.size()
+                        && arguments.get(at + 1).matches("\\.\\.(/\\.\\.)*");
+        return goesUp ? folder.resolve(arguments.get(at + 1)).normalize() : folder;
+    }
+
+    /**
+     * The options of a saved run, for the place at which its project is now.
+     *
+     * @param folder their paths are relative to it
+     * @param isHere whether that is the project in which the user works
+     */
+    public record Relocated(
+            Path folder, List<String> arguments, List<String> programArguments, boolean isHere) {}
+
+    /**
+     * Moves a run's options to the project {@code here} if that is a copy of the run's own, and
+     * otherwise leaves them where its project is.
+     */
+    public static Relocated relocate(Parameters.Source source, Path runFolder, Path here) {
+        ProjectLocator locator = new ProjectLocator(source);
+        boolean isHere = here.equals(locator.recorded) || locator.holdsProject(here);
+        Path top = isHere ? here : locator.top(runFolder);
+        UnaryOperator<String> move = word -> locator.moved(word, top);
+        return new Relocated(
+                locator.folder(top),
+                source.arguments().stream().map(move).toList(),
+                source.programArguments().stream().map(move).toList(),
+                isHere);
+    }
+
     /** Returns null unless the nodes are a program of the user. */
-    static @Nullable Project of(SavedRun run) {
+    public static @Nullable Project of(SavedRun run) {
         Parameters.Source source = run.parameters().source();
         if (source == null
                 || Stream.of("--bin", "--run", "--compose")
@@ -77,7 +113,8 @@ final class ProjectLocator {
             return false;
         }
         if (Files.isRegularFile(folder(top).resolve(value("--compose", top)))
-                || at(top).named().stream().anyMatch(file -> file.startsWith(top))) {
+                || at(top).named().stream()
+                        .anyMatch(file -> file.startsWith(top) && !isElsewhere(file))) {
             return true;
         }
         Path file = optionsFile == null ? top : top.resolve(recorded.relativize(optionsFile));
@@ -89,6 +126,15 @@ final class ProjectLocator {
         } catch (IOException e) {
             return false;
         }
+    }
+
+    /**
+     * A file that the run has named by its full path is in every folder above it, and says nothing
+     * about those.
+     */
+    private boolean isElsewhere(Path file) {
+        return !file.startsWith(recorded)
+                && source.arguments().stream().anyMatch(word -> word.contains(file.toString()));
     }
 
     private Path folder(Path top) {
@@ -115,15 +161,13 @@ final class ProjectLocator {
     private String value(String option, Path top) {
         List<String> arguments = source.arguments();
         int at = arguments.indexOf(option);
-        return at < 0 || at + 1 == arguments.size()
-                ? ""
-                : arguments
-                        .get(at + 1)
-                        .replace("\0", "")
-                        .replaceAll(
-                                "(?<![\\w./-])"
-                                        + Pattern.quote(recorded.toString())
-                                        + "(?![\\w.-])",
-                                Matcher.quoteReplacement(top.toString()));
+        return at < 0 || at + 1 == arguments.size() ? "" : moved(arguments.get(at + 1), top);
+    }
+
+    private String moved(String word, Path top) {
+        return word.replace("\0", "")
+                .replaceAll(
+                        "(?<![\\w./-])" + Pattern.quote(recorded.toString()) + "(?![\\w.-])",
+                        Matcher.quoteReplacement(top.toString()));
     }
 }

@@ -1,5 +1,7 @@
 package raft.harness.explain.report;
 
+import com.google.common.base.Strings;
+
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.EtcdTxn;
@@ -175,13 +177,7 @@ public final class ReportPage {
                         new NearFailure<>(failureMicros(), MESSAGES_MAX),
                         problems::add);
         String packed =
-                data.packed(
-                        faults,
-                        nodes,
-                        messages,
-                        why,
-                        failures,
-                        run.test().path("concurrency").asInt(0));
+                data.packed(faults, nodes, messages, why, failures, run.parameters().concurrency());
         return Html.fill(
                 Html.resource("report.html"),
                 Map.ofEntries(
@@ -251,20 +247,20 @@ public final class ReportPage {
     // ---- Parts of the page ----
 
     private String head() {
-        JsonNode test = run.test();
+        Parameters test = run.parameters();
         StringBuilder out = new StringBuilder();
         out.append("<h1>").append(Html.text(name())).append("</h1><ul class=\"facts\">");
         fact(out, "", SavedRun.started(run.folder()) + " UTC");
-        fact(out, "workload", text(test, "workload"));
+        fact(out, "workload", test.workload());
         fact(
                 out,
                 "cluster",
-                switch (text(test, "cluster")) {
-                    case "docker" -> "containers";
-                    case "sim" -> "simulated";
-                    default -> text(test, "cluster");
+                switch (test.kind()) {
+                    case DOCKER -> "containers";
+                    case SIM -> "simulated";
+                    default -> test.cluster();
                 });
-        fact(out, "nodes", text(test, "nodes"));
+        fact(out, "nodes", test.nodes() == 0 ? "" : Integer.toString(test.nodes()));
         fact(out, "operations", String.format(Locale.ROOT, "%,d", statistics.operations()));
         fact(
                 out,
@@ -272,11 +268,11 @@ public final class ReportPage {
                 history.hasTimes()
                         ? String.format(Locale.ROOT, "%.1f s", statistics.seconds())
                         : "not recorded");
-        fact(out, "seed", text(test, "seed"));
-        fact(out, "planted bug", text(test, "plantedBug"));
+        fact(out, "seed", run.hasSeed() ? Long.toString(test.seed()) : "");
+        fact(out, "planted bug", Strings.nullToEmpty(test.plantedBug()));
         Parameters.Source source = run.parameters().source();
         fact(out, "commit", source == null ? "" : source.commit());
-        fact(out, "image", text(test, "image"));
+        fact(out, "image", Strings.nullToEmpty(test.image()));
         fact(out, "system", Objects.requireNonNullElse(run.results().system(), ""));
         return out.append("</ul></div><div style=\"flex:0 0 auto\">")
                 .append(Html.verdict(verdictLabel(), false))

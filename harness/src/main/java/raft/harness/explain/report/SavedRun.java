@@ -3,11 +3,15 @@ package raft.harness.explain.report;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryIndex;
+import raft.harness.cluster.ClusterKind;
 import raft.harness.explain.earlier.OlderResults;
 import raft.harness.explain.why.FaultSpan;
+import raft.harness.faults.FaultPlan;
 import raft.harness.judge.FaultTotals;
 import raft.harness.judge.FindingSignature;
+import raft.harness.judge.Outcome;
 import raft.harness.judge.Overheard;
+import raft.harness.plan.RecordedTest;
 import raft.harness.support.files.FileFormat;
 import raft.harness.support.files.LenientRecords;
 import raft.harness.support.files.NewerFormatException;
@@ -152,6 +156,55 @@ public final class SavedRun {
     /** Returns all of test.json, to show or compare it; empty if it cannot be read. */
     public JsonNode test() {
         return test;
+    }
+
+    /** Returns whether test.json has a seed. An imported history has none. */
+    public boolean hasSeed() {
+        return test.has("seed");
+    }
+
+    /** Returns the settings that repeat this test with its plan. */
+    public RecordedTest settings(FaultPlan plan) {
+        boolean isScheduled = parameters.kind() == ClusterKind.SCHEDULED;
+        // The second try of a fault comes after the time limit that the run began with.
+        boolean mayHaveGrown =
+                parameters.planFile() == null
+                        && !isScheduled
+                        && !plan.isStorm()
+                        && !plan.isPaced()
+                        && !plan.faults().isEmpty();
+        return new RecordedTest(
+                isScheduled,
+                parameters.selfTest(),
+                parameters.seed(),
+                parameters.nodes(),
+                parameters.workload(),
+                parameters.rate(),
+                parameters.concurrency(),
+                parameters.operationTimeoutMillis(),
+                Math.max(
+                        parameters.timeMillis(),
+                        mayHaveGrown ? plan.faults().getLast().endMillis() : 0),
+                parameters.faultIntervalMillis());
+    }
+
+    /**
+     * Returns the requested faults if the nodes did not start, so that the run has drawn no plan;
+     * otherwise null.
+     */
+    public @Nullable String unplannedFaults() {
+        boolean lacksPlan =
+                results.operations() == 0
+                        && parameters.planFile() == null
+                        && !parameters.faults().isEmpty();
+        return lacksPlan ? String.join(",", parameters.faults()) : null;
+    }
+
+    /** Returns whether the run came to a verdict about its nodes, and still has its history. */
+    public boolean isWhole() {
+        return isFinished()
+                && Files.exists(history())
+                && Outcome.of(results.verdict()) != Outcome.ERROR;
     }
 
     /** Returns all of results.json, to pass it on; empty if it cannot be read. */

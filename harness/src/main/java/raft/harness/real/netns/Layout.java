@@ -26,7 +26,7 @@ record Layout(Path work, Layers layers, long limitBytes, NodeUser user) {
      * @throws IOException with one sentence for the user
      */
     static Layout of(Workplace place, List<LocalNode> nodes, Mounts mounts) throws IOException {
-        NodeUser user = NodeUser.find();
+        NodeUser user = NodeUser.find().appearingAs(place.ids());
         WritableFolders folders = new WritableFolders(place.folder(), place.data());
         Map<String, String> environment = new HashMap<>(System.getenv());
         environment.putAll(user.variables());

@@ -1,5 +1,6 @@
 package raft.harness.real.netns;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,6 +29,13 @@ exec 3>&2 2>/dev/null
 case $status in 0 | 143) while kill -0 -1; do sleep 0.05; done ;; esac
 exit $status\
 """;
+
+    /** Returns the variables that every node inherits. */
+    public static Map<String, String> inherited() throws IOException {
+        Map<String, String> all = new HashMap<>(System.getenv());
+        all.putAll(NodeUser.find().variables());
+        return all;
+    }
 
     /**
      * @param launcher the words to put before the node's command

@@ -29,19 +29,17 @@ record NodeUser(
     /** With this right, a node could make the user's files writable again. */
     private static final List<String> NO_MOUNTS = List.of("--bounding-set", "-sys_admin");
 
+    private static final List<String> AS_ROOT = join(List.of("setpriv"), NO_MOUNTS);
+
     static NodeUser find() throws IOException {
         User user = User.atKeyboard();
         String uid = Integer.toUnsignedString(user.uid());
         String gid = Integer.toUnsignedString(user.gid());
         if (!User.ofProcess().isRoot()) {
-            return new NodeUser(
-                    "0:0",
-                    Map.of(),
-                    List.of(),
-                    List.of("unshare", "--map-user=" + uid, "--map-group=" + gid));
+            return new NodeUser("0:0", Map.of(), List.of(), asUser(uid, gid));
         }
         if (user.isRoot()) {
-            return new NodeUser("0:0", Map.of(), List.of(), join(List.of("setpriv"), NO_MOUNTS));
+            return new NodeUser("0:0", Map.of(), List.of(), AS_ROOT);
         }
         Map<String, String> account = account(uid);
         List<String> become =
@@ -61,6 +59,29 @@ record NodeUser(
                 account,
                 join(become, join(List.of("env"), environment)),
                 join(become, NO_MOUNTS));
+    }
+
+    /**
+     * Returns this user with the IDs of another one inside the nodes' namespaces, and with the same
+     * commands on the way there. Outside, the nodes stay this user.
+     *
+     * @param ids a user and a group, as for chown
+     */
+    NodeUser appearingAs(String ids) {
+        // Under sudo, the commands must give up root.
+        if (!forClients.isEmpty() || !ids.matches("\\d{1,9}:\\d{1,9}")) {
+            return this;
+        }
+        String[] parts = ids.split(":", -1);
+        return new NodeUser(
+                owner,
+                variables,
+                forClients,
+                ids.equals("0:0") ? AS_ROOT : asUser(parts[0], parts[1]));
+    }
+
+    private static List<String> asUser(String uid, String gid) {
+        return List.of("unshare", "--map-user=" + uid, "--map-group=" + gid);
     }
 
     private static List<String> join(List<String> first, List<String> second) {

@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Decides in which folders the nodes may write. All others are read-only for them. */
-final class WritableFolders {
+public final class WritableFolders {
     /** A command or a link names paths in these, but a program keeps no state there. */
     private static final List<Path> SYSTEM =
             Stream.of(
@@ -68,6 +68,11 @@ final class WritableFolders {
             }
             require(data.toRealPath(), "name a folder below it with --data");
         }
+    }
+
+    /** Returns whether a path is in a folder of the operating system. */
+    public static boolean isOfSystem(Path path) {
+        return SYSTEM.stream().anyMatch(path::startsWith);
     }
 
     Path work() {
@@ -158,7 +163,7 @@ final class WritableFolders {
         }
         if (folder == null
                 || folder.getParent() == null
-                || SYSTEM.stream().anyMatch(folder::startsWith)
+                || isOfSystem(folder)
                 || isWritable(folder)
                 || !Files.isWritable(folder)
                 || ++guessCount > GUESSES_MAX) {

@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
 public enum FileFormat {
     TEST(1),
     RESULTS(1),
-    PLAN(9),
+    PLAN(10),
     SCENARIO(6),
     SESSION(2),
     SCRIPT(1),
@@ -45,6 +45,7 @@ public enum FileFormat {
     LINK_LINES(1),
     FILE_CHANGE_LINES(1),
     EXPERIMENT_LINES(1),
+    PROGRAM(1),
     NIGHT(2),
     NIGHT_SUMMARY(1),
     NIGHT_LINES(1),

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -53,7 +54,12 @@ public final class ScheduledHosts implements Hosts, ClientHost {
      * @param built a temporary folder with programs that the lab has compiled, or null
      */
     public ScheduledHosts(
-            LocalHosts places, Path tools, @Nullable Path built, Forwarding.Mode mode, long seed)
+            LocalHosts places,
+            Path tools,
+            @Nullable Path built,
+            Forwarding.Mode mode,
+            long seed,
+            RestoredEnvironment restored)
             throws IOException {
         this.places = places;
         int count = 0;
@@ -73,6 +79,9 @@ public final class ScheduledHosts implements Hosts, ClientHost {
                                                 LocalHosts.BUILT_FOLDER),
                                 COMMAND_MILLIS);
             }
+            if (!restored.mounts().isEmpty()) {
+                place.shell().check(restored.mounts(), COMMAND_MILLIS);
+            }
         }
         this.scheduler =
                 new Scheduler(
@@ -84,7 +93,8 @@ public final class ScheduledHosts implements Hosts, ClientHost {
                         word ->
                                 built == null
                                         ? word
-                                        : word.replace(built.toString(), LocalHosts.BUILT_FOLDER));
+                                        : word.replace(built.toString(), LocalHosts.BUILT_FOLDER),
+                        restored);
         this.workers = scheduler.timeline.newThreads("hosts");
         this.clientHost = scheduler.addClients(places.clientHost());
         try {
@@ -130,7 +140,7 @@ public final class ScheduledHosts implements Hosts, ClientHost {
 
     @Override
     public Process startBriefly(ProcessBuilder command) {
-        return scheduler.start(clientHost, command, _ -> {});
+        return scheduler.start(clientHost, command, Set.of(), _ -> {});
     }
 
     @Override

@@ -69,6 +69,7 @@ final class ScheduledNode implements NodeControl, AutoCloseable {
                 scheduler.start(
                         host,
                         command.builder(words -> words).directory(new File("/")),
+                        command.environment().keySet(),
                         grown ->
                                 times.note(
                                         grown.number(),

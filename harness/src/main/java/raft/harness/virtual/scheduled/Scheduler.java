@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -35,14 +36,20 @@ final class Scheduler implements AutoCloseable {
     private final List<Consumer<Event>> hosts = new ArrayList<>();
     private final Map<Integer, ScheduledProcess> programs = new HashMap<>();
     private final UnaryOperator<String> fixedNames;
+    private final RestoredEnvironment restored;
     private int programCount;
 
     /**
      * @param command starts the scheduler as root of the hosts' namespaces
      * @param fixedNames takes the random names of folders out of a program's arguments
      */
-    Scheduler(List<String> command, long seed, UnaryOperator<String> fixedNames)
+    Scheduler(
+            List<String> command,
+            long seed,
+            UnaryOperator<String> fixedNames,
+            RestoredEnvironment restored)
             throws IOException {
+        this.restored = restored;
         this.fixedNames = fixedNames;
         this.pipes =
                 new SchedulerPipes(
@@ -83,19 +90,24 @@ final class Scheduler implements AutoCloseable {
     }
 
     /**
+     * @param ownVariables those that it does not inherit
      * @param logged learns when the program's log has grown
      */
-    ScheduledProcess start(int host, ProcessBuilder command, Consumer<Event> logged) {
+    ScheduledProcess start(
+            int host, ProcessBuilder command, Set<String> ownVariables, Consumer<Event> logged) {
         File log =
                 (command.redirectErrorStream() ? command.redirectOutput() : command.redirectError())
                         .file();
         List<String> texts = new ArrayList<>();
         texts.add(log == null ? "/dev/null" : log.getAbsolutePath());
-        texts.add(Objects.requireNonNullElse(command.directory(), new File("")).getAbsolutePath());
-        Variables.steady(command.environment())
+        texts.add(
+                restored.moved(
+                        Objects.requireNonNullElse(command.directory(), new File(""))
+                                .getAbsolutePath()));
+        restored.variables(Variables.steady(command.environment()), ownVariables)
                 .forEach((name, value) -> texts.add(name + "=" + value));
         texts.add("");
-        command.command().stream().map(fixedNames).forEach(texts::add);
+        command.command().stream().map(fixedNames).map(restored::moved).forEach(texts::add);
         int number = ++programCount;
         send(Request.START, number, host, String.join("\0", texts) + "\0");
         ScheduledProcess process = new ScheduledProcess(this, number, logged);

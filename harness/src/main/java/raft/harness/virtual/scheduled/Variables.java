@@ -2,6 +2,14 @@ package raft.harness.virtual.scheduled;
 
 import com.google.common.collect.Maps;
 
+import raft.harness.plan.NodeEnvironment;
+import raft.harness.real.netns.NodeCommand;
+import raft.harness.support.os.User;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -12,6 +20,7 @@ import java.util.regex.Pattern;
  * run.
  */
 public final class Variables {
+
     /** These differ from one terminal or build to the next, or concern only the lab. */
     private static final Pattern PASSING =
             Pattern.compile(
@@ -21,6 +30,11 @@ public final class Variables {
                             "COLUMNS|LINES|WINDOWID|STY|GPG_TTY|COLORTERM|LS_COLORS|TERM|TERM_PROGRAM.*",
                             "(TMUX|SSH_|SUDO_|XDG_SESSION_|VSCODE_|GNOME_TERMINAL_|KONSOLE_|KITTY_).*",
                             "INVOCATION_ID|JOURNAL_STREAM|SYSTEMD_EXEC_PID|(GITHUB|RUNNER|CI)_.*"));
+
+    /** Nearly every program reads these, and none is a secret. A run saves their values. */
+    static final Pattern SAVED =
+            Pattern.compile(
+                    "PATH|HOME|TMPDIR|USER|LOGNAME|TZ|LANG|LANGUAGE|LC_(ALL|CTYPE|COLLATE|MESSAGES|NUMERIC|TIME)");
 
     private Variables() {}
 
@@ -35,8 +49,36 @@ public final class Variables {
         return kept;
     }
 
-    /** Returns the length of each variable that programs inherit. The values may be secret. */
+    /** Returns the variables that nodes inherit from the lab. */
+    static SortedMap<String, String> inherited() throws IOException {
+        return steady(NodeCommand.inherited());
+    }
+
+    /**
+     * Returns the length of each variable of the lab that programs may inherit. The values may be
+     * secret.
+     */
     public static Map<String, Long> lengths() {
-        return Maps.transformValues(steady(System.getenv()), value -> (long) value.length());
+        return lengths(steady(System.getenv()));
+    }
+
+    private static Map<String, Long> lengths(Map<String, String> all) {
+        return Maps.transformValues(all, Variables::length);
+    }
+
+    static long length(String value) {
+        return value.getBytes(StandardCharsets.UTF_8).length;
+    }
+
+    /** Returns what nodes get that start in this folder. */
+    public static NodeEnvironment today(Path folder, List<Path> interpreters) throws IOException {
+        Map<String, String> all = inherited();
+        User user = User.atKeyboard();
+        return new NodeEnvironment(
+                folder.toRealPath().toString(),
+                user.uid() + ":" + user.gid(),
+                lengths(all),
+                Maps.filterKeys(all, SAVED.asMatchPredicate()::test),
+                interpreters.stream().map(Path::toString).toList());
     }
 }

@@ -1,16 +1,11 @@
 package raft.harness.virtual.sim;
 
-import org.jspecify.annotations.Nullable;
-
-import raft.harness.explain.report.RunDifference;
 import raft.harness.plan.NodeChoice;
-
-import java.util.Locale;
 
 /** The reasons why a replay has other events than its original, each with its remedy. */
 public final class Divergence {
 
-    private static final String START = "This replay is not the original run: ";
+    public static final String START = "This replay is not the original run: ";
 
     private Divergence() {}
 
@@ -24,7 +19,7 @@ public final class Divergence {
     }
 
     /** Describes a replay of a run that another version of the lab saved. */
-    static String ofOtherSimulation() {
+    public static String ofOtherSimulation() {
         return START
                 + "another version of the simulation saved that one, so use that version of the"
                 + " lab, or search again with 'raft search'.";
@@ -61,37 +56,5 @@ public final class Divergence {
                 + event
                 + ", because the nodes or the lab are not deterministic; look for the cause with"
                 + " 'sim replay --check'.";
-    }
-
-    /**
-     * Describes a replay of programs under the scheduler.
-     *
-     * @param difference null if there is none
-     */
-    public static String ofScheduled(@Nullable RunDifference difference) {
-        if (difference == null) {
-            return "This replay has the same history and messages as the original run.";
-        }
-        String cause;
-        if (!difference.isUnintended()) {
-            cause = difference.change() + " has changed.";
-        } else if (difference.isOfOtherLab()) {
-            cause =
-                    "another version of the lab or of the system saved that one, so use that"
-                            + " version, or test again.";
-        } else if (!difference.variable().isEmpty()) {
-            cause =
-                    "the variable "
-                            + difference.variable()
-                            + " is not the same, so use the environment of that run.";
-        } else {
-            cause =
-                    "a file or a variable is different, or the program reads something that the"
-                            + " scheduler does not control; see docs/virtual-time.md.";
-        }
-        return START
-                + String.format(
-                        Locale.ROOT, "it differs from %.3f s on, and ", difference.nanos() / 1e9)
-                + cause;
     }
 }

@@ -14,6 +14,7 @@ import raft.harness.plan.PlanFile;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.SimOptions;
 import raft.harness.support.files.FileFormat;
+import raft.harness.support.files.FileTools;
 import raft.harness.support.files.UserJson;
 import raft.kv.KeyValueStore;
 
@@ -199,6 +200,18 @@ public final class ScenarioFile {
                         ? run.results().verdict()
                         : Outcome.VIOLATION.label();
         return new Showed("", verdict, "", null, null, null, null);
+    }
+
+    /** Adds the checksum of the whole tested project to a saved scenario. */
+    public static void keepProject(Path file, String checksum) throws IOException {
+        JsonNode tree = UserJson.read(file, "a scenario").tree();
+        tree.withObjectProperty("showed").put("project", checksum);
+        FileTools.replace(file, JSON.writeValueAsString(tree) + "\n");
+    }
+
+    /** Returns what {@link #keepProject} has added, or null. */
+    public static @Nullable String project(Path file) throws IOException {
+        return UserJson.read(file, "a scenario").tree().at("/showed/project").stringValue(null);
     }
 
     /** Adds the options that older files lack, with values that keep their runs the same. */

@@ -1,0 +1,65 @@
+package raft.harness.plan;
+
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Where nodes ran under the scheduler, and which variables they inherited. Both move a program's
+ * memory, and so its garbage collections.
+ *
+ * @param folder the one in which the nodes started
+ * @param ids their user and group, as for chown
+ * @param lengths of each variable's value, which may be a secret
+ * @param values of the few variables that name the user, the locale and the search path
+ * @param interpreters the paths of those that the commands name
+ */
+public record NodeEnvironment(
+        String folder,
+        String ids,
+        Map<String, Long> lengths,
+        Map<String, String> values,
+        List<String> interpreters) {
+
+    public NodeEnvironment {
+        // A user may have removed a field from the file.
+        folder = Objects.requireNonNullElse(folder, "");
+        ids = Objects.requireNonNullElse(ids, "");
+        lengths = present(lengths);
+        values = present(values);
+        interpreters =
+                interpreters == null
+                        ? List.of()
+                        : interpreters.stream().filter(Objects::nonNull).toList();
+    }
+
+    private static <V> Map<String, V> present(@Nullable Map<String, V> all) {
+        return all == null
+                ? Map.of()
+                : ImmutableSortedMap.copyOf(Maps.filterValues(all, Objects::nonNull));
+    }
+
+    /**
+     * Returns the variables that differ visibly from those of another environment. Those that it
+     * lacks come first.
+     */
+    public List<String> otherVariables(NodeEnvironment today) {
+        return Sets.union(lengths.keySet(), today.lengths.keySet()).stream()
+                .filter(name -> !name.equals("PWD"))
+                .filter(
+                        name ->
+                                !Objects.equals(lengths.get(name), today.lengths.get(name))
+                                        || (values.containsKey(name)
+                                                && !values.get(name)
+                                                        .equals(today.values.get(name))))
+                .sorted(Comparator.comparing(today.lengths::containsKey))
+                .toList();
+    }
+}

@@ -1,0 +1,21 @@
+package raft.harness.search;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.cluster.ExecutionMode;
+
+import java.io.IOException;
+
+/** Plays the runs of a {@link Replay}. Each has a new cluster. Thread-safe. */
+interface PlanPlayer extends AutoCloseable {
+
+    ExecutionMode mode();
+
+    /** Returns null if the run was aborted before it could show anything. */
+    @Nullable ReplayRun play(Variation variation, RunHandle handle)
+            throws IOException, InterruptedException;
+
+    /** Removes what its runs have left outside their folders. */
+    @Override
+    default void close() {}
+}

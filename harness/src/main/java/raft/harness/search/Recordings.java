@@ -1,0 +1,113 @@
+package raft.harness.search;
+
+import com.google.common.collect.Iterables;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.explain.report.Results;
+import raft.harness.explain.report.RunDifference;
+import raft.harness.explain.report.SavedRun;
+import raft.harness.judge.FindingSignature;
+import raft.harness.judge.Outcome;
+import raft.harness.plan.FailureRate;
+import raft.harness.plan.PlanFile;
+import raft.harness.plan.Recording;
+import raft.harness.subject.ProgramDigest;
+import raft.harness.subject.Subject;
+import raft.harness.support.files.FileFormat;
+import raft.harness.support.files.FileTools;
+import raft.harness.virtual.sim.ScenarioFile;
+
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Saves with a finished run what it has tested, so that a replay knows what has changed since. */
+public final class Recordings {
+
+    /** The checksum of each part of the program. The plan has only one for all. */
+    private static final String FILE = "program.json";
+
+    private Recordings() {}
+
+    /** Saves the recording of a test, if a replay can use it. */
+    public static void keepOfTest(Subject subject, Results results, FailureRate rate)
+            throws IOException {
+        if (Outcome.of(results.verdict()) == Outcome.VIOLATION || subject.mode().usesScheduler()) {
+            keep(
+                    subject,
+                    Path.of(results.run()),
+                    Iterables.getFirst(results.signatures(), null),
+                    rate,
+                    null);
+        }
+    }
+
+    /**
+     * The program is read now. If the user has edited it during the run, it counts as unchanged
+     * later, which cannot fake a fix.
+     *
+     * @param replayOf the run or file that this run has replayed, or null
+     */
+    static void keep(
+            Subject subject,
+            Path folder,
+            @Nullable FindingSignature finding,
+            FailureRate rate,
+            @Nullable Path replayOf)
+            throws IOException {
+        SavedRun run = new SavedRun(folder);
+        Path plan = folder.resolve(SavedRun.PLAN);
+        Path scenario = folder.resolve(ScenarioFile.NAME);
+        // A full disk may have prevented the plan, and the run has said so.
+        if (!Files.exists(plan)) {
+            return;
+        }
+        ProgramDigest program = ProgramDigest.of(subject);
+        PlanFile.Content saved = PlanFile.content(plan);
+        boolean isTest = saved.reproducer() == null && !Files.exists(scenario);
+        PlanFile.keep(
+                new Recording(
+                        program.checksum(),
+                        program.options(),
+                        subject.mode().usesScheduler() && run.isWhole()
+                                ? RunDifference.historyChecksum(run)
+                                : null,
+                        rate,
+                        run.results().waived(),
+                        isTest ? run.settings(saved.plan()) : null,
+                        subject.environment(),
+                        replayOf == null
+                                ? null
+                                : folder.toRealPath().relativize(replayOf.toRealPath()).toString()),
+                finding,
+                plan);
+        if (Files.exists(scenario)) {
+            ScenarioFile.keepProject(scenario, program.checksum());
+        }
+        FileTools.replace(
+                folder.resolve(FILE), FileFormat.PROGRAM.stamped(program).toPrettyString() + "\n");
+    }
+
+    /** Returns the program of a saved run, or null if the run does not list it. */
+    static @Nullable ProgramDigest program(Path folder) {
+        Path file = folder.resolve(FILE);
+        try {
+            JsonNode saved =
+                    FileFormat.PROGRAM.known(
+                            JsonMapper.shared().readTree(Files.readString(file)), file);
+            SortedMap<String, String> parts = new TreeMap<>();
+            saved.path("parts")
+                    .forEachEntry((name, checksum) -> parts.put(name, checksum.asString("")));
+            return parts.isEmpty() ? null : new ProgramDigest(parts);
+        } catch (IOException | JacksonException e) {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,38 @@
+package raft.harness.search;
+
+import raft.harness.faults.FaultPlan;
+import raft.harness.plan.NearbyPlans;
+
+import java.util.function.UnaryOperator;
+
+/**
+ * How one run of a replay differs from the original.
+ *
+ * @param number counts the runs after the exact one, from 1. It is added to the seed
+ */
+public record Variation(Kind kind, int number) {
+
+    static final Variation EXACT = new Variation(Kind.EXACT, 0);
+    static final Variation RESTORED = new Variation(Kind.RESTORED, 0);
+
+    public enum Kind {
+        EXACT,
+
+        /** The exact run, with the paths and variables of the original. */
+        RESTORED,
+
+        OTHER_SEED,
+
+        /** Another seed, with other times and nodes in the plan. */
+        NEARBY
+    }
+
+    boolean isExact() {
+        return number == 0;
+    }
+
+    /** Returns the function that gives the plan of this run, or of each of its episodes. */
+    UnaryOperator<FaultPlan> plans() {
+        return kind == Kind.NEARBY ? new NearbyPlans(number)::near : plan -> plan;
+    }
+}

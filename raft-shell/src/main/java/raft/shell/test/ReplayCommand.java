@@ -1,0 +1,242 @@
+package raft.shell.test;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+import raft.harness.explain.report.RepeatCommand;
+import raft.harness.explain.report.SavedRun;
+import raft.harness.explain.report.ShortPath;
+import raft.harness.plan.NodeChoice;
+import raft.harness.search.CampaignFolder;
+import raft.harness.search.ReplayOptions;
+import raft.harness.search.ReplayResult;
+import raft.harness.search.ReplaySource;
+import raft.harness.search.Replays;
+import raft.harness.search.SavedFinding;
+import raft.harness.search.nightly.SavedNight;
+import raft.harness.subject.Subject;
+import raft.harness.virtual.sim.NodeCode;
+import raft.harness.virtual.sim.ScenarioFile;
+import raft.harness.virtual.sim.travel.Journey;
+import raft.harness.virtual.sim.travel.JourneyFile;
+import raft.shell.command.Consent;
+import raft.shell.command.DurationOption;
+import raft.shell.command.ExitStatus;
+import raft.shell.command.InSession;
+import raft.shell.command.OutputForm;
+import raft.shell.history.Histories;
+import raft.shell.live.Session;
+import raft.shell.live.UsageException;
+import raft.shell.subject.ProgramOptions;
+import raft.shell.subject.ProjectFile;
+import raft.shell.subject.SavedSubject;
+import raft.shell.subject.SubjectOptions;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+
+/**
+ * {@code ./raft replay}: finds a saved run or file and its nodes, and hands them to {@link
+ * Replays}.
+ */
+@Command(
+        name = "replay",
+        mixinStandardHelpOptions = true,
+        header = "Repeat a saved run or finding, and check a fix",
+        description = {
+            "Repeat a saved run on the program in this project. If its finding does not show, also"
+                    + " try other seeds, times and nodes.",
+            "The last line is the result: CAME BACK, FIXED, NOT SHOWN or DIVERGED (docs/replay.md)."
+        },
+        footer = {"Examples:", "  ./raft replay", "  ./raft replay double-vote.json --budget 5m"})
+public final class ReplayCommand implements Callable<Integer>, InSession {
+
+    private static final String LATEST = "latest";
+
+    @Parameters(
+            paramLabel = "RUN",
+            defaultValue = LATEST,
+            description =
+                    "a recorded run or search, or a copy of a run's plan.json or scenario.json"
+                            + " (default: latest)")
+    private String run = LATEST;
+
+    @Option(
+            names = "--budget",
+            paramLabel = "DURATION",
+            converter = DurationOption.class,
+            description = "about how long to try (default: as many runs as can show a fix)")
+    private @Nullable Duration budget;
+
+    @Mixin private Consent consent = new Consent();
+    @Mixin private Histories histories = new Histories();
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private CommandSpec spec;
+
+    private @Nullable Session session;
+    private volatile int status = ExitStatus.FAILURE;
+
+    /** The options of the project's file that a copy of a plan may need. */
+    private static final class ProjectOptions {
+        @Mixin LoadOptions load = new LoadOptions();
+        @Mixin TimeOptions time = new TimeOptions();
+
+        @Option(
+                names = {"--nodes", "--size"},
+                converter = MaelstromOptions.Nodes.Reader.class)
+        MaelstromOptions.@Nullable Nodes nodes;
+    }
+
+    @Override
+    public void enter(Session entered) {
+        session = entered;
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        ReplaySource source;
+        try {
+            Path found = find();
+            Path journey = Files.isDirectory(found) ? found.resolve(RepeatCommand.JOURNEY) : found;
+            if (ScenarioFile.hasField(journey, "decisions") && JourneyFile.isOne(journey)) {
+                return replaySession(journey);
+            }
+            source = source(found);
+            // After a replay that has passed, the user still asks about the same finding.
+            Path replayed = run.equals(LATEST) ? source.replayed() : null;
+            source = replayed == null ? source : source(replayed);
+        } catch (IOException e) {
+            throw new UsageException(String.valueOf(e.getMessage()));
+        }
+        try {
+            return replay(source);
+        } catch (IllegalArgumentException e) {
+            throw new UsageException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private int replay(ReplaySource source) throws IOException, InterruptedException {
+        Subject subject = SubjectOptions.subject(SavedSubject.of(source, consent));
+        ProjectOptions project = new ProjectOptions();
+        if (source.run() == null && source.scenario() == null) {
+            ProjectFile.fill(project);
+        }
+        MaelstromOptions maelstrom = new MaelstromOptions();
+        int nodes = project.nodes == null ? 0 : maelstrom.settleNodes(project.nodes);
+        var options =
+                new ReplayOptions(
+                        histories.root(),
+                        OneTest.context(subject),
+                        budget,
+                        project.load.asked(maelstrom, Math.max(1, nodes)),
+                        nodes,
+                        project.time.mode);
+        OutputForm form = histories.json() ? OutputForm.JSON : OutputForm.TEXT;
+        try (Stopping stop = new Stopping(session, () -> status)) {
+            ReplayResult result;
+
+            try (var console = new SearchConsole(spec.commandLine(), stop::isRequested, form)) {
+                SavedSubject.notices(subject).forEach(console::tell);
+                result = Replays.run(subject, source, options, console);
+            }
+            status = result.outcome().exitStatus();
+            new ReplayOutput(new TestOutput(spec.commandLine(), session, form, null), result)
+                    .print();
+        }
+        return status;
+    }
+
+    private int replaySession(Path file) throws IOException, InterruptedException {
+        if (histories.json()) {
+            throw new UsageException(
+                    "the replay of a session has no JSON output; leave --output out");
+        }
+        Journey saved = JourneyFile.read(file);
+        ProgramOptions programs = new ProgramOptions();
+        String bug = programs.useNodesOf(file, null, consent);
+        if (bug == null && !programs.isGiven()) {
+            bug = saved.plant();
+            consent.require(new NodeChoice(null, bug), file);
+        }
+        NodeCode code =
+                programs.isGiven() ? programs.runs(null).code() : SimArguments.code(spec, bug);
+        SessionReplay.Ending ending =
+                new SessionReplay(false, false, programs.isGiven())
+                        .play(saved, code, histories.out());
+        SimOutput.print(histories.out(), ending.lastLine());
+        return ending.outcome().exitStatus();
+    }
+
+    private static ReplaySource source(Path found) throws IOException {
+        Path folder = Files.isDirectory(found) ? found : found.toAbsolutePath().resolveSibling("");
+        boolean isOfRun =
+                (found.endsWith(SavedRun.PLAN) || found.endsWith(ScenarioFile.NAME))
+                        && Files.exists(folder.resolve(SavedRun.TEST));
+        if (Files.isDirectory(found) || isOfRun) {
+            // The link 'latest' moves with each run of the replay.
+            SavedRun saved =
+                    new SavedRun(Files.isSymbolicLink(folder) ? folder.toRealPath() : folder);
+            if (!RepeatCommand.canReplay(saved)) {
+                String own = RepeatCommand.of(saved);
+                throw new UsageException(
+                        ShortPath.of(folder)
+                                + " has no plan to replay; "
+                                + (own.isEmpty()
+                                        ? "'check' judges its history again"
+                                        : "it was made by: " + own));
+            }
+            return ReplaySource.ofRun(saved);
+        }
+        if (ScenarioFile.isOne(found)) {
+            return ReplaySource.ofScenario(found);
+        }
+        if (!ScenarioFile.hasField(found, "faults")) {
+            throw new UsageException(
+                    found
+                            + " is no plan, scenario or saved session; name one, or the folder of a"
+                            + " run");
+        }
+        return ReplaySource.ofPlan(found);
+    }
+
+    /** A search or a night stands for its first finding. */
+    private Path find() throws IOException {
+        SavedNight night = SavedNight.find(histories.root(), run);
+        if (night != null) {
+            return night.findings().stream()
+                    .findFirst()
+                    .orElseThrow(
+                            () ->
+                                    new UsageException(
+                                            "the night "
+                                                    + run
+                                                    + " has no saved finding to replay; name one of"
+                                                    + " its runs"));
+        }
+        Path search = histories.runs().findSearch(run);
+        if (search == null) {
+            return histories.find(run);
+        }
+        return CampaignFolder.at(search).distinctFindings().stream()
+                .map(SavedFinding::evidence)
+                .filter(Files::exists)
+                .findFirst()
+                .orElseThrow(
+                        () ->
+                                new UsageException(
+                                        "the search "
+                                                + run
+                                                + " has no saved finding to replay; search again"));
+    }
+}
