@@ -1,7 +1,7 @@
 # A node's network container: it owns the network namespace and has the fault tools. It runs no service and only waits.
 ARG BASE=debian:bookworm-slim
 FROM ${BASE}
-COPY faults /opt/faults
+COPY harness/native /opt/faults
 RUN apt-get update \
  && apt-get install -y --no-install-recommends iptables iproute2 procps e2fsprogs mount gcc libc6-dev \
  && /opt/faults/make \

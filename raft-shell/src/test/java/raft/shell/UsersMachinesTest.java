@@ -107,6 +107,7 @@ final class UsersMachinesTest {
                         "docs/a",
                         "examples/a",
                         "kit/a",
+                        "harness/native/a",
                         "raft-node/a.md",
                         "raft-node/src/main/java/a",
                         "raft-node/src/test/resources/raft/client/golden-frames.txt",

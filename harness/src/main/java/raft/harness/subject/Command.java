@@ -387,7 +387,7 @@ final class Command implements Subject {
         }
         try {
             hosts.create(
-                    lab.folder().resolve("docker/faults"),
+                    lab.folder().resolve("harness/native"),
                     FaultTools.find(setup.progress()),
                     setup.needs(),
                     clock,
@@ -423,7 +423,7 @@ final class Command implements Subject {
             }
             places.addClientHost();
             places.create(
-                    lab.folder().resolve("docker/faults"),
+                    lab.folder().resolve("harness/native"),
                     tools,
                     Needs.NONE,
                     ScaledClock.TRUE,

@@ -16,7 +16,7 @@ import java.util.concurrent.locks.LockSupport;
  * {@link Lane}, except {@link #isIntact}.
  */
 final class DamagedFiles {
-    /** The exit status of docker/faults/damage if no file fits. */
+    /** The exit status of harness/native/damage if no file fits. */
     private static final int NO_FILE = 3;
 
     /** How old the copy of a file is when it is put back. */

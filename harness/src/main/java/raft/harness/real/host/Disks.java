@@ -16,7 +16,7 @@ import java.util.TreeSet;
 /**
  * Injects disk faults into one node. Some faults damage files while the node is down. Other faults
  * change how the disk behaves while the node runs, through the library {@code
- * docker/faults/disk.c}. The library also records which bytes were synced. This class runs its
+ * harness/native/disk.c}. The library also records which bytes were synced. This class runs its
  * commands in the shell of the node's host. Call this class only from the node's fault thread, its
  * {@link Lane}.
  */

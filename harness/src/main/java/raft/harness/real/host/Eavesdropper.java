@@ -30,14 +30,14 @@ public interface Eavesdropper extends MessageView, AutoCloseable {
      * Begins to listen. Call this before the first node starts.
      *
      * @param addresses the IPv4 address of each node
-     * @param program the path of the program built from docker/faults/tap.c, on the hosts
+     * @param program the path of the program built from harness/native/tap.c, on the hosts
      */
     default void listen(Map<String, String> addresses, Shells shells, String program) {}
 
     /**
      * Like {@link #listen}, for nodes whose packets all pass through a program.
      *
-     * @param output of docker/faults/relay.c
+     * @param output of harness/native/relay.c
      * @param input of the same program, which ends when this is closed
      */
     default void carry(Map<String, String> addresses, InputStream output, OutputStream input) {}

@@ -5,7 +5,7 @@ import raft.harness.real.launcher.Launcher;
 /**
  * What the lab can reach inside a node.
  *
- * @param hasLibrary whether the process runs with docker/faults/disk.c, as our own node does
+ * @param hasLibrary whether the process runs with harness/native/disk.c, as our own node does
  * @param dataFolder where {@link NodeHost#shell} sees the files of such a node, or of a small
  *     volume
  * @param logFiles a shell pattern for the files of the Raft log, or "" if unknown

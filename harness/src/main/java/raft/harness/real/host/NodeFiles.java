@@ -5,6 +5,6 @@ import java.util.List;
 
 /** The files of one node. */
 public interface NodeFiles {
-    /** Runs docker/faults/damage on them, with these first four arguments. */
+    /** Runs harness/native/damage on them, with these first four arguments. */
     Shell.Answer change(List<String> arguments) throws IOException;
 }

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 
 /**
  * Delays, duplicates, reorders or corrupts packets that leave a host. iptables hands the packets to
- * a small program in the host (docker/faults/packets.c), which decides when and how they continue.
+ * a small program in the host (harness/native/packets.c), which decides when and how they continue.
  * This replaces the kernel's netem, which many kernels lack.
  *
  * <p>As in {@link Cuts}, the iptables rules are computed from all active faults. If several faults

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 /**
  * Builds the shell commands that {@link PacketQueues} runs in a host, and parses their output. The
  * commands set two kinds of iptables rules. The first kind sends packets to queues, where a helper
- * program ({@code docker/faults/packets.c}) delays, duplicates or corrupts them. The second kind
+ * program ({@code harness/native/packets.c}) delays, duplicates or corrupts them. The second kind
  * counts arriving probes, which are test packets that measure a link.
  *
  * <p>As in {@link CutRules}, all rules are in chains of our own. Arrivals are counted before any

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 
 /**
  * Controls the launcher of one node. The settings outlive the node's process, so they also hold
- * after a restart. docker/faults/launcher/control.c describes the files. Thread-safe.
+ * after a restart. harness/native/launcher/control.c describes the files. Thread-safe.
  */
 public final class Launcher {
     /** The launcher's control folder. */

@@ -1,5 +1,5 @@
 /**
- * The lab's side of docker/faults/launcher, which gives any program wrong clocks and slow or
+ * The lab's side of harness/native/launcher, which gives any program wrong clocks and slow or
  * failing syncs.
  */
 @NullMarked

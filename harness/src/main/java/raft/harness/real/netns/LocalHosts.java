@@ -142,7 +142,7 @@ public final class LocalHosts implements Hosts {
     /**
      * Creates the hosts.
      *
-     * @param scripts the folder docker/faults
+     * @param scripts the folder harness/native
      * @param tools the folder with the programs that are built from it
      */
     public void create(

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 
-/** Leads all packets between the nodes through docker/faults/relay.c. */
+/** Leads all packets between the nodes through harness/native/relay.c. */
 final class Relaying {
     private static final long COMMAND_MILLIS = 20_000;
 

@@ -11,7 +11,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** The input and the output of docker/faults/relay.c. */
+/** The input and the output of harness/native/relay.c. */
 final class RelayPipes implements AutoCloseable {
     /** This frame comes back after all packets that the nodes have sent before it. */
     static final byte[] MARK = {};

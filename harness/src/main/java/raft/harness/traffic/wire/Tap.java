@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
 /**
- * Reads the output of docker/faults/tap.c on one host: the packets that were sent to its node, and
+ * Reads the output of harness/native/tap.c on one host: the packets that were sent to its node, and
  * which of them passed the firewall.
  */
 final class Tap {

@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Runs docker/faults/tap.c on each host, and reads all outputs in one thread. If that thread falls
+ * Runs harness/native/tap.c on each host, and reads all outputs in one thread. If that thread falls
  * far behind, the capture ends; it never slows the nodes down.
  */
 final class Taps implements Source {

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /**
  * The disk of one program in virtual time. The launcher watches it, so that a kill can come just
  * before any change of a file, and a power loss can remove what was not synced.
- * docker/faults/launcher/files.c describes the control files.
+ * harness/native/launcher/files.c describes the control files.
  */
 final class ProgramDisk {
     private final Path files;

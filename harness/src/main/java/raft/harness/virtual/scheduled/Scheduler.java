@@ -27,7 +27,7 @@ final class Scheduler implements AutoCloseable {
 
     final VirtualTimeline timeline;
 
-    /** The packets between the nodes, as docker/faults/relay.c would write and read them. */
+    /** The packets between the nodes, as harness/native/relay.c would write and read them. */
     final Inflow sent;
 
     final Outflow carried = new Outflow(this::carry);

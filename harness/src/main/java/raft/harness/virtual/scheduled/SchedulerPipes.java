@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/** The process of the scheduler, and its protocol. docker/faults/scheduler/lab.c describes that. */
+/**
+ * The process of the scheduler, and its protocol. harness/native/scheduler/lab.c describes that.
+ */
 @SuppressWarnings("EnumOrdinal") // The enums repeat those of the protocol.
 final class SchedulerPipes implements AutoCloseable {
     private static final int HEADER_BYTES = 32;

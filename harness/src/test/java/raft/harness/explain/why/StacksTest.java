@@ -124,7 +124,7 @@ vote()
         python.environment()
                 .put(
                         "PYTHONPATH",
-                        ProjectFolder.find().resolve("docker/faults/python") + ":" + folder);
+                        ProjectFolder.find().resolve("harness/native/python") + ":" + folder);
 
         String output =
                 new String(python.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -239,7 +239,8 @@ final class LeavingsContainersTest {
             Files.copy(
                     project.resolve("docker").resolve(file), copy.resolve("docker").resolve(file));
         }
-        try (Stream<Path> files = Files.walk(project.resolve("docker/faults"))) {
+        Files.createDirectory(copy.resolve("harness"));
+        try (Stream<Path> files = Files.walk(project.resolve("harness/native"))) {
             for (Path file : files.toList()) {
                 Files.copy(file, copy.resolve(project.relativize(file)));
             }

@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 
-/** Tests docker/faults/damage. */
+/** Tests harness/native/damage. */
 final class DamageScriptTest {
     @TempDir private Path own;
     @TempDir private Path data;
@@ -39,7 +39,7 @@ final class DamageScriptTest {
     private int run(String action, int number, String pattern) throws Exception {
         return new ProcessBuilder(
                         "bash",
-                        ProjectFolder.find().resolve("docker/faults/damage").toString(),
+                        ProjectFolder.find().resolve("harness/native/damage").toString(),
                         action,
                         "" + number,
                         "12345",

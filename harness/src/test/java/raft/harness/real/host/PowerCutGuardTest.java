@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * Tests the guard of docker/faults/powercut.c. The kernel is a fake, so no filesystem is ever shut
+ * Tests the guard of harness/native/powercut.c. The kernel is a fake, so no filesystem is ever shut
  * down.
  */
 final class PowerCutGuardTest {
@@ -49,7 +49,9 @@ final class PowerCutGuardTest {
                                 Files.writeString(folder.resolve("fake.h"), FAKE).toString(),
                                 "-o",
                                 folder.resolve("powercut").toString(),
-                                ProjectFolder.find().resolve("docker/faults/powercut.c").toString())
+                                ProjectFolder.find()
+                                        .resolve("harness/native/powercut.c")
+                                        .toString())
                         .inheritIO()
                         .start();
         assertThat(gcc.waitFor()).isZero();

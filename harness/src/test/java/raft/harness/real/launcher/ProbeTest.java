@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 
 /**
  * Compares what a correct program sees under the launcher with what it sees without it. The program
- * is src/test/resources/launcher/probe.c.
+ * is harness/native/test/launcher/probe.c.
  */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class ProbeTest {
@@ -93,7 +93,7 @@ final class ProbeTest {
         assumeTrue(run("command -v gcc").endsWith("status 0"), "this test needs gcc");
         launcherProgram = tools.get().resolve("launcher").toString();
         probeProgram = buildFolder.resolve("probe").toString();
-        assertThat(run("gcc -pthread -o \"$0\" src/test/resources/launcher/*.c -lrt", probeProgram))
+        assertThat(run("gcc -pthread -o \"$0\" native/test/launcher/*.c -lrt", probeProgram))
                 .endsWith("status 0");
         Probe plain = Probe.start(List.of(probeProgram));
         plainWaits = plain.ask(WAITS);

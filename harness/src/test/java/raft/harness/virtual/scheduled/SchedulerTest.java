@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import raft.harness.real.docker.engine.FaultTools;
+import raft.harness.real.docker.engine.ProjectFolder;
 import raft.harness.real.host.Tool;
 import raft.testing.NeedsPrograms;
 
@@ -18,7 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Tests docker/faults/scheduler on single programs. */
+/** Tests harness/native/scheduler on single programs. */
 @NeedsPrograms({"python3", "unshare"})
 final class SchedulerTest {
     private static final int STATUS_FAILED = 125;
@@ -78,7 +79,8 @@ final class SchedulerTest {
 
     @Test
     void callsBehaveAsOnLinux() throws Exception {
-        String tests = Path.of(getClass().getResource("/scheduler/calls.py").toURI()).toString();
+        String tests =
+                ProjectFolder.find().resolve("harness/native/test/scheduler/calls.py").toString();
         for (Ran ran :
                 List.of(
                         run("python3", tests),

@@ -62,7 +62,7 @@ public final class Containers implements AutoCloseable {
 
     /**
      * Folder that both containers of a pod share. It holds the tools that inject clock and disk
-     * faults (source in the folder docker/faults), and the files that control them.
+     * faults (source in the folder harness/native), and the files that control them.
      */
     static final String CONTROL_FOLDER = "/raftlab";
 

@@ -4,23 +4,25 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The sources and scripts of the fault tools. */
 final class FaultSources {
+    /** The tools do not depend on these entries of the folder. */
+    private static final Set<String> OTHERS = Set.of("lib", "test", "README.md");
+
     private FaultSources() {}
 
     static Path folder(Path project) {
-        return project.resolve("docker/faults");
+        return project.resolve("harness/native");
     }
 
     static List<Path> of(Path project) throws IOException {
         Path folder = folder(project);
         try (Stream<Path> all = Files.walk(folder)) {
-            return all.filter(
-                            file ->
-                                    Files.isRegularFile(file)
-                                            && !file.startsWith(folder.resolve("lib")))
+            return all.filter(Files::isRegularFile)
+                    .filter(file -> !OTHERS.contains(folder.relativize(file).getName(0).toString()))
                     .sorted()
                     .toList();
         }

@@ -32,7 +32,7 @@ public final class FaultTools {
 
     private FaultTools() {}
 
-    /** Returns the folder with the programs of docker/faults. */
+    /** Returns the folder with the programs of harness/native. */
     public static synchronized Tool<Path> find(Consumer<String> progress) {
         found = found == null ? look(progress) : found;
         return found;

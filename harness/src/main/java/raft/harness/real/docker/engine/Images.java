@@ -352,7 +352,7 @@ public final class Images {
         try {
             Files.writeString(context.resolve("Dockerfile"), netDockerfile);
             for (Path file : FaultSources.of(store.project())) {
-                Path copy = context.resolve(definitions.relativize(file).toString());
+                Path copy = context.resolve(store.project().relativize(file).toString());
                 Files.createDirectories(copy.getParent());
                 Files.copy(file, copy, StandardCopyOption.COPY_ATTRIBUTES);
             }

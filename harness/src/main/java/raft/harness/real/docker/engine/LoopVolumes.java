@@ -36,7 +36,7 @@ public final class LoopVolumes implements AutoCloseable {
         this.labels = labels;
     }
 
-    /** Returns the name of a volume's image, which docker/faults/powercut.c demands. */
+    /** Returns the name of a volume's image, which harness/native/powercut.c demands. */
     static String image(String volume) {
         return volume + ".power";
     }

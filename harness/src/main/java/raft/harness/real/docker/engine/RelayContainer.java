@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Leads all packets between the pods through docker/faults/relay.c, which runs in one more
+ * Leads all packets between the pods through harness/native/relay.c, which runs in one more
  * container of their network. Each pod takes that container's hardware address for those of its
  * peers. This needs no access to the engine's machine.
  */
