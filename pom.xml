@@ -243,13 +243,13 @@
           </compilerArgs>
         </configuration>
         <executions>
-          <!-- The tests of all modules share the folder testing. -->
+          <!-- The tests of all modules share the folder harness/src/testing. -->
           <execution>
             <id>default-testCompile</id>
             <configuration>
               <compileSourceRoots>
                 <root>${project.basedir}/src/test/java</root>
-                <root>${maven.multiModuleProjectDirectory}/testing/java</root>
+                <root>${maven.multiModuleProjectDirectory}/harness/src/testing/java</root>
               </compileSourceRoots>
             </configuration>
           </execution>

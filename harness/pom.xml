@@ -96,7 +96,7 @@
     <finalName>harness</finalName>
     <testResources>
       <testResource><directory>src/test/resources</directory></testResource>
-      <testResource><directory>../testing/claims/resources</directory></testResource>
+      <testResource><directory>src/testing/claims/resources</directory></testResource>
     </testResources>
     <plugins>
       <plugin>
@@ -106,7 +106,7 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <compileSourceRoots combine.children="append"><root>${project.basedir}/../testing/claims/java</root></compileSourceRoots>
+              <compileSourceRoots combine.children="append"><root>${project.basedir}/src/testing/claims/java</root></compileSourceRoots>
             </configuration>
           </execution>
         </executions>

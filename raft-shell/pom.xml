@@ -78,7 +78,7 @@
     <finalName>raft-shell</finalName>
     <testResources>
       <testResource><directory>src/test/resources</directory></testResource>
-      <testResource><directory>../testing/claims/resources</directory></testResource>
+      <testResource><directory>../harness/src/testing/claims/resources</directory></testResource>
     </testResources>
     <plugins>
       <plugin>
@@ -88,7 +88,7 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <compileSourceRoots combine.children="append"><root>${project.basedir}/../testing/claims/java</root></compileSourceRoots>
+              <compileSourceRoots combine.children="append"><root>${project.basedir}/../harness/src/testing/claims/java</root></compileSourceRoots>
             </configuration>
           </execution>
         </executions>

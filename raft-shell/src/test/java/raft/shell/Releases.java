@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /** The files that the project keeps of each release. */
 public final class Releases {
-    public static final Path FOLDER = CommandRun.HOME.resolve("releases");
+    public static final Path FOLDER = CommandRun.HOME.resolve("raft-shell/src/test/releases");
 
     private Releases() {}
 

@@ -81,7 +81,7 @@ final class StoredStormTest {
 
     @Test
     void releasedStormIsStillOne() throws IOException {
-        Path file = Path.of("../releases/51923053/scenario-storm.json");
+        Path file = Path.of("../raft-shell/src/test/releases/51923053/scenario-storm.json");
         assertThat(ScenarioFile.read(file).plan().isStorm()).isTrue();
     }
 }

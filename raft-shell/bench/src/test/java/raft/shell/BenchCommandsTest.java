@@ -50,7 +50,7 @@ final class BenchCommandsTest {
     @ValueSource(strings = {"0.1.0", "102b84c4"})
     void releasedLinesAreAccepted(String release) throws IOException {
         List<String> lines =
-                Files.readAllLines(Path.of("../../releases", release, "lines.txt")).stream()
+                Files.readAllLines(Path.of("../src/test/releases", release, "lines.txt")).stream()
                         .filter(line -> line.matches("\\./raft (dev )?bench .*"))
                         .toList();
         assertThat(lines).isNotEmpty();
