@@ -136,7 +136,7 @@ bool calls_install_filter(unsigned jobs) {
 }
 
 static bool holds(const struct condition *condition, struct thread *thread) {
-  uint64_t argument = machine_argument(thread, condition->argument);
+  uint64_t argument = machine_argument(&thread->registers, condition->argument);
   switch (condition->test) {
   case MASKED_EQUALS:
     return (argument & condition->mask) == condition->value;
@@ -152,7 +152,7 @@ static bool holds(const struct condition *condition, struct thread *thread) {
 }
 
 static bool matches(const struct call *call, struct thread *thread) {
-  return call->number == machine_call(thread) && holds(&call->conditions[0], thread) && holds(&call->conditions[1], thread);
+  return call->number == machine_call(&thread->registers) && holds(&call->conditions[0], thread) && holds(&call->conditions[1], thread);
 }
 
 /* Runs the handler for a thread that the filter has stopped. */

@@ -91,11 +91,11 @@ int64_t clocks_to_true(int clock, int64_t wrong_time) {
 }
 
 static void write_sequence(const struct process *process) {
-  memory_write(process, process->stub_data + offsetof(struct stub_data, sequence), &sequence, sizeof sequence);
+  memory_write(process->memory, process->stub_data + offsetof(struct stub_data, sequence), &sequence, sizeof sequence);
 }
 
 static void publish(const struct process *process) {
-  memory_write(process, process->stub_data + offsetof(struct stub_data, skew), &skew, sizeof skew);
+  memory_write(process->memory, process->stub_data + offsetof(struct stub_data, skew), &skew, sizeof skew);
   write_sequence(process);
 }
 
@@ -123,10 +123,10 @@ static void end_change(void) {
 }
 
 static bool read_stub(const struct process *process, struct stub_data *data, struct read_counts *counts) {
-  if (!process->stub_data || !memory_read(process, process->stub_data, data, sizeof *data)) {
+  if (!process->stub_data || !memory_read(process->memory, process->stub_data, data, sizeof *data)) {
     return false;
   }
-  return memory_read(process, (uintptr_t)data->reads, counts, sizeof *counts);
+  return memory_read(process->memory, (uintptr_t)data->reads, counts, sizeof *counts);
 }
 
 /* Takes a process after its fork or exec, with the address of its stub's data, or 0. */

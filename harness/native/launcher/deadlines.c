@@ -33,7 +33,7 @@ static bool is_convertible(const struct timespec *time) {
 /* Reads the deadline at the address, and returns whether the kernel must get the converted one instead. */
 bool deadlines_convert(const struct thread *thread, uint64_t address, int clock, struct timespec *converted) {
   struct timespec given;
-  if (!memory_read(thread->process, address, &given, sizeof given) || !is_convertible(&given)) {
+  if (!memory_read(thread->process->memory, address, &given, sizeof given) || !is_convertible(&given)) {
     return false;
   }
   int64_t wrong_time = given.tv_sec * SECOND + given.tv_nsec;
@@ -47,13 +47,13 @@ static void convert_argument(struct thread *thread, int argument, int clock) {
     retiming_follow(thread);
   }
   struct timespec deadline;
-  if (deadlines_apply_to(thread) && deadlines_convert(thread, machine_argument(thread, argument), clock, &deadline)) {
+  if (deadlines_apply_to(thread) && deadlines_convert(thread, machine_argument(&thread->registers, argument), clock, &deadline)) {
     edits_point_argument(thread, argument, &deadline, sizeof deadline);
   }
 }
 
 void deadlines_futex(struct thread *thread) {
-  bool is_realtime = machine_argument(thread, 1) & FUTEX_CLOCK_REALTIME;
+  bool is_realtime = machine_argument(&thread->registers, 1) & FUTEX_CLOCK_REALTIME;
   convert_argument(thread, 3, is_realtime ? CLOCK_REALTIME : CLOCK_MONOTONIC);
 }
 
@@ -62,15 +62,15 @@ void deadlines_futex_lock_pi(struct thread *thread) {
 }
 
 void deadlines_futex_wait(struct thread *thread) {
-  convert_argument(thread, 4, machine_argument(thread, 5));
+  convert_argument(thread, 4, machine_argument(&thread->registers, 5));
 }
 
 void deadlines_futex_waitv(struct thread *thread) {
-  convert_argument(thread, 3, machine_argument(thread, 4));
+  convert_argument(thread, 3, machine_argument(&thread->registers, 4));
 }
 
 void deadlines_nanosleep(struct thread *thread) {
-  convert_argument(thread, 2, machine_argument(thread, 0));
+  convert_argument(thread, 2, machine_argument(&thread->registers, 0));
 }
 
 void deadlines_message_queue(struct thread *thread) {
@@ -80,8 +80,8 @@ void deadlines_message_queue(struct thread *thread) {
 /* Both kinds of timer take their setting as the third argument. */
 static void convert_timer(struct thread *thread, int clock) {
   struct itimerspec setting;
-  uint64_t address = machine_argument(thread, 2);
-  if (!memory_read(thread->process, address, &setting, sizeof setting)) {
+  uint64_t address = machine_argument(&thread->registers, 2);
+  if (!memory_read(thread->process->memory, address, &setting, sizeof setting)) {
     return;
   }
   if (deadlines_convert(thread, address + offsetof(struct itimerspec, it_value), clock, &setting.it_value)) {
@@ -94,7 +94,7 @@ static void convert_timer(struct thread *thread, int clock) {
 void deadlines_timerfd(struct thread *thread) {
   if (deadlines_apply_to(thread)) {
     char info[512];
-    proc_descriptor_info(thread->id, machine_argument(thread, 0), info, sizeof info);
+    proc_descriptor_info(thread->id, machine_argument(&thread->registers, 0), info, sizeof info);
     convert_timer(thread, proc_field(info, "clockid:", 10, UNKNOWN_CLOCK));
   }
 }
@@ -102,7 +102,7 @@ void deadlines_timerfd(struct thread *thread) {
 static void finish_timer_create(struct thread *thread) {
   struct process *process = thread->process;
   int id;
-  if (machine_result(thread) < 0 || !memory_read(process, machine_argument(thread, 2), &id, sizeof id)) {
+  if (machine_result(&thread->registers) < 0 || !memory_read(process->memory, machine_argument(&thread->registers, 2), &id, sizeof id)) {
     return;
   }
   struct timer *timer = allocate(sizeof *timer);
@@ -112,7 +112,7 @@ static void finish_timer_create(struct thread *thread) {
 
 /* Notes the clock of a POSIX timer, which timer_settime does not name. */
 void deadlines_timer_create(struct thread *thread) {
-  thread->clock_of_new_timer = machine_argument(thread, 0);
+  thread->clock_of_new_timer = machine_argument(&thread->registers, 0);
   thread->on_return = finish_timer_create;
 }
 
@@ -134,11 +134,11 @@ static void remove_timer(struct timer **link) {
 }
 
 void deadlines_timer_delete(struct thread *thread) {
-  remove_timer(find_timer(thread->process, machine_argument(thread, 0)));
+  remove_timer(find_timer(thread->process, machine_argument(&thread->registers, 0)));
 }
 
 void deadlines_timer_settime(struct thread *thread) {
-  const struct timer *timer = *find_timer(thread->process, machine_argument(thread, 0));
+  const struct timer *timer = *find_timer(thread->process, machine_argument(&thread->registers, 0));
   if (deadlines_apply_to(thread) && timer) {
     convert_timer(thread, timer->clock);
   }

@@ -13,16 +13,16 @@ struct memory_edit {
 };
 
 static void give_up_unless_killed(struct thread *thread) {
-  if (machine_load(thread)) {
+  if (machine_load(thread->id, &thread->registers)) {
     clocks_give_up("the launcher cannot write to the memory of one of its processes");
   }
 }
 
 /* Copies bytes to the unused part of the thread's stack, where they last until the call returns. Returns their address, or 0. */
 uint64_t edits_push(struct thread *thread, const void *bytes, size_t size) {
-  uint64_t top = machine_free_stack(thread);
+  uint64_t top = machine_free_stack(&thread->registers);
   uint64_t address = (top - thread->edits.stack_used - size) / STACK_ALIGNMENT * STACK_ALIGNMENT;
-  if (!memory_write(thread->process, address, bytes, size)) {
+  if (!memory_write(thread->process->memory, address, bytes, size)) {
     give_up_unless_killed(thread);
     return 0;
   }
@@ -35,10 +35,10 @@ uint64_t edits_push(struct thread *thread, const void *bytes, size_t size) {
 void edits_set_argument(struct thread *thread, int argument, uint64_t value) {
   thread->edits.has_argument = true;
   thread->edits.argument = argument;
-  thread->edits.argument_value = machine_argument(thread, argument);
+  thread->edits.argument_value = machine_argument(&thread->registers, argument);
   thread->on_return = edits_undo;
-  machine_set_argument(thread, argument, value);
-  machine_store(thread);
+  machine_set_argument(&thread->registers, argument, value);
+  machine_store(thread->id, &thread->registers);
 }
 
 /* Points an argument at a copy of the bytes. */
@@ -52,7 +52,8 @@ void edits_point_argument(struct thread *thread, int argument, const void *bytes
 /* Overwrites at most EDIT_SIZE_MAX bytes of the program's own data. Other threads can see that, so a copy is better if possible. */
 void edits_overwrite(struct thread *thread, uint64_t address, const void *bytes, size_t size) {
   struct memory_edit *edit = allocate(sizeof *edit);
-  if (!memory_read(thread->process, address, edit->original, size) || !memory_write(thread->process, address, bytes, size)) {
+  if (!memory_read(thread->process->memory, address, edit->original, size) ||
+      !memory_write(thread->process->memory, address, bytes, size)) {
     free(edit);
     give_up_unless_killed(thread);
     return;
@@ -77,18 +78,18 @@ bool edits_cover(const struct thread *thread, uint64_t address) {
 /* Another thread may have used the memory for something else since the edit. */
 static void undo_if_untouched(const struct process *process, const struct memory_edit *edit) {
   char present[EDIT_SIZE_MAX];
-  if (memory_read(process, edit->address, present, edit->size) && memcmp(present, edit->written, edit->size) == 0) {
-    memory_write(process, edit->address, edit->original, edit->size);
+  if (memory_read(process->memory, edit->address, present, edit->size) && memcmp(present, edit->written, edit->size) == 0) {
+    memory_write(process->memory, edit->address, edit->original, edit->size);
   }
 }
 
 void edits_undo(struct thread *thread) {
   if (thread->edits.has_argument) {
     /* On arm64, the result has taken the place of the first argument. */
-    long result = machine_result(thread);
-    machine_set_argument(thread, thread->edits.argument, thread->edits.argument_value);
-    machine_set_result(thread, result);
-    machine_store(thread);
+    long result = machine_result(&thread->registers);
+    machine_set_argument(&thread->registers, thread->edits.argument, thread->edits.argument_value);
+    machine_set_result(&thread->registers, result);
+    machine_store(thread->id, &thread->registers);
   }
   for (const struct memory_edit *edit = thread->edits.memory; edit; edit = edit->next) {
     undo_if_untouched(thread->process, edit);

@@ -55,7 +55,7 @@ static void mark(const char *name) {
 /* Returns whether the descriptor in the given argument is a file below "disk". */
 static bool find_disk_file(struct thread *thread, int argument, struct disk_file *file) {
   char target[PATH_MAX] = "";
-  snprintf(file->link, sizeof file->link, "/proc/%d/fd/%d", thread->id, (int)machine_argument(thread, argument));
+  snprintf(file->link, sizeof file->link, "/proc/%d/fd/%d", thread->id, (int)machine_argument(&thread->registers, argument));
   return readlink(file->link, target, sizeof target - 1) >= 0 && strstr(target, "/disk/") && stat(file->link, &file->status) == 0;
 }
 
@@ -121,7 +121,7 @@ static bool see_change(struct thread *thread, off_t offset, bool is_write) {
     return false;
   }
   char info[256];
-  proc_descriptor_info(thread->id, machine_argument(thread, 0), info, sizeof info);
+  proc_descriptor_info(thread->id, machine_argument(&thread->registers, 0), info, sizeof info);
   long flags = proc_field(info, "flags:", 8, 0);
   if (flags & O_DSYNC) {
     mark("synced/unknown");
@@ -141,18 +141,18 @@ void files_write_at_position(struct thread *thread) {
 }
 
 void files_write_at_offset(struct thread *thread) {
-  see_change(thread, machine_argument(thread, 3), true);
+  see_change(thread, machine_argument(&thread->registers, 3), true);
 }
 
 /* The flags of pwritev2 can ask for a sync. */
 void files_write_with_flags(struct thread *thread) {
-  if (see_change(thread, machine_argument(thread, 3), true)) {
+  if (see_change(thread, machine_argument(&thread->registers, 3), true)) {
     mark("synced/unknown");
   }
 }
 
 void files_truncate(struct thread *thread) {
-  see_change(thread, machine_argument(thread, 1), false);
+  see_change(thread, machine_argument(&thread->registers, 1), false);
 }
 
 void files_sync(struct thread *thread) {

@@ -58,7 +58,7 @@ void haste_shorten(struct timespec *interval) {
 static void shorten_setting(struct thread *thread, int argument, int count, int64_t unit) {
   struct length lengths[2];
   size_t size = count * sizeof *lengths;
-  if (!applies_to(thread) || !memory_read(thread->process, machine_argument(thread, argument), lengths, size)) {
+  if (!applies_to(thread) || !memory_read(thread->process->memory, machine_argument(&thread->registers, argument), lengths, size)) {
     return;
   }
   for (int index = 0; index < count; index++) {
@@ -70,7 +70,8 @@ static void shorten_setting(struct thread *thread, int argument, int count, int6
 /* Points the argument of a wait at a shorter copy of its timeout. Returns whether it did. */
 static bool shorten_wait(struct thread *thread, int argument, int64_t unit) {
   struct length length;
-  bool is_read = applies_to(thread) && memory_read(thread->process, machine_argument(thread, argument), &length, sizeof length);
+  bool is_read =
+      applies_to(thread) && memory_read(thread->process->memory, machine_argument(&thread->registers, argument), &length, sizeof length);
   int64_t given = is_read ? nanoseconds_in(length, unit) : 0;
   if (!given) {
     retiming_skip(thread);
@@ -83,14 +84,14 @@ static bool shorten_wait(struct thread *thread, int argument, int64_t unit) {
 
 static void copy_time_left(const struct thread *thread, uint64_t from, uint64_t to, int64_t unit) {
   struct length left;
-  if (from && memory_read(thread->process, from, &left, sizeof left)) {
+  if (from && memory_read(thread->process->memory, from, &left, sizeof left)) {
     left = length_from((left.seconds * SECOND + left.parts * unit) * clocks_speed(), unit);
-    memory_write(thread->process, to, &left, sizeof left);
+    memory_write(thread->process->memory, to, &left, sizeof left);
   }
 }
 
 static void shorten_milliseconds(struct thread *thread, int argument) {
-  int given = machine_argument(thread, argument);
+  int given = machine_argument(&thread->registers, argument);
   if (applies_to(thread) && given > 1) {
     int64_t left = retiming_time_left(thread, given * MILLISECOND);
     edits_set_argument(thread, argument, (left - 1) / clocks_speed() / MILLISECOND + 1);
@@ -127,13 +128,13 @@ void haste_interval_timer(struct thread *thread) {
 
 /* These calls write the time that is left into their timeout, which is the copy. */
 static void finish_select(struct thread *thread) {
-  int64_t unit = machine_call(thread) == SYS_pselect6 || machine_call(thread) == SYS_ppoll ? 1 : MICROSECOND;
-  copy_time_left(thread, machine_argument(thread, thread->edits.argument), thread->edits.argument_value, unit);
+  int64_t unit = machine_call(&thread->registers) == SYS_pselect6 || machine_call(&thread->registers) == SYS_ppoll ? 1 : MICROSECOND;
+  copy_time_left(thread, machine_argument(&thread->registers, thread->edits.argument), thread->edits.argument_value, unit);
   edits_undo(thread);
 }
 
 void haste_select(struct thread *thread) {
-  if (shorten_wait(thread, 4, machine_call(thread) == SYS_pselect6 ? 1 : MICROSECOND)) {
+  if (shorten_wait(thread, 4, machine_call(&thread->registers) == SYS_pselect6 ? 1 : MICROSECOND)) {
     thread->on_return = finish_select;
   }
 }
@@ -146,17 +147,17 @@ void haste_ppoll(struct thread *thread) {
 
 /* An interrupted sleep writes the time that is left to its next argument. */
 static void finish_sleep(struct thread *thread) {
-  long result = machine_result(thread);
+  long result = machine_result(&thread->registers);
   if (result == -EINTR || result == -RESTART_WITH_TIME_LEFT) {
-    uint64_t left = machine_argument(thread, thread->edits.argument + 1);
+    uint64_t left = machine_argument(&thread->registers, thread->edits.argument + 1);
     copy_time_left(thread, left, left, 1);
   }
   edits_undo(thread);
 }
 
 void haste_sleep(struct thread *thread) {
-  bool has_clock = machine_call(thread) == SYS_clock_nanosleep;
-  if ((!has_clock || clocks_scale(machine_argument(thread, 0)) != NO_SCALE) && shorten_wait(thread, has_clock ? 2 : 0, 1)) {
+  bool has_clock = machine_call(&thread->registers) == SYS_clock_nanosleep;
+  if ((!has_clock || clocks_scale(machine_argument(&thread->registers, 0)) != NO_SCALE) && shorten_wait(thread, has_clock ? 2 : 0, 1)) {
     thread->on_return = finish_sleep;
   }
 }

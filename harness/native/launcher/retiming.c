@@ -11,10 +11,10 @@
 /* Takes a call that can be repeated, before its arguments are changed. Returns whether it is such a repetition. */
 bool retiming_follow(struct thread *thread) {
   struct timed_wait *wait = &thread->timed;
-  bool is_repetition = wait->state == TIMED_REWOUND && wait->stack == machine_free_stack(thread);
+  bool is_repetition = wait->state == TIMED_REWOUND && wait->stack == machine_free_stack(&thread->registers);
   /* waits.c ends the calls that it repeats. */
   wait->state = thread->wait.state == NOT_FOLLOWED ? TIMED_WAITING : NOT_TIMED;
-  wait->stack = machine_free_stack(thread);
+  wait->stack = machine_free_stack(&thread->registers);
   wait->start = thread->registers;
   thread->on_return = edits_undo;
   return is_repetition;
@@ -45,7 +45,7 @@ void retiming_interrupt_all(void) {
 
 /* Takes the end of a call. Returns whether the thread will repeat it. */
 bool retiming_rewind(struct thread *thread) {
-  long error = -machine_result(thread);
+  long error = -machine_result(&thread->registers);
   bool was_cut_short = error == EINTR || (error >= RESTART_FIRST && error <= RESTART_LAST);
   if (thread->timed.state != TIMED_INTERRUPTED || !was_cut_short) {
     thread->timed.state = NOT_TIMED;
@@ -53,8 +53,8 @@ bool retiming_rewind(struct thread *thread) {
   }
   edits_forget(thread);
   thread->registers = thread->timed.start;
-  machine_rewind(thread, machine_call(thread));
-  machine_store(thread);
+  machine_rewind(&thread->registers, machine_call(&thread->registers));
+  machine_store(thread->id, &thread->registers);
   thread->timed.state = TIMED_REWOUND;
   return true;
 }

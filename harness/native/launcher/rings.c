@@ -93,9 +93,10 @@ static uint64_t user_address(const void *offsets, size_t size) {
 }
 
 static void finish_setup(struct thread *thread) {
-  struct ring ring = {.descriptor = machine_result(thread)};
+  struct ring ring = {.descriptor = machine_result(&thread->registers)};
   const struct io_uring_params *parameters = &ring.parameters;
-  if (ring.descriptor < 0 || !memory_read(thread->process, machine_argument(thread, 1), &ring.parameters, sizeof ring.parameters)) {
+  if (ring.descriptor < 0 ||
+      !memory_read(thread->process->memory, machine_argument(&thread->registers, 1), &ring.parameters, sizeof ring.parameters)) {
     return;
   }
   if (parameters->flags & IORING_SETUP_SQPOLL) {
@@ -119,28 +120,28 @@ void rings_setup(struct thread *thread) {
 }
 
 static void finish_map(struct thread *thread) {
-  struct ring *ring = find_ring(thread->process, machine_argument(thread, 4));
-  if (!ring || machine_result(thread) < 0) {
+  struct ring *ring = find_ring(thread->process, machine_argument(&thread->registers, 4));
+  if (!ring || machine_result(&thread->registers) < 0) {
     return;
   }
-  uint64_t *address = machine_argument(thread, 5) == IORING_OFF_SQES ? &ring->entries : &ring->queue;
+  uint64_t *address = machine_argument(&thread->registers, 5) == IORING_OFF_SQES ? &ring->entries : &ring->queue;
   /* A later mapping may be of a file that has got the descriptor of a closed ring. */
   if (!*address) {
-    *address = machine_result(thread);
+    *address = machine_result(&thread->registers);
   }
 }
 
 void rings_map(struct thread *thread) {
-  if (find_ring(thread->process, machine_argument(thread, 4))) {
+  if (find_ring(thread->process, machine_argument(&thread->registers, 4))) {
     thread->on_return = finish_map;
   }
 }
 
 static void finish_register(struct thread *thread) {
-  for (long index = 0; index < machine_result(thread); index++) {
+  for (long index = 0; index < machine_result(&thread->registers); index++) {
     struct registration registration;
-    uint64_t address = machine_argument(thread, 2) + index * sizeof registration;
-    if (memory_read(thread->process, address, &registration, sizeof registration)) {
+    uint64_t address = machine_argument(&thread->registers, 2) + index * sizeof registration;
+    if (memory_read(thread->process->memory, address, &registration, sizeof registration)) {
       remember_registered_ring(thread, registration.index, find_ring(thread->process, registration.descriptor));
     }
   }
@@ -197,7 +198,7 @@ static bool has_deadline(const struct io_uring_sqe *entry) {
 
 static void convert_entry(struct thread *thread, uint64_t address) {
   struct io_uring_sqe entry;
-  if (!memory_read(thread->process, address, &entry, sizeof entry) || !has_deadline(&entry)) {
+  if (!memory_read(thread->process->memory, address, &entry, sizeof entry) || !has_deadline(&entry)) {
     return;
   }
   bool is_update = entry.opcode == IORING_OP_TIMEOUT_REMOVE;
@@ -214,7 +215,7 @@ static void convert_entry(struct thread *thread, uint64_t address) {
 
 static uint32_t read_queue(const struct thread *thread, const struct ring *ring, uint64_t offset) {
   uint32_t word = 0;
-  memory_read(thread->process, ring->queue + offset, &word, sizeof word);
+  memory_read(thread->process->memory, ring->queue + offset, &word, sizeof word);
   return word;
 }
 
@@ -238,7 +239,7 @@ static void convert_submitted(struct thread *thread, const struct ring *ring, ui
 static void convert_wait(struct thread *thread) {
   struct ring_wait wait;
   struct timespec deadline;
-  if (!memory_read(thread->process, machine_argument(thread, 4), &wait, sizeof wait)) {
+  if (!memory_read(thread->process->memory, machine_argument(&thread->registers, 4), &wait, sizeof wait)) {
     return;
   }
   if (!deadlines_convert(thread, wait.timeout_address, UNKNOWN_CLOCK, &deadline)) {
@@ -252,9 +253,9 @@ static void convert_wait(struct thread *thread) {
 
 /* Returns null if the tracer does not know where the ring is, for example after dup. */
 static const struct ring *entered_ring(struct thread *thread) {
-  uint32_t name = machine_argument(thread, 0);
+  uint32_t name = machine_argument(&thread->registers, 0);
   const struct ring *ring = NULL;
-  if (!(machine_argument(thread, 3) & ENTER_REGISTERED_RING)) {
+  if (!(machine_argument(&thread->registers, 3) & ENTER_REGISTERED_RING)) {
     ring = find_ring(thread->process, name);
   } else if (thread->registered_rings && name < REGISTERED_RINGS_MAX) {
     ring = &thread->registered_rings[name];
@@ -265,8 +266,8 @@ static const struct ring *entered_ring(struct thread *thread) {
 /* An unknown use is also reported while the clocks are right, so that the lab does not even begin a fault. */
 void rings_enter(struct thread *thread) {
   const struct ring *ring = entered_ring(thread);
-  uint32_t count = machine_argument(thread, 1);
-  uint32_t flags = machine_argument(thread, 3);
+  uint32_t count = machine_argument(&thread->registers, 1);
+  uint32_t flags = machine_argument(&thread->registers, 3);
   bool is_absolute = flags & ENTER_ABSOLUTE_TIMER;
   bool is_wait_hidden = is_absolute && (flags & ENTER_REGISTERED_ARGUMENT);
   if (thread->process->stub_data && (is_wait_hidden || (count && !ring))) {

@@ -30,9 +30,9 @@ static void fail_if_wanted(struct thread *thread) {
   if (!all_fail && !next_fails) {
     return;
   }
-  machine_skip_call(thread);
-  machine_set_result(thread, -EIO);
-  if (machine_store(thread)) {
+  machine_skip_call(thread->id, &thread->registers);
+  machine_set_result(&thread->registers, -EIO);
+  if (machine_store(thread->id, &thread->registers)) {
     next_fails = false;
     syncs_failed++;
     control_answer();
@@ -87,8 +87,8 @@ static void report_synced(void) {
 static void note_file(struct thread *thread) {
   char path[PATH_MAX];
   struct stat file;
-  snprintf(path, sizeof path, "/proc/%d/fd/%d", thread->id, (int)machine_argument(thread, 0));
-  if (machine_call(thread) == SYS_msync || stat(path, &file) || !S_ISREG(file.st_mode)) {
+  snprintf(path, sizeof path, "/proc/%d/fd/%d", thread->id, (int)machine_argument(&thread->registers, 0));
+  if (machine_call(&thread->registers) == SYS_msync || stat(path, &file) || !S_ISREG(file.st_mode)) {
     return;
   }
   struct synced_file *place = synced;

@@ -22,7 +22,7 @@ static void adopt_forked(struct thread *thread) {
     rings_inherit(process, parent->process);
   }
   struct layout layout;
-  if (memory_open(process, &layout) || undumpable_open(thread, &layout)) {
+  if (memory_open(process->id, &process->memory, &layout) || undumpable_open(thread, &layout)) {
     clocks_adopt(process, vdso_find_stub(process, &layout));
   } else {
     process->is_out_of_reach = !parent || parent->process->stub_data || parent->process->is_out_of_reach;
@@ -32,7 +32,7 @@ static void adopt_forked(struct thread *thread) {
 /* Returns what went wrong, or null. */
 static const char *adopt_executed(struct process *process) {
   struct layout layout;
-  if (!memory_open(process, &layout)) {
+  if (!memory_open(process->id, &process->memory, &layout)) {
     return "the memory of the program cannot be opened";
   }
   const char *problem = vdso_install_stub(process, &layout);
@@ -69,7 +69,7 @@ static struct thread *see_exec(pid_t id) {
 
 static void see_filtered_call(struct thread *thread) {
   thread->is_in_call = true;
-  if (machine_load(thread)) {
+  if (machine_load(thread->id, &thread->registers)) {
     calls_dispatch(thread, own_jobs);
   }
   if (!thread->held_since) {
@@ -80,7 +80,7 @@ static void see_filtered_call(struct thread *thread) {
 static void see_call_end(struct thread *thread) {
   void (*on_return)(struct thread *) = thread->on_return;
   thread->on_return = NULL;
-  if (!machine_load(thread) || retiming_rewind(thread)) {
+  if (!machine_load(thread->id, &thread->registers) || retiming_rewind(thread)) {
     return;
   }
   if (on_return) {
@@ -100,7 +100,7 @@ static void see_call_stop(struct thread *thread) {
 }
 
 static void see_signal(struct thread *thread, int signal) {
-  if (signals_would_spin(thread, signal)) {
+  if (signals_would_spin(thread->process->id, thread->id, signal)) {
     ptrace(PTRACE_DETACH, thread->id, 0, (long)signal);
     return;
   }

@@ -33,14 +33,14 @@ static bool run_to_call_stop(const struct thread *thread, bool *is_pause_owed) {
 /* Returns the result of prctl, or -1. The thread's registers are as before afterwards. */
 static long call_prctl(struct thread *thread, int option, int value, bool *is_pause_owed) {
   struct user_regs_struct original = thread->registers;
-  machine_rewind(thread, SYS_prctl);
-  machine_set_argument(thread, 0, option);
-  machine_set_argument(thread, 1, value);
-  bool has_started = machine_store(thread) && run_to_call_stop(thread, is_pause_owed);
-  bool has_ended = has_started && run_to_call_stop(thread, is_pause_owed) && machine_load(thread);
-  long result = has_ended ? machine_result(thread) : -1;
+  machine_rewind(&thread->registers, SYS_prctl);
+  machine_set_argument(&thread->registers, 0, option);
+  machine_set_argument(&thread->registers, 1, value);
+  bool has_started = machine_store(thread->id, &thread->registers) && run_to_call_stop(thread, is_pause_owed);
+  bool has_ended = has_started && run_to_call_stop(thread, is_pause_owed) && machine_load(thread->id, &thread->registers);
+  long result = has_ended ? machine_result(&thread->registers) : -1;
   thread->registers = original;
-  machine_store(thread);
+  machine_store(thread->id, &thread->registers);
   return result;
 }
 
@@ -58,7 +58,7 @@ static bool open_while_dumpable(struct thread *thread, struct layout *layout, bo
   if (call_prctl(thread, PR_GET_DUMPABLE, 0, is_pause_owed) == 1 || call_prctl(thread, PR_SET_DUMPABLE, 1, is_pause_owed)) {
     return false;
   }
-  bool is_open = memory_open(thread->process, layout);
+  bool is_open = memory_open(thread->process->id, &thread->process->memory, layout);
   call_prctl(thread, PR_SET_DUMPABLE, 0, is_pause_owed);
   return is_open;
 }
@@ -66,7 +66,8 @@ static bool open_while_dumpable(struct thread *thread, struct layout *layout, bo
 /* Takes the only thread of a new process, at its first stop. */
 bool undumpable_open(struct thread *thread, struct layout *layout) {
   uint64_t own_mask;
-  if (has_own_filter(thread) || !machine_load(thread) || ptrace(PTRACE_GETSIGMASK, thread->id, sizeof own_mask, &own_mask)) {
+  if (has_own_filter(thread) || !machine_load(thread->id, &thread->registers) ||
+      ptrace(PTRACE_GETSIGMASK, thread->id, sizeof own_mask, &own_mask)) {
     return false;
   }
   /* A signal handler must not run on the borrowed registers. */

@@ -40,7 +40,7 @@ static bool write_stub_data(const struct process *process, const struct layout *
   for (int clock = 0; clock < CLOCK_ID_COUNT; clock++) {
     data.scale_of_clock[clock] = clocks_scale(clock);
   }
-  return memory_write(process, address_in_process(layout, stub_data), &data, sizeof data);
+  return memory_write(process->memory, address_in_process(layout, stub_data), &data, sizeof data);
 }
 
 static bool connect_stub(const struct process *process, const struct layout *layout) {
@@ -49,12 +49,12 @@ static bool connect_stub(const struct process *process, const struct layout *lay
       {.name = "gettimeofday", .replacement = address_in_process(layout, (char *)stub_gettimeofday)},
       {.name = "time", .replacement = address_in_process(layout, (char *)stub_time)},
   };
-  return symbols_redirect(process, layout, clocks, COUNT_OF(clocks)) && write_stub_data(process, layout, clocks[0].original);
+  return symbols_redirect(process->memory, layout, clocks, COUNT_OF(clocks)) && write_stub_data(process, layout, clocks[0].original);
 }
 
 /* Returns what went wrong, or null. */
 const char *vdso_install_stub(const struct process *process, const struct layout *layout) {
-  const Elf64_Ehdr *header = symbols_read_vdso(process, layout);
+  const Elf64_Ehdr *header = symbols_read_vdso(process->memory, layout);
   if (!header) {
     return "the program is not a 64-bit program of this processor";
   }
@@ -62,7 +62,7 @@ const char *vdso_install_stub(const struct process *process, const struct layout
   if (loaded_part->p_filesz > offset_in_vdso(layout, (uintptr_t)__start_stub)) {
     return "this kernel's vDSO has no room for the lab's clock";
   }
-  if (!memory_write(process, address_in_process(layout, __start_stub), __start_stub, stub_size())) {
+  if (!memory_write(process->memory, address_in_process(layout, __start_stub), __start_stub, stub_size())) {
     return "this kernel does not let a tracer write to /proc/ID/mem";
   }
   return connect_stub(process, layout) ? NULL : "this kernel's vDSO has no clock";
@@ -72,5 +72,5 @@ const char *vdso_install_stub(const struct process *process, const struct layout
 uint64_t vdso_find_stub(const struct process *process, const struct layout *layout) {
   struct stub_data data;
   uint64_t address = address_in_process(layout, stub_data);
-  return memory_read(process, address, &data, sizeof data) && data.magic == STUB_MAGIC ? address : 0;
+  return memory_read(process->memory, address, &data, sizeof data) && data.magic == STUB_MAGIC ? address : 0;
 }

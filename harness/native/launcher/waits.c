@@ -20,7 +20,7 @@ static int64_t length_in_timespec(const struct thread *thread, uint64_t address)
     return NEVER;
   }
   /* Only the job "clocks" keeps the memory open. */
-  if (!memory_read(thread->process, address, &length, sizeof length)) {
+  if (!memory_read(thread->process->memory, address, &length, sizeof length)) {
     errno = 0;
     length.tv_sec = ptrace(PTRACE_PEEKDATA, thread->id, address, 0);
     length.tv_nsec = ptrace(PTRACE_PEEKDATA, thread->id, address + sizeof length.tv_sec, 0);
@@ -32,13 +32,13 @@ static int64_t length_in_timespec(const struct thread *thread, uint64_t address)
 }
 
 static int64_t length_in_ring_wait(struct thread *thread, uint64_t address) {
-  uint32_t flags = machine_argument(thread, 3);
+  uint32_t flags = machine_argument(&thread->registers, 3);
   /* An absolute deadline stays right when the call is repeated. */
   if (!(flags & ENTER_EXTENDED_ARGUMENT) || (flags & ENTER_ABSOLUTE_TIMER)) {
     return NEVER;
   }
   struct ring_wait wait;
-  if ((flags & ENTER_REGISTERED_ARGUMENT) || !memory_read(thread->process, address, &wait, sizeof wait)) {
+  if ((flags & ENTER_REGISTERED_ARGUMENT) || !memory_read(thread->process->memory, address, &wait, sizeof wait)) {
     return UNKNOWN_LENGTH;
   }
   return length_in_timespec(thread, wait.timeout_address);
@@ -61,7 +61,7 @@ static int64_t length_in_option(const struct thread *thread, int descriptor, int
 
 /* Returns nanoseconds, NEVER or UNKNOWN_LENGTH. */
 static int64_t length_of(struct thread *thread, const struct timeout *timeout) {
-  uint64_t argument = machine_argument(thread, timeout->argument);
+  uint64_t argument = machine_argument(&thread->registers, timeout->argument);
   switch (timeout->form) {
   case IN_MILLISECONDS:
     return (int)argument < 0 ? NEVER : (int)argument * MILLISECOND;
@@ -91,19 +91,19 @@ static void plan_end(struct thread *thread, const struct timeout *timeout) {
 
 static void rewind_call(struct thread *thread) {
   thread->registers = thread->wait.rewound;
-  machine_store(thread);
+  machine_store(thread->id, &thread->registers);
   thread->wait.state = REWOUND;
 }
 
 /* Takes a thread whose call has failed with EINTR only because of the tracer. */
 static void repeat_call(struct thread *thread) {
   struct user_regs_struct interrupted = thread->registers;
-  const struct timeout *timeout = calls_timeout(machine_call(thread));
-  if (!timeout || !machine_recover_call(thread)) {
+  const struct timeout *timeout = calls_timeout(machine_call(&thread->registers));
+  if (!timeout || !machine_recover_call(thread->id, &thread->registers)) {
     return;
   }
   plan_end(thread, timeout);
-  machine_rewind(thread, machine_call(thread));
+  machine_rewind(&thread->registers, machine_call(&thread->registers));
   thread->wait.interrupted = interrupted;
   thread->wait.rewound = thread->registers;
   rewind_call(thread);
@@ -113,13 +113,13 @@ static void repeat_call(struct thread *thread) {
 static void let_call_fail(struct thread *thread) {
   if (thread->wait.state == REWOUND) {
     thread->registers = thread->wait.interrupted;
-    machine_store(thread);
+    machine_store(thread->id, &thread->registers);
   }
   thread->wait.state = RIGHTLY_INTERRUPTED;
 }
 
 static bool is_undecided(struct thread *thread) {
-  return thread->wait.state == NOT_FOLLOWED && machine_load(thread) && machine_result(thread) == -EINTR;
+  return thread->wait.state == NOT_FOLLOWED && machine_load(thread->id, &thread->registers) && machine_result(&thread->registers) == -EINTR;
 }
 
 void waits_see_signal(struct thread *thread, int signal) {
@@ -127,7 +127,7 @@ void waits_see_signal(struct thread *thread, int signal) {
   if (!is_rewound && !is_undecided(thread)) {
     return;
   }
-  if (!signals_is_ignored(thread, signal)) {
+  if (!signals_is_ignored(thread->process->id, thread->id, signal)) {
     /* A handler changes the registers, so later stops cannot mistake the call for an undecided one. A pause comes as its own stop. */
     if (is_rewound) {
       let_call_fail(thread);
@@ -145,7 +145,7 @@ void waits_see_signal(struct thread *thread, int signal) {
  * and the woken thread would return with EINTR without a stop. The interrupt makes it stop in any case.
  */
 void waits_see_child_end(const struct thread *forker) {
-  if (signals_may_lose_sigchld(forker)) {
+  if (forker->process->thread_count > 1 && signals_may_lose_sigchld(forker->id)) {
     ptrace(PTRACE_INTERRUPT, forker->id, 0, 0);
   }
 }
@@ -203,14 +203,14 @@ void waits_see_call_end(struct thread *thread) {
     wait->has_saved_mask = false;
   }
   wait->state = NOT_FOLLOWED;
-  if (machine_result(thread) != -EINTR) {
+  if (machine_result(&thread->registers) != -EINTR) {
     return;
   }
   if (true_time(CLOCK_MONOTONIC) < wait->end) {
     /* If the cause is a signal with a handler, or a pause, the next stop undoes this. */
     rewind_call(thread);
   } else {
-    machine_set_result(thread, wait->timeout_result);
-    machine_store(thread);
+    machine_set_result(&thread->registers, wait->timeout_result);
+    machine_store(thread->id, &thread->registers);
   }
 }

@@ -30,7 +30,7 @@ static bool is_temporary(uint16_t port) {
 
 long addresses_load(const struct thread *thread, uint64_t at, uint32_t size, struct endpoint *endpoint) {
   union name name = {.six = {0}};
-  if (size < sizeof name.four || !memory_read(thread->process, at, &name, MIN(size, sizeof name))) {
+  if (size < sizeof name.four || !memory_read(thread->process->memory, at, &name, MIN(size, sizeof name))) {
     return -EINVAL;
   }
   const struct in6_addr *six = &name.six.sin6_addr;
@@ -53,7 +53,7 @@ void addresses_store(const struct thread *thread, const struct socket *socket, s
   }
   socklen_t room;
   if (at && LOAD(thread, size_at, room)) {
-    memory_write(thread->process, at, &name, MIN(room, size));
+    memory_write(thread->process->memory, at, &name, MIN(room, size));
     STORE(thread, size_at, size);
   }
 }

@@ -173,7 +173,7 @@ void calls_refuse(const struct thread *thread, const char *what) {
 }
 
 long calls_handle(struct thread *thread) {
-  long number = machine_call(thread);
+  long number = call_of(thread);
   /* Before its first exec, a process runs the scheduler's own code. */
   for (const struct call *call = calls; call < calls + COUNT_OF(calls) && thread->process->page; call++) {
     if (call->number == number && call->unsupported) {

@@ -27,7 +27,7 @@ static void name_file(struct change *change, int descriptor) {
 struct change changes_describe(const struct thread *thread) {
   struct change change = {.number = host_of(thread)->disk.change_number, .time = now};
   for (size_t index = 0; index < sizeof verbs / sizeof *verbs; index++) {
-    if (verbs[index].call != machine_call(thread)) {
+    if (verbs[index].call != call_of(thread)) {
       continue;
     }
     if (verbs[index].name < 0) {

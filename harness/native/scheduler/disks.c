@@ -114,7 +114,7 @@ long disks_sync(struct thread *thread) {
 long disks_sync_all(struct thread *thread) {
   long result = is_stopped(thread) ? BLOCKED : await_disk(thread);
   /* The call sync cannot report an error. */
-  if (result == 0 || (result == -EIO && machine_call(thread) == SYS_sync)) {
+  if (result == 0 || (result == -EIO && call_of(thread) == SYS_sync)) {
     pagecache_flush(host_of(thread));
     return 0;
   }
@@ -123,7 +123,7 @@ long disks_sync_all(struct thread *thread) {
 
 /* A change other than a plain write reaches the disk at once, with all before it. */
 long disks_change_file(struct thread *thread) {
-  if (!waits_take_descriptor(thread, machine_call(thread) == SYS_copy_file_range ? 2 : 0) || is_log(thread)) {
+  if (!waits_take_descriptor(thread, call_of(thread) == SYS_copy_file_range ? 2 : 0) || is_log(thread)) {
     return PASS;
   }
   if (is_stopped(thread)) {

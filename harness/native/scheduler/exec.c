@@ -44,7 +44,8 @@ static uint64_t share_pages(struct thread *thread, uint64_t empty_text) {
 
 static bool install_stub(struct thread *thread) {
   struct layout layout;
-  const void *vdso = memory_open(thread->process, &layout) ? symbols_read_vdso(thread->process, &layout) : NULL;
+  const void *vdso =
+      memory_open(thread->process->id, &thread->process->memory, &layout) ? symbols_read_vdso(thread->process->memory, &layout) : NULL;
   if (!vdso || !machine_move_behind_call(thread, vdso, layout.vdso_size, layout.vdso)) {
     return false;
   }
@@ -57,20 +58,20 @@ static bool install_stub(struct thread *thread) {
       {.name = "getcpu", .replacement = shift + (uintptr_t)stub_getcpu},
       {.name = "getrandom"},
   };
-  return stub && symbols_redirect(thread->process, &layout, functions, COUNT_OF(functions));
+  return stub && symbols_redirect(thread->process->memory, &layout, functions, COUNT_OF(functions));
 }
 
 void exec_prepare(struct thread *thread) {
   ptrace(PTRACE_SYSCALL, thread->id, 0, 0);
   waitpid(thread->id, NULL, __WALL);
-  machine_load(thread);
+  machine_load(thread->id, &thread->registers);
   thread->stop = AT_CALL_END;
   struct user_regs_struct start = thread->registers;
   if (!install_stub(thread)) {
     fail("this kernel does not let the scheduler replace the clock of %s", host_of(thread)->name);
   }
   thread->registers = start;
-  machine_store(thread);
+  machine_store(thread->id, &thread->registers);
   replace_random_bytes(thread);
 }
 

@@ -19,7 +19,7 @@ static bool is_at_point(struct thread *thread) {
   if (thread->wait.is_repeat) {
     return true;
   }
-  switch (machine_call(thread)) {
+  switch (call_of(thread)) {
   case SYS_write:
   case SYS_writev:
     /* A line of output must not change the run. */

@@ -18,8 +18,8 @@ static void run_another_call(struct thread *thread, long call) {
   uint64_t all_signals = UINT64_MAX;
   ptrace(PTRACE_GETSIGMASK, thread->id, sizeof own_mask, &own_mask);
   ptrace(PTRACE_SETSIGMASK, thread->id, sizeof all_signals, &all_signals);
-  machine_rewind(thread, call);
-  machine_store(thread);
+  machine_rewind(&thread->registers, call);
+  machine_store(thread->id, &thread->registers);
   run_to_call_stop(thread);
   run_to_call_stop(thread);
   ptrace(PTRACE_SETSIGMASK, thread->id, sizeof own_mask, &own_mask);
@@ -29,17 +29,17 @@ static void run_another_call(struct thread *thread, long call) {
 long injection_call(struct thread *thread, long call, const uint64_t arguments[ARGUMENT_COUNT]) {
   struct user_regs_struct own = thread->registers;
   for (int index = 0; index < ARGUMENT_COUNT; index++) {
-    machine_set_argument(thread, index, arguments[index]);
+    machine_set_argument(&thread->registers, index, arguments[index]);
   }
   if (thread->stop == AT_CALL_START) {
     machine_replace_call(thread, call);
-    machine_store(thread);
+    machine_store(thread->id, &thread->registers);
     run_to_call_stop(thread);
   } else {
     run_another_call(thread, call);
   }
-  machine_load(thread);
-  long result = machine_result(thread);
+  machine_load(thread->id, &thread->registers);
+  long result = machine_result(&thread->registers);
   thread->registers = own;
   thread->stop = AT_CALL_END;
   return result;
@@ -51,7 +51,7 @@ long injection_change(struct thread *thread, int changed, uint64_t value) {
   for (int index = 0; index < ARGUMENT_COUNT; index++) {
     arguments[index] = index == changed ? value : argument(thread, index);
   }
-  return injection_call(thread, machine_call(thread), arguments);
+  return injection_call(thread, call_of(thread), arguments);
 }
 
 long injection_pass(struct thread *thread) {

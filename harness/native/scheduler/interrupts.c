@@ -9,7 +9,7 @@ static bool has_pending(const struct thread *thread, uint64_t blocked, unsigned 
   long count = ptrace(PTRACE_PEEKSIGINFO, thread->id, &wanted, pending);
   for (long index = 0; index < count; index++) {
     int signal = pending[index].si_signo;
-    if (!(blocked >> (signal - 1) & 1) && !signals_is_ignored(thread, signal)) {
+    if (!(blocked >> (signal - 1) & 1) && !signals_is_ignored(thread->process->id, thread->id, signal)) {
       return true;
     }
   }
@@ -50,7 +50,7 @@ long interrupts_send(struct thread *thread) {
   if (thread->wait.is_repeat) {
     return thread->wait.progress;
   }
-  long call = machine_call(thread);
+  long call = call_of(thread);
   if ((int)argument(thread, call == SYS_tgkill || call == SYS_rt_tgsigqueueinfo ? 2 : 1) == 0) {
     return PASS;
   }
@@ -58,16 +58,16 @@ long interrupts_send(struct thread *thread) {
   ptrace(PTRACE_SYSCALL, thread->id, 0, 0);
   threads_await(thread, true);
   /* It may have killed itself. */
-  if (thread->process && machine_load(thread)) {
+  if (thread->process && machine_load(thread->id, &thread->registers)) {
     thread->stop = AT_CALL_END;
-    thread->wait.progress = machine_result(thread);
+    thread->wait.progress = machine_result(&thread->registers);
   }
   return BLOCKED;
 }
 
 /* pause and sigsuspend */
 long interrupts_suspend(struct thread *thread) {
-  thread->wait.signal_mask = machine_call(thread) == SYS_rt_sigsuspend ? argument(thread, 0) : 0;
+  thread->wait.signal_mask = call_of(thread) == SYS_rt_sigsuspend ? argument(thread, 0) : 0;
   return waits_block(thread, 0, -EINTR);
 }
 

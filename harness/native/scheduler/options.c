@@ -89,7 +89,7 @@ long options_set(struct thread *thread) {
     return socket ? -ENOPROTOOPT : PASS;
   }
   wanted.size = MIN((socklen_t)argument(thread, 4), sizeof wanted.value);
-  if (!memory_read(thread->process, argument(thread, 3), &wanted.value, wanted.size)) {
+  if (!memory_read(thread->process->memory, argument(thread, 3), &wanted.value, wanted.size)) {
     return -EFAULT;
   }
   put(socket, &wanted);
@@ -120,7 +120,7 @@ static long answer(struct thread *thread, const void *value, socklen_t size) {
   socklen_t room = 0;
   LOAD(thread, argument(thread, 4), room);
   size = MIN(size, room);
-  return memory_write(thread->process, argument(thread, 3), value, size) && STORE(thread, argument(thread, 4), size) ? 0 : -EFAULT;
+  return memory_write(thread->process->memory, argument(thread, 3), value, size) && STORE(thread, argument(thread, 4), size) ? 0 : -EFAULT;
 }
 
 static long answer_tcp_info(struct thread *thread, const struct socket *socket) {

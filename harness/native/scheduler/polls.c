@@ -30,7 +30,7 @@ static bool watch(struct thread *thread, int descriptor, short events) {
 }
 
 long polls_epoll(struct thread *thread) {
-  long call = machine_call(thread);
+  long call = call_of(thread);
   int64_t timeout = call == SYS_epoll_wait || call == SYS_epoll_pwait ? in_milliseconds(argument(thread, 3)) : in_timespec(thread, 3);
   if (timeout <= 0 || (int)argument(thread, 2) <= 0 || !waits_take_descriptor(thread, 0)) {
     return PASS;
@@ -42,7 +42,7 @@ long polls_epoll(struct thread *thread) {
 }
 
 static long poll_list(struct thread *thread, struct pollfd *list, size_t count) {
-  if (!memory_read(thread->process, argument(thread, 0), list, count * sizeof *list)) {
+  if (!memory_read(thread->process->memory, argument(thread, 0), list, count * sizeof *list)) {
     return PASS;
   }
   for (size_t index = 0; index < count; index++) {
@@ -53,13 +53,13 @@ static long poll_list(struct thread *thread, struct pollfd *list, size_t count) 
   }
   long result = waits_is_ready(thread) ? PASS : waits_block(thread, 0, -EINTR);
   if (result == 0 || result == -EINTR) {
-    memory_write(thread->process, argument(thread, 0), list, count * sizeof *list);
+    memory_write(thread->process->memory, argument(thread, 0), list, count * sizeof *list);
   }
   return result;
 }
 
 long polls_poll(struct thread *thread) {
-  bool is_plain = machine_call(thread) == SYS_poll;
+  bool is_plain = call_of(thread) == SYS_poll;
   int64_t timeout = is_plain ? in_milliseconds(argument(thread, 2)) : in_timespec(thread, 2);
   size_t count = (unsigned)argument(thread, 1);
   if (timeout <= 0 || count > DESCRIPTORS_MAX) {
@@ -114,7 +114,7 @@ static void tell_time_left(struct thread *thread) {
   int64_t left = clocks_left(host_of(thread), thread->wait.deadline);
   struct timeval coarse = to_timeval(left);
   struct timespec fine = to_timespec(left);
-  if (machine_call(thread) == SYS_select) {
+  if (call_of(thread) == SYS_select) {
     STORE(thread, argument(thread, 4), coarse);
   } else {
     STORE(thread, argument(thread, 4), fine);
@@ -123,7 +123,7 @@ static void tell_time_left(struct thread *thread) {
 
 long polls_select(struct thread *thread) {
   static const short events[SET_COUNT] = {POLLIN | POLLHUP | POLLERR, POLLOUT | POLLERR, POLLPRI};
-  bool is_plain = machine_call(thread) == SYS_select;
+  bool is_plain = call_of(thread) == SYS_select;
   int64_t timeout = is_plain ? in_timeval(thread, 4) : in_timespec(thread, 4);
   int count = argument(thread, 0);
   if (timeout <= 0 || count < 0) {

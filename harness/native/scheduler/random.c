@@ -27,7 +27,7 @@ long random_fill(struct thread *thread, uint64_t address, size_t size) {
     for (size_t index = 0; index * sizeof *words < count; index++) {
       words[index] = random_next(&thread->process->program->random);
     }
-    if (!memory_write(thread->process, address + done, words, count)) {
+    if (!memory_write(thread->process->memory, address + done, words, count)) {
       return -EFAULT;
     }
   }

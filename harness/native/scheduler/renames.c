@@ -73,7 +73,7 @@ void renames_flush(struct host *host) {
 /* Takes any call that is about to change a name. */
 void renames_before_change(struct thread *thread) {
   struct host *host = host_of(thread);
-  long call = machine_call(thread);
+  long call = call_of(thread);
   bool has_bases = call == SYS_renameat || (call == SYS_renameat2 && (int)argument(thread, 4) == 0);
   renames_flush(host);
   if (!host->is_node || (call != SYS_rename && !has_bases)) {

@@ -260,8 +260,12 @@ struct token_kind {
 
 typedef long handler(struct thread *thread);
 
-static inline uint64_t argument(struct thread *thread, int index) {
-  return machine_argument(thread, index);
+static inline long call_of(const struct thread *thread) {
+  return machine_call(&thread->registers);
+}
+
+static inline uint64_t argument(const struct thread *thread, int index) {
+  return machine_argument(&thread->registers, index);
 }
 
 static inline struct host *host_of(const struct thread *thread) {
@@ -269,8 +273,8 @@ static inline struct host *host_of(const struct thread *thread) {
 }
 
 /* These copy one variable from and to the memory of a thread. */
-#define LOAD(thread, address, variable) memory_read((thread)->process, address, &(variable), sizeof(variable))
-#define STORE(thread, address, variable) memory_write((thread)->process, address, &(variable), sizeof(variable))
+#define LOAD(thread, address, variable) memory_read((thread)->process->memory, address, &(variable), sizeof(variable))
+#define STORE(thread, address, variable) memory_write((thread)->process->memory, address, &(variable), sizeof(variable))
 
 /* breakpoints.c */
 struct breakpoint {

@@ -139,7 +139,7 @@ long sockets_accept(struct thread *thread) {
   if (!socket) {
     return sockets_await(thread, listener, POLLIN, 0);
   }
-  long descriptor = tokens_open(thread, &socket->token, machine_call(thread) == SYS_accept4 ? argument(thread, 3) : 0);
+  long descriptor = tokens_open(thread, &socket->token, call_of(thread) == SYS_accept4 ? argument(thread, 3) : 0);
   if (descriptor >= 0) {
     socket->listener = NULL;
     addresses_store(thread, socket, socket->peer.endpoint, argument(thread, 1), argument(thread, 2));
@@ -192,7 +192,7 @@ long sockets_shutdown(struct thread *thread) {
 /* getsockname and getpeername */
 long sockets_name(struct thread *thread) {
   const struct socket *socket = sockets_find(thread);
-  bool is_of_peer = machine_call(thread) == SYS_getpeername;
+  bool is_of_peer = call_of(thread) == SYS_getpeername;
   if (!socket || (is_of_peer && socket->state != CONNECTED)) {
     return socket ? -ENOTCONN : PASS;
   }

@@ -13,7 +13,7 @@ static pid_t early_child;
 
 static void open_memory(struct process *process) {
   struct layout layout;
-  if (!memory_open(process, &layout)) {
+  if (!memory_open(process->id, &process->memory, &layout)) {
     fail("the scheduler may not open the memory of %s (%s)", process->program->host->name, strerror(errno));
   }
 }
@@ -116,7 +116,7 @@ static void replace_first(struct thread *first, struct thread *thread) {
 static void after_own_end(struct thread *thread, int status) {
   struct program *program = thread->process->program;
   pid_t process = thread->process->id;
-  bool ends_alone = machine_call(thread) == SYS_exit && WIFEXITED(status) && thread->process->thread_count > 1;
+  bool ends_alone = call_of(thread) == SYS_exit && WIFEXITED(status) && thread->process->thread_count > 1;
   clocks_end_turn(thread->process);
   see_end(thread, status);
   if (!ends_alone) {

@@ -10,7 +10,7 @@
 static struct iovec parts[IOV_MAX];
 
 static bool load_parts(struct thread *thread, struct transfer *transfer, uint64_t address, size_t count) {
-  if (count > IOV_MAX || !memory_read(thread->process, address, parts, count * sizeof *parts)) {
+  if (count > IOV_MAX || !memory_read(thread->process->memory, address, parts, count * sizeof *parts)) {
     return false;
   }
   transfer->part_count = count;
@@ -39,7 +39,7 @@ static bool load_header(struct thread *thread, struct transfer *transfer, int fl
 static bool describe(struct thread *thread, struct transfer *transfer) {
   parts[0] = (struct iovec){(void *)argument(thread, 1), argument(thread, 2)};
   *transfer = (struct transfer){.parts = parts, .part_count = 1, .size = parts[0].iov_len};
-  switch (machine_call(thread)) {
+  switch (call_of(thread)) {
   case SYS_readv:
   case SYS_writev:
   case SYS_pwritev:
@@ -67,7 +67,8 @@ static bool copy(const struct thread *thread, const struct transfer *transfer, s
     size_t skipped = MIN(offset, part->iov_len);
     size_t count = MIN(size, part->iov_len - skipped);
     uint64_t address = (uintptr_t)part->iov_base + skipped;
-    if (count && !(stores ? memory_write(thread->process, address, bytes, count) : memory_read(thread->process, address, bytes, count))) {
+    if (count && !(stores ? memory_write(thread->process->memory, address, bytes, count)
+                          : memory_read(thread->process->memory, address, bytes, count))) {
       return false;
     }
     offset -= skipped;
@@ -87,7 +88,7 @@ bool transfers_store(const struct thread *thread, const struct transfer *transfe
 
 /* A call for several messages handles only the first, which Linux may do too. */
 static long count_messages(struct thread *thread, long result) {
-  if (result < 0 || (machine_call(thread) != SYS_recvmmsg && machine_call(thread) != SYS_sendmmsg)) {
+  if (result < 0 || (call_of(thread) != SYS_recvmmsg && call_of(thread) != SYS_sendmmsg)) {
     return result;
   }
   unsigned size = result;
@@ -173,7 +174,7 @@ long transfers_write(struct thread *thread) {
   if (!waits_take_descriptor(thread, 0) || !describe(thread, &transfer)) {
     return PASS;
   }
-  bool has_offset = machine_call(thread) == SYS_pwrite64 || machine_call(thread) == SYS_pwritev;
+  bool has_offset = call_of(thread) == SYS_pwrite64 || call_of(thread) == SYS_pwritev;
   if (is_file(thread)) {
     return disks_write(thread, has_offset ? (off_t)argument(thread, 3) : -1, transfer.size);
   }

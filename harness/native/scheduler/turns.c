@@ -39,10 +39,10 @@ static void answer(struct thread *thread, long result) {
     INJECT(thread, SYS_getpid, 0);
   }
   if (thread->stop == AT_CALL_START) {
-    machine_skip_call(thread);
+    machine_skip_call(thread->id, &thread->registers);
   }
-  machine_set_result(thread, result);
-  machine_store(thread);
+  machine_set_result(&thread->registers, result);
+  machine_store(thread->id, &thread->registers);
 }
 
 /* Returns whether the thread runs on. */
@@ -54,7 +54,7 @@ static bool serve_call(struct thread *thread) {
   if (holds_catch(thread)) {
     return false;
   }
-  long call = machine_call(thread);
+  long call = call_of(thread);
   waits_unwatch(thread);
   long result = breakpoints_hold(thread);
   result = result == PASS ? calls_handle(thread) : result;
@@ -96,7 +96,7 @@ static bool follow(struct thread *thread) {
   if (!WIFSTOPPED(status)) {
     return false;
   }
-  if (!machine_load(thread)) {
+  if (!machine_load(thread->id, &thread->registers)) {
     calls_refuse(thread, "32-bit code");
   }
   int event = status >> 16;

@@ -154,7 +154,7 @@ void waits_wake_watchers(void) {
 
 /* nanosleep and clock_nanosleep */
 long waits_sleep(struct thread *thread) {
-  bool names_clock = machine_call(thread) == SYS_clock_nanosleep;
+  bool names_clock = call_of(thread) == SYS_clock_nanosleep;
   bool is_absolute = names_clock && (argument(thread, 1) & TIMER_ABSTIME);
   int first = names_clock ? 2 : 0;
   long error = waits_limit_at(thread, argument(thread, first), is_absolute, is_wall_clock(argument(thread, 0)));

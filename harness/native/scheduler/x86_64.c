@@ -130,5 +130,5 @@ bool machine_emulate_counter(struct thread *thread) {
   uint64_t cycles = page->monotonic + ++page->read_count;
   registers->rax = (uint32_t)cycles;
   registers->rdx = cycles >> 32;
-  return machine_store(thread);
+  return machine_store(thread->id, &thread->registers);
 }

@@ -1,5 +1,5 @@
 /* Builds the seccomp filter that stops a thread. Each call becomes a chain of tests; a test that fails jumps to the next chain. */
-#include "tracer.h"
+#include "tracing.h"
 
 #include <linux/filter.h>
 #include <linux/seccomp.h>

@@ -2,7 +2,7 @@
  * The memory of traced processes. The tracer opens it right after fork or exec, because the kernel checks the permission only then.
  * PTRACE_PEEKDATA checks at every use, so it fails once a process has changed its user.
  */
-#include "tracer.h"
+#include "tracing.h"
 
 #include <inttypes.h>
 #include <sys/fsuid.h>
@@ -50,21 +50,22 @@ static bool read_layout(pid_t id, struct layout *layout) {
   return layout->vdso && layout->stack_end;
 }
 
-bool memory_open(struct process *process, struct layout *layout) {
-  if (!read_layout(process->id, layout)) {
+/* Stores the descriptor that memory_read and memory_write take. */
+bool memory_open(pid_t process, int *memory, struct layout *layout) {
+  if (!read_layout(process, layout)) {
     return false;
   }
-  process->memory = open_as_owner(process->id, "mem", O_RDWR);
-  return process->memory >= 0;
+  *memory = open_as_owner(process, "mem", O_RDWR);
+  return *memory >= 0;
 }
 
-bool memory_read(const struct process *process, uint64_t address, void *bytes, size_t size) {
-  return pread(process->memory, bytes, size, address) == (ssize_t)size;
+bool memory_read(int memory, uint64_t address, void *bytes, size_t size) {
+  return pread(memory, bytes, size, address) == (ssize_t)size;
 }
 
 /* This also works on a read-only page: the process gets a private copy of it. */
-bool memory_write(const struct process *process, uint64_t address, const void *bytes, size_t size) {
-  return pwrite(process->memory, bytes, size, address) == (ssize_t)size;
+bool memory_write(int memory, uint64_t address, const void *bytes, size_t size) {
+  return pwrite(memory, bytes, size, address) == (ssize_t)size;
 }
 
 /* The tracer keeps one file open for each process. */

@@ -1,5 +1,5 @@
 /* Reads small text files, most of them in /proc. */
-#include "tracer.h"
+#include "tracing.h"
 
 /* Reads the start of a file as a string, which is empty after an error. */
 char *read_text(const char *path, char *text, size_t size) {

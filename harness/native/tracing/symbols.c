@@ -1,5 +1,5 @@
 /* Programs read the time through the vDSO, a library that the kernel maps into every process. This file points its symbols elsewhere. */
-#include "tracer.h"
+#include "tracing.h"
 
 #include <elf.h>
 
@@ -8,8 +8,8 @@
 static _Alignas(Elf64_Ehdr) char image[VDSO_SIZE_MAX];
 
 /* Returns a copy, which lasts until the next call; or null if this is no 64-bit program. */
-const void *symbols_read_vdso(const struct process *process, const struct layout *layout) {
-  bool is_read = layout->vdso_size <= sizeof image && memory_read(process, layout->vdso, image, layout->vdso_size);
+const void *symbols_read_vdso(int memory, const struct layout *layout) {
+  bool is_read = layout->vdso_size <= sizeof image && memory_read(memory, layout->vdso, image, layout->vdso_size);
   return is_read && image[EI_CLASS] == ELFCLASS64 ? image : NULL;
 }
 
@@ -33,7 +33,7 @@ static void redirect(const struct layout *layout, const Elf64_Shdr *table, const
 }
 
 /* Call symbols_read_vdso first. Changes nothing unless the first of the wanted symbols exists. */
-bool symbols_redirect(const struct process *process, const struct layout *layout, struct redirection *wanted, size_t count) {
+bool symbols_redirect(int memory, const struct layout *layout, struct redirection *wanted, size_t count) {
   const Elf64_Ehdr *header = (void *)image;
   const Elf64_Shdr *sections = (void *)(image + header->e_shoff);
   for (const Elf64_Shdr *table = sections; table < sections + header->e_shnum; table++) {
@@ -41,7 +41,7 @@ bool symbols_redirect(const struct process *process, const struct layout *layout
       for (size_t index = 0; index < count; index++) {
         redirect(layout, table, image + sections[table->sh_link].sh_offset, &wanted[index]);
       }
-      return wanted->original && memory_write(process, layout->vdso + table->sh_offset, image + table->sh_offset, table->sh_size);
+      return wanted->original && memory_write(memory, layout->vdso + table->sh_offset, image + table->sh_offset, table->sh_size);
     }
   }
   return false;

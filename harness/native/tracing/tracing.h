@@ -1,9 +1,4 @@
-/*
- * The tools for tracing that the launcher and the scheduler share.
- *
- * Each of the two has a file tracer.h, which defines its threads and processes. The files here use these fields:
- * id, process and registers of a thread; id, memory and thread_count of a process.
- */
+/* The tools for tracing that the launcher and the scheduler share. They know only IDs, registers and descriptors. */
 #ifndef TRACING_H
 #define TRACING_H
 
@@ -32,9 +27,6 @@
 
 #define TRACE_BIRTHS (PTRACE_O_TRACEEXEC | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACECLONE)
 #define TRACE_OPTIONS ((long)(TRACE_BIRTHS | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACESYSGOOD | PTRACE_O_EXITKILL))
-
-struct process;
-struct thread;
 
 /* filter.c */
 #define CONDITIONS_MAX 2
@@ -68,17 +60,17 @@ bool filter_install(void);
 
 /* machine.c */
 extern const uint32_t machine_architecture;
-bool machine_load(struct thread *thread);
-bool machine_store(struct thread *thread);
-long machine_call(const struct thread *thread);
-uint64_t machine_argument(struct thread *thread, int index);
-void machine_set_argument(struct thread *thread, int index, uint64_t value);
-long machine_result(const struct thread *thread);
-void machine_set_result(struct thread *thread, long result);
-uint64_t machine_free_stack(const struct thread *thread);
-void machine_skip_call(struct thread *thread);
-void machine_rewind(struct thread *thread, long call);
-bool machine_recover_call(struct thread *thread);
+bool machine_load(pid_t thread, struct user_regs_struct *registers);
+bool machine_store(pid_t thread, struct user_regs_struct *registers);
+long machine_call(const struct user_regs_struct *registers);
+uint64_t machine_argument(const struct user_regs_struct *registers, int index);
+void machine_set_argument(struct user_regs_struct *registers, int index, uint64_t value);
+long machine_result(const struct user_regs_struct *registers);
+void machine_set_result(struct user_regs_struct *registers, long result);
+uint64_t machine_free_stack(const struct user_regs_struct *registers);
+void machine_skip_call(pid_t thread, struct user_regs_struct *registers);
+void machine_rewind(struct user_regs_struct *registers, long call);
+bool machine_recover_call(pid_t thread, struct user_regs_struct *registers);
 
 /* memory.c */
 struct layout {
@@ -87,9 +79,9 @@ struct layout {
   uint64_t stack_end;
 };
 
-bool memory_open(struct process *process, struct layout *layout);
-bool memory_read(const struct process *process, uint64_t address, void *bytes, size_t size);
-bool memory_write(const struct process *process, uint64_t address, const void *bytes, size_t size);
+bool memory_open(pid_t process, int *memory, struct layout *layout);
+bool memory_read(int memory, uint64_t address, void *bytes, size_t size);
+bool memory_write(int memory, uint64_t address, const void *bytes, size_t size);
 void raise_descriptor_limit(void);
 
 /* proc.c */
@@ -100,9 +92,9 @@ long proc_field(const char *text, const char *label, int base, long fallback);
 char *proc_descriptor_info(pid_t thread, int descriptor, char *text, size_t size);
 
 /* signals.c */
-bool signals_is_ignored(const struct thread *thread, int signal);
-bool signals_may_lose_sigchld(const struct thread *thread);
-bool signals_would_spin(const struct thread *thread, int signal);
+bool signals_is_ignored(pid_t process, pid_t thread, int signal);
+bool signals_may_lose_sigchld(pid_t thread);
+bool signals_would_spin(pid_t process, pid_t thread, int signal);
 
 /* symbols.c */
 struct redirection {
@@ -114,7 +106,7 @@ struct redirection {
   uint64_t original;
 };
 
-const void *symbols_read_vdso(const struct process *process, const struct layout *layout);
-bool symbols_redirect(const struct process *process, const struct layout *layout, struct redirection *wanted, size_t count);
+const void *symbols_read_vdso(int memory, const struct layout *layout);
+bool symbols_redirect(int memory, const struct layout *layout, struct redirection *wanted, size_t count);
 
 #endif

@@ -1,2 +1,0 @@
-/* The files in ../tracing find the threads and processes of this program here. */
-#include "scheduler.h"
