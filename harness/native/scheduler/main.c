@@ -4,60 +4,26 @@
  * Runs unchanged programs in virtual time. One thread runs at a time, until it would block. When all threads wait, the time jumps.
  * The seed decides the order of the threads, the latencies, and all random bytes. So it repeats the run.
  *
- * The lab starts the programs, and controls them through standard input (lab.c). With PROGRAM, the scheduler runs only that, and returns
- * its exit status. It must be root, which a user namespace grants. If it cannot go on, it prints one sentence, and all programs end.
+ * The lab starts the programs, and controls them through standard input (lab/lab.c). With PROGRAM, the scheduler runs only that, and
+ * returns its exit status. It must be root, which a user namespace grants. If it cannot go on, it prints one sentence, and all programs end.
  *
- *   start reading  rounds.c chooses the threads, turns.c runs one, and calls.c lists the system calls at which it stops
- *   processes      programs.c, threads.c, exec.c, namespaces.c, and interrupts.c for signals
- *   waiting        waits.c, futexes.c, polls.c, and transfers.c for reads and writes
- *   time, chance   clocks.c, timers.c, random.c, entropy.c, processors.c
- *   network        network.h, tokens.c
- *   files          disks.c, pagecache.c
- *   tools          injection.c, watchdog.c, x86_64.c, and the folder ../tracing
+ * Each folder is a layer, and uses only the layers below it. SchedulerLayersTest reads this map. Start reading at the top.
+ *
+ *   ./              rounds.c chooses the threads, turns.c runs one, and calls.c lists the system calls at which it stops
+ *   lab/            the protocol with the lab: lab.c, and frames.c for packets
+ *   disk/           the calls on files, and their faults: disks.c, changes.c
+ *   network/        the calls on sockets: sockets.c, streams.c, datagrams.c, names.c, options.c
+ *   threads/        processes     programs.c, threads.c, exec.c, namespaces.c, and interrupts.c for signals
+ *                   waiting       waits.c, futexes.c, polls.c, tokens.c, and transfers.c for reads and writes
+ *                   time, chance  clocks.c, timers.c, entropy.c, processors.c
+ *                   faults        holds.c, breakpoints.c
+ *                   tools         injection.c, watchdog.c, x86_64.c
+ *   disk/rules/     what a power loss keeps: pagecache.c, renames.c
+ *   network/rules/  tcp.c and udp.c, which share socket.c; addresses.c for ports and routes; links.c for packets on their way
+ *   base/           hosts.c, time.c, random.c, failure.c
+ *   ../tracing/     registers, memory and the seccomp filter of a traced process
  */
 #include "scheduler.h"
-
-#include <stdarg.h>
-
-#define STATUS_FAILED 125
-
-struct host hosts[HOSTS_MAX];
-int host_count;
-
-void fail(const char *format, ...) {
-  char sentence[1024];
-  va_list arguments;
-  va_start(arguments, format);
-  vsnprintf(sentence, sizeof sentence, format, arguments);
-  va_end(arguments);
-  fprintf(stderr, "%s\n", sentence);
-  _exit(STATUS_FAILED);
-}
-
-void *reallocate(void *memory, size_t size) {
-  void *moved = realloc(memory, MAX(size, 1));
-  if (!moved) {
-    fail("the scheduler is out of memory");
-  }
-  return moved;
-}
-
-void *allocate(size_t size) {
-  return memset(reallocate(NULL, size), 0, size);
-}
-
-struct host *add_host(const char *name) {
-  if (host_count == HOSTS_MAX) {
-    fail("the scheduler can run at most %d hosts", HOSTS_MAX);
-  }
-  struct host *host = &hosts[host_count++];
-  snprintf(host->name, sizeof host->name, "%s", name);
-  host->clock.rate_percent = 100;
-  TAILQ_INIT(&host->disk.dirty_files);
-  TAILQ_INIT(&host->sockets);
-  TAILQ_INIT(&host->arriving);
-  return host;
-}
 
 static int run_alone(char **words) {
   programs_start(0, add_host("the program"), &(struct command){.folder = ".", .environment = environ, .words = words});
@@ -68,12 +34,23 @@ static int run_alone(char **words) {
   return last_exit_status;
 }
 
+static void serve_lab(void) {
+  lab_connect();
+  for (int64_t until; lab_serve(&until);) {
+    rounds_run(until);
+    lab_tell_idle();
+  }
+}
+
 int main(int count, char **words) {
   if (count < 2) {
     fail("usage: scheduler SEED [PROGRAM ARGUMENT...]");
   }
-  seed = strtoull(words[1], NULL, 10);
-  random_begin();
+  random_begin(strtoull(words[1], NULL, 10));
+  programs_begin(&lab_program_observer);
+  sockets_begin(&lab_network_observer);
+  disks_begin(&lab_disk_observer);
+  calls_build_filter();
   raise_descriptor_limit();
   namespaces_create();
   processors_claim();
@@ -84,6 +61,6 @@ int main(int count, char **words) {
   if (count > 2) {
     return run_alone(words + 2);
   }
-  lab_serve();
+  serve_lab();
   return 0;
 }

@@ -1,5 +1,5 @@
 /* The main loop. In each round, every thread that is ready gets one turn, in a random order. So none can starve. */
-#include "network.h"
+#include "scheduler.h"
 
 static struct thread **ready;
 static size_t ready_count;
@@ -39,6 +39,27 @@ static int64_t find_ready(void) {
   return next;
 }
 
+/* The first thread that runs takes a signal for its process. Linux prefers the main thread, and Python relies on that. */
+static void deliver_signals(struct program *program) {
+  if (!program->has_news || program->is_paused) {
+    return;
+  }
+  program->has_news = false;
+  threads_reap_killed(program);
+  programs_after_turn(program);
+  FOREACH (thread, thread, &all_threads) {
+    if (!is_in(thread, program) || thread->is_held) {
+      continue;
+    }
+    if (interrupts_is_pending(thread)) {
+      thread->wait.is_signalled = true;
+      turns_run(thread);
+    } else if (thread->wait.wants_news) {
+      thread->due = now;
+    }
+  }
+}
+
 static void run_ready(void) {
   for (size_t index = 0; index < ready_count; index++) {
     struct thread *thread = ready[index];
@@ -46,18 +67,9 @@ static void run_ready(void) {
     if (may_run(thread) && next_turn(thread) <= now) {
       struct program *program = thread->process->program;
       turns_run(thread);
-      interrupts_deliver(program);
+      deliver_signals(program);
     }
   }
-}
-
-static bool is_any_host_stirred(void) {
-  for (int index = 0; index < host_count; index++) {
-    if (hosts[index].is_stirred) {
-      return true;
-    }
-  }
-  return false;
 }
 
 /* Does all that needs no choice. Returns when it must be called again. */
@@ -69,10 +81,10 @@ static int64_t settle(void) {
     before = now;
     next_timer = timers_fire();
     FOREACH (program, program, &all_programs) {
-      interrupts_deliver(program);
+      deliver_signals(program);
     }
   } while (now > before);
-  if (is_any_host_stirred()) {
+  if (waits_is_any_host_stirred()) {
     tokens_reap_closed();
   }
   threads_sweep();

@@ -1,5 +1,5 @@
 /* One turn: a thread runs until it would block, ends, or has been busy for long. */
-#include "network.h"
+#include "scheduler.h"
 
 #include <sys/wait.h>
 
@@ -8,8 +8,6 @@
 #define CALLS_PER_TURN 1000
 /* Nothing arrives during a turn, so more polls without data would only cost time. */
 #define POLLS_PER_TURN 64
-/* A busy thread pauses one tick longer each time, up to this many. That makes a busy wait cheap. */
-#define BUSY_TICKS_MAX 20
 
 /* Whether the running thread may take other threads with it before its next stop. */
 static bool may_end_others;
@@ -17,20 +15,6 @@ static bool may_end_others;
 static void resume(struct thread *thread, int signal) {
   thread->stop = OUTSIDE_CALL;
   ptrace(PTRACE_CONT, thread->id, 0, (long)signal);
-}
-
-static void pause_busy(struct thread *thread) {
-  thread->busy_turns = MIN(thread->busy_turns + 1, BUSY_TICKS_MAX);
-  thread->due = clocks_round(now) + (thread->busy_turns - 1) * TICK;
-  thread->process->processor_time += thread->due - now;
-}
-
-long turns_yield(struct thread *thread) {
-  if (thread->wait.is_repeat) {
-    return 0;
-  }
-  pause_busy(thread);
-  return BLOCKED;
 }
 
 static void answer(struct thread *thread, long result) {
@@ -45,10 +29,14 @@ static void answer(struct thread *thread, long result) {
   machine_store(thread->id, &thread->registers);
 }
 
+static bool is_poll(long number) {
+  return number == SYS_poll || number == SYS_ppoll || number == SYS_select || number == SYS_pselect6;
+}
+
 /* Returns whether the thread runs on. */
 static bool serve_call(struct thread *thread) {
   if (++thread->call_count > CALLS_PER_TURN || thread->poll_count >= POLLS_PER_TURN) {
-    pause_busy(thread);
+    waits_pause_busy(thread);
     return false;
   }
   if (holds_catch(thread)) {
@@ -64,7 +52,7 @@ static bool serve_call(struct thread *thread) {
     return false;
   }
   waits_forget(thread);
-  if (calls_is_poll(call) || result == -EAGAIN) {
+  if (is_poll(call) || result == -EAGAIN) {
     thread->poll_count++;
   } else if (result > 0) {
     thread->poll_count = 0;
@@ -83,7 +71,7 @@ static bool serve_call(struct thread *thread) {
 static bool pass_signal(struct thread *thread, int signal) {
   may_end_others = signal != SIGSEGV || !machine_emulate_counter(thread);
   if (!may_end_others && ++thread->call_count > CALLS_PER_TURN) {
-    pause_busy(thread);
+    waits_pause_busy(thread);
     return false;
   }
   resume(thread, may_end_others ? signal : 0);
@@ -97,7 +85,7 @@ static bool follow(struct thread *thread) {
     return false;
   }
   if (!machine_load(thread->id, &thread->registers)) {
-    calls_refuse(thread, "32-bit code");
+    threads_refuse(thread, "32-bit code");
   }
   int event = status >> 16;
   switch (event) {
@@ -111,7 +99,7 @@ static bool follow(struct thread *thread) {
     break;
   case PTRACE_EVENT_STOP:
     if (WSTOPSIG(status) != SIGTRAP) {
-      calls_refuse(thread, "a signal that stops a process");
+      threads_refuse(thread, "a signal that stops a process");
     }
     break;
   default:

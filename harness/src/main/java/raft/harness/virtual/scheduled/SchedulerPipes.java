@@ -13,7 +13,8 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The process of the scheduler, and its protocol. harness/native/scheduler/lab.c describes that.
+ * The process of the scheduler, and its protocol. harness/native/scheduler/lab/lab.c describes
+ * that.
  */
 @SuppressWarnings("EnumOrdinal") // The enums repeat those of the protocol.
 final class SchedulerPipes implements AutoCloseable {

@@ -30,7 +30,10 @@ import java.util.function.LongUnaryOperator;
  * has the turn may call a method, except {@link #end}.
  */
 final class VirtualTimeline implements Timeline {
-    /** What the wall clock shows at the start; harness/native/scheduler/clocks.c has the same. */
+    /**
+     * What the wall clock shows at the start; harness/native/scheduler/threads/clocks.c has the
+     * same.
+     */
     static final long WALL_ORIGIN_NANOS = 1_800_000_000_000_000_000L;
 
     private record Alarm(long dueNanos, long number, Runnable task) {}

@@ -1,0 +1,126 @@
+/* What each host's clocks show for the virtual time. */
+#include "threads.h"
+
+#include <sys/resource.h>
+#include <sys/times.h>
+
+/* What the clocks show at the start. The lab knows the first, too. */
+#define WALL_ORIGIN (1800000000 * SECOND)
+#define MONOTONIC_ORIGIN (1000 * SECOND)
+#define TIMES_UNIT (10 * MILLISECOND)
+
+static struct clock clocks[HOSTS_MAX] = {[0 ... HOSTS_MAX - 1] = {.rate_percent = 100}};
+
+struct clock *clock_of(const struct host *host) {
+  return &clocks[host - hosts];
+}
+
+static int64_t origin(const struct clock *clock, bool is_wall) {
+  return clock->shown + (is_wall ? WALL_ORIGIN + clock->jump + clock->correction : MONOTONIC_ORIGIN);
+}
+
+/* Returns how far the clocks have run since their last change. */
+static int64_t progress(const struct clock *clock) {
+  int64_t exact = (__int128)(now - clock->since) * clock->rate_percent / 100;
+  return MAX(exact, clock->floor - origin(clock, false));
+}
+
+int64_t clocks_read(const struct host *host, bool is_wall) {
+  return origin(clock_of(host), is_wall) + progress(clock_of(host));
+}
+
+/* Returns the virtual time at which a wait for this deadline ends. */
+int64_t clocks_due(const struct host *host, struct deadline deadline) {
+  const struct clock *clock = clock_of(host);
+  __int128 span = ((__int128)deadline.time - origin(clock, deadline.is_wall)) * 100 / clock->rate_percent;
+  return deadline.time == NEVER || span > SECONDS_MAX * SECOND ? NEVER : tick_after(MAX(clock->since + span, 0));
+}
+
+struct deadline clocks_after(const struct thread *thread, int64_t span) {
+  const struct shared_page *page = thread->process->page;
+  return span == NEVER ? NO_DEADLINE : (struct deadline){.time = page->monotonic + page->read_count + span};
+}
+
+int64_t clocks_left(const struct host *host, struct deadline deadline) {
+  return MAX(0, deadline.time - clocks_read(host, deadline.is_wall));
+}
+
+/* When a drift ends, the wall clock becomes right again. The monotonic clock keeps its offset, because it must not go back. */
+void clocks_set(struct host *host, int64_t jump, int rate_percent) {
+  struct clock *clock = clock_of(host);
+  if (jump == clock->jump && rate_percent == clock->rate_percent) {
+    return;
+  }
+  clock->shown += progress(clock);
+  clock->since = now;
+  clock->jump = jump;
+  clock->correction = rate_percent == 100 ? now - clock->shown : clock->correction;
+  clock->rate_percent = MAX(1, rate_percent);
+  FOREACH (thread, thread, &all_threads) {
+    if (thread->process && host_of(thread) == host && thread->due > now && thread->wait.deadline.time != NEVER) {
+      thread->due = clocks_due(host, thread->wait.deadline);
+    }
+  }
+}
+
+void clocks_begin_turn(struct process *process) {
+  struct shared_page *page = process->page;
+  if (page) {
+    page->monotonic = clocks_read(process->program->host, false);
+    page->wall = clocks_read(process->program->host, true);
+    page->read_count = 0;
+    page->wall_read_count = 0;
+  }
+}
+
+void clocks_end_turn(struct process *process) {
+  const struct shared_page *page = process->page;
+  struct clock *clock = clock_of(process->program->host);
+  if (page) {
+    clock->floor = page->monotonic + page->read_count;
+    clock->wall_reads += page->wall_read_count;
+    clock->monotonic_reads += page->read_count - page->wall_read_count;
+  }
+}
+
+/* For programs that ask the kernel, and not the stub. */
+static int64_t read_by_call(struct thread *thread, int clock) {
+  if (is_processor_clock(clock)) {
+    return ++thread->process->processor_time;
+  }
+  struct shared_page *page = thread->process->page;
+  page->wall_read_count += is_wall_clock(clock);
+  return (is_wall_clock(clock) ? page->wall : page->monotonic) + ++page->read_count;
+}
+
+long clocks_gettime(struct thread *thread) {
+  int clock = argument(thread, 0);
+  if (clock > CLOCK_TAI) {
+    return -EINVAL;
+  }
+  struct timespec time = to_timespec(read_by_call(thread, clock));
+  return STORE(thread, argument(thread, 1), time) ? 0 : -EFAULT;
+}
+
+long clocks_gettimeofday(struct thread *thread) {
+  struct timeval time = to_timeval(read_by_call(thread, CLOCK_REALTIME));
+  STORE(thread, argument(thread, 0), time);
+  return 0;
+}
+
+long clocks_time(struct thread *thread) {
+  time_t seconds = read_by_call(thread, CLOCK_REALTIME) / SECOND;
+  STORE(thread, argument(thread, 0), seconds);
+  return seconds;
+}
+
+long clocks_getrusage(struct thread *thread) {
+  struct rusage usage = {.ru_utime = to_timeval(thread->process->processor_time)};
+  return STORE(thread, argument(thread, 1), usage) ? 0 : -EFAULT;
+}
+
+long clocks_times(struct thread *thread) {
+  struct tms usage = {.tms_utime = thread->process->processor_time / TIMES_UNIT};
+  STORE(thread, argument(thread, 0), usage);
+  return read_by_call(thread, CLOCK_MONOTONIC) / TIMES_UNIT;
+}

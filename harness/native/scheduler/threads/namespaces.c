@@ -1,0 +1,49 @@
+/* The scheduler is process 1 of a namespace. So process IDs repeat, and the kernel ends all programs with it. */
+#include "threads.h"
+
+#include <sched.h>
+#include <sys/mount.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+
+/* The folder /proc as the lab sees it. */
+static int outer_processes;
+
+static bool mount_own_processes(void) {
+  if (unshare(CLONE_NEWNS) || mount("none", "/", NULL, MS_REC | MS_PRIVATE, NULL)) {
+    return false;
+  }
+  return mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, NULL) == 0;
+}
+
+/* Returns in a new process. The old one only passes on the exit status. */
+void namespaces_create(void) {
+  outer_processes = open("/proc", O_PATH | O_CLOEXEC);
+  pid_t child = unshare(CLONE_NEWPID) ? -1 : fork();
+  if (child > 0) {
+    int status = 0;
+    waitpid(child, &status, 0);
+    if (WIFSIGNALED(status)) {
+      fail("the scheduler was ended by signal %d", WTERMSIG(status));
+    }
+    _exit(WEXITSTATUS(status));
+  }
+  if (child < 0 || prctl(PR_SET_PDEATHSIG, SIGKILL) || !mount_own_processes()) {
+    fail("the scheduler may not create its namespaces (%s)", strerror(errno));
+  }
+}
+
+bool namespaces_enter(const struct host *host) {
+  if (!host->namespaces) {
+    return true;
+  }
+  const char *kinds[] = {"net", "ipc", "uts", "mnt"};
+  for (size_t index = 0; index < COUNT_OF(kinds); index++) {
+    char path[NAME_SIZE];
+    snprintf(path, sizeof path, "%d/ns/%s", host->namespaces, kinds[index]);
+    if (setns(openat(outer_processes, path, O_RDONLY | O_CLOEXEC), 0)) {
+      return false;
+    }
+  }
+  return mount_own_processes();
+}

@@ -1,0 +1,378 @@
+/* Traced programs and their threads: how they start, wait, read the time, get signals, and end. */
+#ifndef THREADS_H
+#define THREADS_H
+
+#include "../base/base.h"
+
+#include <poll.h>
+#include <sys/uio.h>
+
+#define ARGUMENT_COUNT 6
+
+/* A handler returns the result of its system call, or one of these. */
+#define PASS LONG_MIN /* The kernel runs the call, which will not block. */
+#define BLOCKED (LONG_MIN + 1) /* The thread waits. The handler runs again, from its start, when the thread wakes. */
+
+/* The kernel's own result for a call that a signal interrupts. The handler's SA_RESTART decides what the program sees. */
+#define ERESTARTSYS 512
+
+/* A time on one of a host's clocks. */
+struct deadline {
+  int64_t time;
+  bool is_wall;
+};
+
+#define NO_DEADLINE ((struct deadline){.time = NEVER})
+
+struct clock {
+  /* At the virtual time 'since', the monotonic clock showed 'shown'. */
+  int64_t since;
+  int64_t shown;
+  int rate_percent;
+  /* Only the wall clock has these two offsets. */
+  int64_t jump;
+  int64_t correction;
+  /* No later reading of the monotonic clock is lower. */
+  int64_t floor;
+  int64_t wall_reads;
+  int64_t monotonic_reads;
+};
+
+/* A command that the lab has started, with all its processes. */
+struct program {
+  TAILQ_ENTRY(program) link;
+  int number;
+  struct host *host;
+  uint64_t random;
+  int process_count;
+  int exit_status;
+  bool is_paused;
+  /* Whether all its processes must be killed after this turn. */
+  bool is_doomed;
+  /* Whether it got a signal, or one of its processes ended. */
+  bool has_news;
+  /* Its pipes to the lab, or -1. */
+  int input;
+  int output;
+  char *unsent;
+  size_t unsent_size;
+  int log;
+  struct stat log_status;
+  bool has_logged;
+};
+
+/* The memory that a process shares with the scheduler. */
+struct shared_page {
+  int64_t monotonic;
+  int64_t wall;
+  /* In this turn. Each reading takes a nanosecond. */
+  uint32_t read_count;
+  uint32_t wall_read_count;
+  int process_count;
+  /* The page's address in the processes. */
+  uint64_t address;
+  /* Arguments of the calls that the scheduler makes in a process. */
+  int descriptors[2];
+  struct timespec no_time;
+};
+
+struct process {
+  pid_t id;
+  int memory;
+  int thread_count;
+  /* Its pidfd. */
+  int handle;
+  struct program *program;
+  /* The number of forks between the program's first process and this one. */
+  int depth;
+  struct shared_page *page;
+  /* The thread that waits in vfork until this process calls exec, or 0. */
+  pid_t vforker;
+  int64_t processor_time;
+  struct timer *alarm;
+};
+
+/* What a system call keeps while it blocks. */
+struct wait {
+  bool is_repeat;
+  /* Whether the call has not begun, because the disk hangs. */
+  bool is_hanging;
+  struct deadline deadline;
+  /* The scheduler's copy of the call's descriptor, or 0. */
+  int descriptor;
+  struct stat status;
+  struct pollfd *watched;
+  size_t watched_count;
+  bool wants_news;
+  /* The address of the signal mask that holds during the call, or 0. */
+  uint64_t signal_mask;
+  bool is_signalled;
+  uint64_t futex;
+  uint32_t futex_value;
+  uint32_t futex_bits;
+  bool is_futex_shared;
+  uint64_t ticket;
+  /* The handler's own count, for example of the bytes that it has written. */
+  long progress;
+};
+
+enum stop {
+  OUTSIDE_CALL,
+  AT_CALL_START,
+  AT_CALL_END
+};
+
+struct thread {
+  TAILQ_ENTRY(thread) link;
+  /* When it gets its next turn, in virtual time. */
+  int64_t due;
+  /* It gets no turn before this time, even if it is due (holds.c). */
+  int64_t held_until;
+  /* Null once the thread has ended. */
+  struct process *process;
+  pid_t id;
+  enum stop stop;
+  /* Whether it must not run even for a signal. */
+  bool is_held;
+  /* How many turns in a row it has ended without waiting for anything. */
+  int busy_turns;
+  int call_count;
+  /* Polls in this turn since the last call that moved data. */
+  int poll_count;
+  struct wait wait;
+  struct user_regs_struct registers;
+};
+
+/* The buffers of a call that reads or writes. */
+struct transfer {
+  struct iovec *parts;
+  size_t part_count;
+  size_t size;
+  int flags;
+  /* Where the other side's address is, and where its size is. */
+  uint64_t name;
+  uint64_t name_size_at;
+  uint32_t name_size;
+  /* Where its msghdr is, or 0. */
+  uint64_t header;
+};
+
+/* What a program holds in place of a socket or a timer (tokens.c). */
+struct token {
+  TAILQ_ENTRY(token) link;
+  LIST_ENTRY(token) bucket;
+  const struct token_kind *kind;
+  struct host *host;
+  uint32_t number;
+  ino_t inode;
+  /* The scheduler's end, or 0. */
+  int end;
+  bool is_choked;
+};
+
+struct token_kind {
+  long (*read)(struct thread *, struct token *, const struct transfer *);
+  long (*write)(struct thread *, struct token *, const struct transfer *);
+  /* Frees it. */
+  void (*close)(struct token *);
+};
+
+typedef long handler(struct thread *thread);
+
+static inline long call_of(const struct thread *thread) {
+  return machine_call(&thread->registers);
+}
+
+static inline uint64_t argument(const struct thread *thread, int index) {
+  return machine_argument(&thread->registers, index);
+}
+
+static inline struct host *host_of(const struct thread *thread) {
+  return thread->process->program->host;
+}
+
+/* These copy one variable from and to the memory of a thread. */
+#define LOAD(thread, address, variable) memory_read((thread)->process->memory, address, &(variable), sizeof(variable))
+#define STORE(thread, address, variable) memory_write((thread)->process->memory, address, &(variable), sizeof(variable))
+
+/* breakpoints.c */
+struct breakpoint {
+  const struct host *host;
+  const struct host *peer;
+  /* With a peer, the earliest time. Otherwise the number of a change. */
+  int64_t from;
+  /* The least depth of the processes that get the signal. */
+  int depth;
+};
+void breakpoints_set(struct breakpoint breakpoint);
+bool breakpoints_catch_send(struct thread *thread, const struct host *peer);
+bool breakpoints_catch_change(struct thread *thread, int64_t number);
+long breakpoints_hold(struct thread *thread);
+
+/* clocks.c */
+struct clock *clock_of(const struct host *host);
+int64_t clocks_read(const struct host *host, bool is_wall);
+int64_t clocks_due(const struct host *host, struct deadline deadline);
+struct deadline clocks_after(const struct thread *thread, int64_t span);
+int64_t clocks_left(const struct host *host, struct deadline deadline);
+void clocks_set(struct host *host, int64_t jump, int rate_percent);
+void clocks_begin_turn(struct process *process);
+void clocks_end_turn(struct process *process);
+handler clocks_gettime, clocks_gettimeofday, clocks_time, clocks_getrusage, clocks_times;
+
+static inline __attribute__((always_inline)) bool is_wall_clock(int clock) {
+  return clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE || clock == CLOCK_REALTIME_ALARM || clock == CLOCK_TAI;
+}
+
+static inline __attribute__((always_inline)) bool is_processor_clock(int clock) {
+  return clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID;
+}
+
+/* entropy.c */
+long entropy_fill(struct thread *thread, uint64_t address, size_t size);
+long entropy_read_file(struct thread *thread, const struct transfer *transfer);
+handler entropy_getrandom, entropy_map_code;
+
+/* exec.c */
+void exec_prepare(struct thread *thread);
+void exec_release(struct process *process);
+
+/* futexes.c */
+handler futexes_call;
+void futexes_see_end(const struct process *process);
+
+/* holds.c */
+bool holds_catch(struct thread *thread);
+bool holds_catch_waker(struct thread *thread);
+void holds_set(struct host *host, int64_t longest);
+
+/* injection.c */
+long injection_call(struct thread *thread, long call, const uint64_t arguments[ARGUMENT_COUNT]);
+long injection_change(struct thread *thread, int index, uint64_t value);
+long injection_pass(struct thread *thread);
+#define INJECT(thread, call, ...) injection_call(thread, call, (uint64_t[ARGUMENT_COUNT]){__VA_ARGS__})
+
+/* interrupts.c */
+bool interrupts_is_pending(struct thread *thread);
+handler interrupts_send, interrupts_suspend, interrupts_await;
+
+/* namespaces.c */
+void namespaces_create(void);
+bool namespaces_enter(const struct host *host);
+
+/* polls.c */
+handler polls_epoll, polls_poll, polls_select;
+
+/* processors.c */
+void processors_claim(void);
+handler processors_get_affinity, processors_get_current;
+
+/* programs.c */
+struct command {
+  /* Null to keep the scheduler's input and output. */
+  const char *log;
+  const char *folder;
+  char **environment;
+  char **words;
+};
+
+/* Is told what programs do. */
+struct program_observer {
+  void (*printed)(const struct program *, const char *bytes, size_t size);
+  void (*logged)(const struct program *, off_t log_size);
+  void (*ended)(const struct program *);
+};
+
+TAILQ_HEAD(program_list, program);
+extern struct program_list all_programs;
+extern int last_exit_status;
+void programs_begin(const struct program_observer *observer);
+void programs_start(int number, struct host *host, const struct command *command);
+void programs_feed(struct program *program, const char *bytes, size_t size);
+void programs_signal(struct program *program, int signal, int least_depth);
+void programs_after_turn(struct program *program);
+void programs_sweep(void);
+
+/* threads.c */
+TAILQ_HEAD(thread_list, thread);
+extern struct thread_list all_threads;
+struct process *threads_add_process(pid_t id, struct program *program);
+struct thread *threads_add(pid_t id, struct process *process);
+struct thread *threads_find(pid_t id);
+void threads_see_birth(struct thread *parent, bool is_vfork);
+void threads_see_exec(struct thread *thread);
+int threads_await(struct thread *thread, bool may_end_others);
+void threads_reap_killed(const struct program *program);
+void threads_sweep(void);
+_Noreturn void threads_refuse(const struct thread *thread, const char *what);
+handler threads_exit, threads_wait4, threads_waitid;
+
+static inline bool is_in(const struct thread *thread, const struct program *program) {
+  return thread->process && thread->process->program == program;
+}
+
+/* timers.c */
+int64_t timers_fire(void);
+void timers_forget(struct process *process);
+handler timers_create, timers_settime, timers_gettime, timers_alarm, timers_setitimer, timers_getitimer;
+
+/* tokens.c */
+void tokens_init(struct token *token, const struct token_kind *kind, struct host *host);
+long tokens_open(struct thread *thread, struct token *token, int flags);
+void tokens_renew(struct thread *thread, struct token *token);
+struct token *tokens_find(struct thread *thread);
+void tokens_show_input(struct token *token);
+void tokens_take_input(struct thread *thread, struct token *token, bool is_more_left);
+void tokens_show_end(struct token *token);
+void tokens_choke(struct thread *thread, struct token *token);
+void tokens_unchoke(struct token *token);
+void tokens_break(struct token *token);
+void tokens_reap_closed(void);
+
+/* transfers.c */
+bool transfers_load(const struct thread *thread, const struct transfer *transfer, size_t offset, void *bytes, size_t size);
+bool transfers_store(const struct thread *thread, const struct transfer *transfer, size_t offset, void *bytes, size_t size);
+long transfers_await_kernel(struct thread *thread, short events, int flags);
+/* The offset is -1 for the file's position. */
+typedef long file_writer(struct thread *thread, off_t offset, size_t size);
+long transfers_write(struct thread *thread, file_writer *write_file);
+handler transfers_read;
+
+/* waits.c */
+int waits_borrow(const struct thread *thread, int descriptor);
+bool waits_take_descriptor(struct thread *thread, int index);
+bool waits_may_block(const struct thread *thread, int flags);
+void waits_watch(struct thread *thread, int copy, short events);
+bool waits_is_ready(struct thread *thread);
+void waits_limit(struct thread *thread, int64_t span);
+long waits_limit_at(struct thread *thread, uint64_t address, bool is_absolute, bool is_wall);
+long waits_block(struct thread *thread, long at_deadline, long at_signal);
+long waits_for_descriptor(struct thread *thread, short events, int flags);
+void waits_unwatch(struct thread *thread);
+void waits_forget(struct thread *thread);
+void waits_stir(const struct host *host);
+bool waits_is_any_host_stirred(void);
+void waits_wake_watchers(void);
+void waits_pause_busy(struct thread *thread);
+handler waits_sleep, waits_yield;
+
+/* watchdog.c */
+void watchdog_start(bool watches_lab);
+void watchdog_watch(const struct thread *thread);
+
+/* x86_64.c */
+extern char __start_stub[];
+extern char __stop_stub[];
+long stub_clock_gettime(int clock, struct timespec *time);
+long stub_gettimeofday(struct timeval *time, struct timezone *zone);
+long stub_time(long *seconds);
+long stub_getcpu(unsigned *processor, unsigned *node);
+unsigned stub_random_word(void);
+void machine_replace_function(struct thread *thread, uint64_t address, uintptr_t of_stub);
+void machine_replace_call(struct thread *thread, long call);
+uint64_t machine_stack(const struct thread *thread);
+bool machine_move_behind_call(struct thread *thread, const void *code, size_t size, uint64_t address);
+void machine_trap_counter(void);
+bool machine_emulate_counter(struct thread *thread);
+
+#endif
