@@ -102,7 +102,9 @@ static void keep_synced(const struct disk_file *file) {
   char pin[PATH_MAX];
   snprintf(name, sizeof name, "synced/%lu", (unsigned long)file->status.st_ino);
   snprintf(pin, sizeof pin, "%s/%s.pin", control_folder, name);
-  linkat(AT_FDCWD, file->link, AT_FDCWD, pin, AT_SYMLINK_FOLLOW);
+  if (linkat(AT_FDCWD, file->link, AT_FDCWD, pin, AT_SYMLINK_FOLLOW)) {
+    /* An earlier sync has made the link. The copy does not depend on it. */
+  }
   int source = open(file->link, O_RDONLY | O_CLOEXEC);
   int copy = open_control_file(name, O_WRONLY | O_CREAT);
   struct change *change = change_of(file);

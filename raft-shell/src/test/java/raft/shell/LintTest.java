@@ -1,12 +1,14 @@
 package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import raft.harness.real.docker.engine.FaultTools;
 import raft.testing.NeedsPrograms;
 
 import java.io.IOException;
@@ -16,7 +18,7 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /** Runs {@code .ci/lint} in a small repository. */
-@NeedsPrograms({"git", "shellcheck", "flake8", "mypy", "clang-format", "cppcheck"})
+@NeedsPrograms({"git", "shellcheck", "flake8", "mypy", "clang-format", "cppcheck", "gcc"})
 @Tag("slow")
 final class LintTest {
     private static final String BAD_SHELL = "rm $1";
@@ -76,6 +78,15 @@ final class LintTest {
         assertThat(run("bash .ci/lint c"))
                 .contains("tools/new.c", "arrayIndexOutOfBounds")
                 .doesNotContain("old.c", "run .ci/format")
+                .endsWith("status 1");
+    }
+
+    @Test
+    void newCMustCompileWithoutWarnings() throws Exception {
+        assumeTrue(FaultTools.hasScheduler(), "the C code needs Linux on x86-64");
+        write("tools/new.c", "int one(int unused) {\n  return 1;\n}\n");
+        assertThat(run("bash .ci/lint c"))
+                .contains("tools/new.c", "-Werror=unused-parameter")
                 .endsWith("status 1");
     }
 
