@@ -2,6 +2,8 @@ package raft.harness.virtual.scheduled;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
+
 import org.junit.jupiter.api.Test;
 
 import raft.harness.real.docker.engine.ProjectFolder;
@@ -25,7 +27,7 @@ final class SchedulerLayersTest {
         Path top = ProjectFolder.find().resolve("harness/native/scheduler");
         List<Path> layers = pathsIn(top.resolve("main.c"), LAYER);
         assertThat(layers).startsWith(top).endsWith(top.resolveSibling("tracing"));
-        for (Path file : sources(top, layers.getLast())) {
+        for (Path file : Iterables.concat(sources(top), sources(layers.getLast()))) {
             assertThat(file.getParent())
                     .as("the map must list the folder of %s", file)
                     .isIn(layers);
@@ -46,8 +48,8 @@ final class SchedulerLayersTest {
                 .toList();
     }
 
-    private static List<Path> sources(Path scheduler, Path tracing) throws IOException {
-        try (Stream<Path> all = Stream.concat(Files.walk(scheduler), Files.walk(tracing))) {
+    private static List<Path> sources(Path folder) throws IOException {
+        try (Stream<Path> all = Files.walk(folder)) {
             return all.filter(file -> file.toString().matches(".*\\.[ch]")).toList();
         }
     }
