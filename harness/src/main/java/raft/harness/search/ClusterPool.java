@@ -111,15 +111,20 @@ final class ClusterPool extends RunPool {
     }
 
     /** See {@link Runner#record}. */
-    void record(Finding finding) throws IOException {
+    void record(Finding finding) {
         (finding.run().mode().usesScheduler() ? scheduled() : real).record(finding);
     }
 
     private Receiver counting(Receiver receiver) {
         return result -> {
-            replayed = replayed.plus(CoverageTotals.ofAuxiliary(result.results().messages()));
+            countMessages(result);
             receiver.ended(result);
         };
+    }
+
+    /** Adds the messages of a replay to {@link #replayedMessages}. */
+    void countMessages(RunResult replay) {
+        replayed = replayed.plus(CoverageTotals.ofAuxiliary(replay.results().messages()));
     }
 
     /** Returns what the messages of all replays have shown. */

@@ -15,6 +15,11 @@ interface PlanPlayer extends AutoCloseable {
     @Nullable ReplayRun play(Variation variation, RunHandle handle)
             throws IOException, InterruptedException;
 
+    /** Returns the line of progress for the exact run; "" if that run prints its own. */
+    default String progress() {
+        return "playing the saved run";
+    }
+
     /** Removes what its runs have left outside their folders. */
     @Override
     default void close() {}

@@ -208,7 +208,7 @@ final class ProcessRunner implements Runner {
     }
 
     @Override
-    public void record(Finding finding) throws IOException {
+    public void record(Finding finding) {
         Recordings.keep(
                 subject,
                 finding.run().folder(),

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.explain.report.Results;
 import raft.harness.explain.report.RunDifference;
 import raft.harness.explain.report.SavedRun;
+import raft.harness.explain.report.ShortPath;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.FailureRate;
@@ -16,6 +17,7 @@ import raft.harness.subject.ProgramDigest;
 import raft.harness.subject.Subject;
 import raft.harness.support.files.FileFormat;
 import raft.harness.support.files.FileTools;
+import raft.harness.support.files.FileWarnings;
 import raft.harness.virtual.sim.ScenarioFile;
 
 import tools.jackson.core.JacksonException;
@@ -37,8 +39,7 @@ public final class Recordings {
     private Recordings() {}
 
     /** Saves the recording of a test, if a replay can use it. */
-    public static void keepOfTest(Subject subject, Results results, FailureRate rate)
-            throws IOException {
+    public static void keepOfTest(Subject subject, Results results, FailureRate rate) {
         if (Outcome.of(results.verdict()) == Outcome.VIOLATION || subject.mode().usesScheduler()) {
             keep(
                     subject,
@@ -56,6 +57,22 @@ public final class Recordings {
      * @param replayOf the run or file that this run has replayed, or null
      */
     static void keep(
+            Subject subject,
+            Path folder,
+            @Nullable FindingSignature finding,
+            FailureRate rate,
+            @Nullable Path replayOf) {
+        try {
+            write(subject, folder, finding, rate, replayOf);
+        } catch (IOException | RuntimeException e) {
+            // The run's verdict must not depend on this.
+            FileWarnings.warn(
+                    "%s does not say which program it has tested (%s), so its replay cannot confirm a fix"
+                            .formatted(ShortPath.of(folder), e.getMessage()));
+        }
+    }
+
+    private static void write(
             Subject subject,
             Path folder,
             @Nullable FindingSignature finding,

@@ -101,7 +101,7 @@ final class Replay {
 
     private @Nullable ReplayRun playAlone(Variation variation, Deadline end)
             throws IOException, InterruptedException {
-        var _ = pool.await(start(variation), end::hasPassed, "");
+        var _ = pool.await(start(variation), end::hasPassed, player.progress());
         return ended.poll();
     }
 

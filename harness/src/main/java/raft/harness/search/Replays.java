@@ -46,10 +46,14 @@ public final class Replays {
     private final SearchListener listener;
     private final Set<Promise> waived;
 
+    /** Each run makes itself the latest one, but most are deleted. */
+    private @Nullable Path latest;
+
     private Replays(ReplaySource source, ReplayOptions options, SearchListener listener) {
         this.source = source;
         this.options = options;
         this.listener = listener;
+        this.latest = source.run() == null ? null : source.path();
         this.waived = Set.copyOf(Sets.union(source.waived(), options.project().waived()));
     }
 
@@ -60,7 +64,12 @@ public final class Replays {
     public static ReplayResult run(
             Subject subject, ReplaySource source, ReplayOptions options, SearchListener listener)
             throws IOException, InterruptedException {
-        return new Replays(source, options, listener).run(subject);
+        Replays replays = new Replays(source, options, listener);
+        try {
+            return replays.run(subject);
+        } finally {
+            replays.pointLatest();
+        }
     }
 
     private ReplayResult run(Subject given) throws IOException, InterruptedException {
@@ -246,7 +255,6 @@ public final class Replays {
                         ? List.of()
                         : Stream.of(result.exact(), result.chief()).distinct().toList();
         pool.keepOnly(kept.stream().map(ReplayRun::saved).filter(Objects::nonNull).toList());
-        Path latest = source.run() == null ? null : source.path();
         for (ReplayRun run : kept) {
             if (result != null && run.saved() != null) {
                 boolean isChief = run.equals(result.chief());
@@ -266,7 +274,10 @@ public final class Replays {
                         source.path());
             }
         }
-        if (latest != null && Files.isDirectory(options.root())) {
+    }
+
+    private void pointLatest() throws IOException {
+        if (latest != null && Files.isSymbolicLink(options.root().resolve("latest"))) {
             RunFolder.pointLatest(options.root().toRealPath(), latest.toRealPath());
         }
     }

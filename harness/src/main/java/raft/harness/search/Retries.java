@@ -92,12 +92,15 @@ final class Retries {
             return SavedFailure.Result.NO_TIME;
         }
         noteFindings(result);
-        if (options.plan() != null) {
+        List<RunResult> runs =
+                result.runs().stream().map(ReplayRun::saved).filter(Objects::nonNull).toList();
+        if (options.plan() == null) {
+            runs.forEach(pool::countMessages);
+        } else {
             noteRuns(
                     result,
-                    player instanceof FastClockPlayer fast
-                            ? fast.roundCount()
-                            : result.runs().size());
+                    runs,
+                    player instanceof FastClockPlayer fast ? fast.roundCount() : runs.size());
         }
         ReplayRun other = result.shown() == null ? result.firstViolation() : null;
         return new SavedFailure.Result(
@@ -136,9 +139,7 @@ final class Retries {
         }
     }
 
-    private void noteRuns(ReplayResult result, int roundCount) {
-        List<RunResult> saved =
-                result.runs().stream().map(ReplayRun::saved).filter(Objects::nonNull).toList();
+    private void noteRuns(ReplayResult result, List<RunResult> saved, int roundCount) {
         statistics.addReplay(
                 Math.max(roundCount, result.outcome() == Outcome.VIOLATION ? 1 : 0),
                 saved,

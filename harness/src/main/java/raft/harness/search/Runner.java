@@ -77,7 +77,7 @@ interface Runner {
     }
 
     /** Saves with the run of a finding what a replay must know. */
-    default void record(Finding finding) throws IOException {}
+    default void record(Finding finding) {}
 
     /** Removes what its runs have shared, and the clusters that did not end in time. */
     default void cleanUp() {}

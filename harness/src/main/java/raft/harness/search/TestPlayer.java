@@ -140,6 +140,11 @@ final class TestPlayer implements PlanPlayer {
     }
 
     @Override
+    public String progress() {
+        return "";
+    }
+
+    @Override
     public void close() {
         subject.cleanUp(runIds);
     }

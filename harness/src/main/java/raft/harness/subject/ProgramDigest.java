@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -128,6 +129,9 @@ public record ProgramDigest(SortedMap<String, String> parts) {
 
     private static String checksum(Path file, boolean readsIt) {
         try {
+            if (file.toString().endsWith(".env")) {
+                return checksum(withoutSecrets(file));
+            }
             return readsIt
                     ? MoreFiles.asByteSource(file)
                             .hash(Hashing.sha256())
@@ -137,5 +141,22 @@ public record ProgramDigest(SortedMap<String, String> parts) {
         } catch (IOException e) {
             return "unreadable";
         }
+    }
+
+    /** A checksum would let others test guesses of a password. */
+    private static String withoutSecrets(Path variables) throws IOException {
+        return Files.readString(variables, StandardCharsets.ISO_8859_1)
+                .lines()
+                .map(line -> line.split("=", 2))
+                .map(
+                        parts ->
+                                parts.length == 2
+                                                && SecretVariables.isSecret(
+                                                        parts[0].replaceFirst("^export ", "")
+                                                                .strip(),
+                                                        parts[1])
+                                        ? parts[0]
+                                        : String.join("=", parts))
+                .collect(Collectors.joining("\n"));
     }
 }

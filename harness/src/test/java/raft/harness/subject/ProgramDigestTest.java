@@ -93,4 +93,12 @@ final class ProgramDigestTest {
                                 .changesSince(inGit))
                 .containsExactly("node.py", "wal.py");
     }
+
+    @Test
+    void aPasswordIsInNoChecksum() throws IOException {
+        write("a/.env", "DB_PASSWORD=one\nSYNC=0");
+        write("b/.env", "DB_PASSWORD=two\nSYNC=0");
+        write("c/.env", "DB_PASSWORD=two\nSYNC=1");
+        assertThat(digest("b")).isEqualTo(digest("a")).isNotEqualTo(digest("c"));
+    }
 }

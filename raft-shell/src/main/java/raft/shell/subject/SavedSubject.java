@@ -70,9 +70,9 @@ public final class SavedSubject {
     /** Returns a sentence if the replay starts code outside the project. */
     public static List<String> notices(Subject subject) {
         List<Path> outside =
-                subject.choice().isOwnNode() || subject.choice().system() != null
-                        ? List.of()
-                        : ProjectFiles.outside(subject.parts(), projectFolder());
+                subject.needsUserFiles()
+                        ? ProjectFiles.outside(subject.parts(), projectFolder())
+                        : List.of();
         return outside.stream()
                 .limit(1)
                 .map(path -> "this replay starts code outside your project: " + path)

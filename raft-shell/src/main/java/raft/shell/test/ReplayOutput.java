@@ -50,7 +50,7 @@ record ReplayOutput(TestOutput printer, ReplayResult result) {
                 || (!chief.wasTested() && result.passCount() == 0 && chief.isCertain())) {
             printer.printSummary(saved.results());
         } else {
-            out.println("The exact run: " + ShortPath.of(saved.folder()));
+            out.println("The first run: " + ShortPath.of(saved.folder()));
         }
         if (saved != null && hasViolation) {
             out.println(

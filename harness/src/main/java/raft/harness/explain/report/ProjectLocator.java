@@ -117,7 +117,10 @@ public final class ProjectLocator {
                         .anyMatch(file -> file.startsWith(top) && !isElsewhere(file))) {
             return true;
         }
-        Path file = optionsFile == null ? top : top.resolve(recorded.relativize(optionsFile));
+        Path file =
+                optionsFile == null
+                        ? top.resolve("raft.options")
+                        : top.resolve(recorded.relativize(optionsFile));
         try {
             String command = value("--run", recorded) + value("--bin", recorded);
             return Files.isRegularFile(file)
