@@ -33,7 +33,8 @@ public record FailureRate(int failures, int runs) {
 
     /** Returns in how many runs one failure is assumed, if the rate was not measured. */
     public long period(int assumedPeriod) {
-        return Math.max(assumedPeriod, failures == 0 ? 2L * runs : runs);
+        // Runs without any failure put no lower bound on the rate.
+        return Math.max(assumedPeriod, failures == 0 ? 10L * runs : runs);
     }
 
     boolean isPossible() {

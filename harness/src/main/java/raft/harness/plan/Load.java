@@ -20,7 +20,7 @@ public record Load(String workload, double rate, int clients, Duration timeout) 
         return new Load(otherWorkload, rate, clients, timeout);
     }
 
-    Load with(double otherRate, int otherClients) {
+    public Load with(double otherRate, int otherClients) {
         return new Load(workload, otherRate, otherClients, timeout);
     }
 }

@@ -1,5 +1,6 @@
 package raft.harness.plan;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 
 import raft.harness.faults.FaultKind;
@@ -23,6 +24,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Varies the times and the nodes of a plan, because half a fix often fails just beside the saved
@@ -36,13 +38,17 @@ public final class NearbyPlans {
     /** Each span of time is stretched or shortened by at most this factor. */
     private static final double FACTOR_MAX = 3;
 
-    private static final List<Target> ROLES = List.of(Target.LEADER, Target.NOT_LEADER, Target.ANY);
-
     private final Random random;
+    private long number;
 
-    public NearbyPlans(long seed) {
+    /**
+     * @param number that of its first plan. Neighbouring numbers aim different faults at other
+     *     nodes, so few plans try all
+     */
+    public NearbyPlans(long number) {
+        this.number = number;
         // Neighbouring seeds would give Random nearly the same first number.
-        this.random = new Random(new SplittableRandom(seed).nextLong());
+        this.random = new Random(new SplittableRandom(number).nextLong());
     }
 
     public FaultPlan near(FaultPlan plan) {
@@ -64,8 +70,13 @@ public final class NearbyPlans {
                                             fault.order(),
                                             node -> names.getOrDefault(node, node))));
         }
-        aimOneElsewhere(faults);
-        return plan.with(faults);
+        List<List<PlannedFault>> aims = otherAims(faults);
+        long turn = number++;
+        // Every third plan keeps the roles of its nodes.
+        return plan.with(
+                aims.isEmpty() || turn % 3 == 0
+                        ? faults
+                        : aims.get((int) ((turn - turn / 3) % aims.size())));
     }
 
     /**
@@ -131,29 +142,54 @@ public final class NearbyPlans {
                 : fault;
     }
 
-    /** In every other plan, one fault hits a node with another role. */
-    private void aimOneElsewhere(List<PlannedFault> faults) {
-        List<PlannedFault> free = faults.stream().filter(NearbyPlans::mayHitAnyNode).toList();
-        if (free.isEmpty() || random.nextBoolean()) {
-            return;
+    /**
+     * Returns the plans in which one fault hits a node with another role, or in which both ends of
+     * each message change places.
+     */
+    private static List<List<PlannedFault>> otherAims(List<PlannedFault> faults) {
+        List<List<PlannedFault>> all = new ArrayList<>();
+        List<PlannedFault> mirrored =
+                faults.stream()
+                        .map(
+                                fault ->
+                                        mayHitAnyNode(fault)
+                                                ? fault.aimedAt(otherEnd(fault.target()))
+                                                : fault)
+                        .toList();
+        if (!mirrored.equals(faults)) {
+            all.add(mirrored);
         }
-        PlannedFault fault = free.get(random.nextInt(free.size()));
-        List<Target> targets =
-                new ArrayList<>(
-                        faults.stream().anyMatch(PlannedFault::needsLeader)
-                                ? ROLES
-                                : List.of(Target.ANY));
-        if (fault.target() == Target.SENDER || fault.target() == Target.RECEIVER) {
-            targets.addAll(List.of(Target.SENDER, Target.RECEIVER));
+        boolean knowsLeader = faults.stream().anyMatch(PlannedFault::needsLeader);
+        for (PlannedFault fault : Iterables.filter(faults, NearbyPlans::mayHitAnyNode)) {
+            for (PlannedFault moved : otherAims(fault, knowsLeader)) {
+                all.add(faults.stream().map(one -> one.equals(fault) ? moved : one).toList());
+            }
         }
-        targets.remove(fault.target());
+        return all;
+    }
+
+    private static List<PlannedFault> otherAims(PlannedFault fault, boolean knowsLeader) {
+        Target target = fault.target();
         List<String> order = new ArrayList<>(fault.order());
         Collections.rotate(order, 1);
-        faults.set(
-                faults.indexOf(fault),
-                targets.isEmpty()
-                        ? fault.among(order)
-                        : fault.aimedAt(targets.get(random.nextInt(targets.size()))));
+        if (otherEnd(target) != target) {
+            return List.of(fault.aimedAt(otherEnd(target)));
+        }
+        if (!knowsLeader) {
+            return List.of(fault.aimedAt(Target.ANY).among(order));
+        }
+        return Stream.of(Target.LEADER, Target.NOT_LEADER)
+                .filter(role -> role != target)
+                .map(fault::aimedAt)
+                .toList();
+    }
+
+    private static Target otherEnd(Target target) {
+        return switch (target) {
+            case SENDER -> Target.RECEIVER;
+            case RECEIVER -> Target.SENDER;
+            default -> target;
+        };
     }
 
     /** A bare majority must serve requests, so its nodes are chosen with care. */

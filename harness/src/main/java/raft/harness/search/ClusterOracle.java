@@ -23,6 +23,12 @@ import java.util.Objects;
 final class ClusterOracle implements Shrinker.Oracle {
     private static final int COUNTED_RUNS = 5;
 
+    /**
+     * Without a budget, a rare failure in virtual time gets so many other seeds, however long they
+     * take.
+     */
+    private static final int SEEDS_MIN = 20;
+
     /** A run without faults lasts this long on the nodes' clocks. */
     private static final Duration CALM_TIME = Duration.ofSeconds(4);
 
@@ -59,13 +65,17 @@ final class ClusterOracle implements Shrinker.Oracle {
         this.reducingEnd = Deadline.after(time.multipliedBy(2).dividedBy(3));
     }
 
-    /** Returns the finding with its smallest plan, and with how often that plan fails. */
-    Finding smallest() throws IOException, InterruptedException {
+    /**
+     * Returns the finding with its smallest plan, and with how often that plan fails.
+     *
+     * @param hasBudget whether the user has limited the time, so that the count must end with it
+     */
+    Finding smallest(boolean hasBudget) throws IOException, InterruptedException {
         if (!smallest.faults().isEmpty() && firstFailing(List.of(FaultPlan.NONE)) < 0) {
             var _ = new Shrinker(this).fewerFaults(original.run().scenario().with(smallest));
         }
         if (original.run().mode().repeatsExactly()) {
-            return smallestInVirtualTime();
+            return smallestInVirtualTime(hasBudget);
         }
         Finding once = counted(1);
         int rounds = PlanParts.rounds(smallest);
@@ -81,12 +91,15 @@ final class ClusterOracle implements Shrinker.Oracle {
     }
 
     /** One round of the smallest plan may be too rare. The last failed run is then the result. */
-    private Finding smallestInVirtualTime() throws IOException, InterruptedException {
+    private Finding smallestInVirtualTime(boolean hasBudget)
+            throws IOException, InterruptedException {
         Finding last = reproduced == null ? original : reproduced;
         boolean isOneRound =
                 last.run().scenario().plan().faults().size() <= smallest.faults().size();
+        int onceCount = 0;
         if (!isOneRound && reproduced != null) {
-            SeedTrials once = withOtherSeeds(Playback.of(scenario(smallest), false));
+            SeedTrials once = withOtherSeeds(Playback.of(scenario(smallest), false), 0);
+            onceCount = once.runCount();
             for (RunResult run : once.failed()) {
                 Finding shown = original.in(run);
                 if (shown != null) {
@@ -94,19 +107,30 @@ final class ClusterOracle implements Shrinker.Oracle {
                 }
             }
         }
-        SeedTrials same = withOtherSeeds(Playback.of(last.run()));
-        return last.seenIn(same.failed().size(), same.runCount(), 1);
+        SeedTrials same = withOtherSeeds(Playback.of(last.run()), hasBudget ? 0 : SEEDS_MIN);
+        // If the time has run out, the passes of one round still show that the failure is rare.
+        return last.seenIn(
+                same.failed().size(), same.runCount() > 0 ? same.runCount() : onceCount, 1);
     }
 
-    private SeedTrials withOtherSeeds(Playback playback) throws IOException, InterruptedException {
+    /**
+     * @param seedsMin how many seeds it tries even if the time is over, unless their failures give
+     *     a rate before
+     */
+    private SeedTrials withOtherSeeds(Playback playback, int seedsMin)
+            throws IOException, InterruptedException {
         var trials = new SeedTrials(pool, original.signature(), listener);
         Deadline starts = Deadline.after(countingTime);
         trials.play(
                 playback,
                 Runner.Conditions.ofReplay(original, false),
                 width,
-                count -> count < SeedTrials.USUAL_COUNT && !starts.hasPassed() && !end.hasPassed(),
-                end.plus(WarmClusterLoop.GRACE));
+                count ->
+                        (count < seedsMin && !trials.rate().wasMeasured())
+                                || (count < SeedTrials.USUAL_COUNT
+                                        && !starts.hasPassed()
+                                        && !end.hasPassed()),
+                seedsMin > 0 ? Deadline.NEVER : end.plus(WarmClusterLoop.GRACE));
         return trials;
     }
 

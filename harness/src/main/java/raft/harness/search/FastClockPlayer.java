@@ -125,7 +125,7 @@ final class FastClockPlayer implements PlanPlayer {
 
         Rounds(Variation variation) {
             this.variation = variation;
-            this.varied = variation.plans();
+            this.varied = variation.plans(roundsMax);
             this.plans =
                     saved.scenarios().stream()
                             .map(one -> PlanParts.only(one.plan(), one.plan().faults()))

@@ -40,7 +40,7 @@ final class MemoryPlayer implements PlanPlayer {
     Scenario scenario(Variation variation) {
         return scenario.with(
                         scenario.options().withSeed(scenario.options().seed() + variation.number()))
-                .with(variation.plans().apply(scenario.plan()));
+                .with(variation.plans(1).apply(scenario.plan()));
     }
 
     long runCount() {

@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.UnaryOperator;
 
 /**
  * Episodes that a cluster in virtual time plays as they are.
@@ -30,15 +29,6 @@ record Playback(
         @Nullable Intervention intervention) {
     Playback with(Intervention other) {
         return new Playback(scenarios, testsClient, endsEarly, other);
-    }
-
-    /** Returns this with another plan for each episode. */
-    Playback with(UnaryOperator<FaultPlan> change) {
-        return new Playback(
-                scenarios.stream().map(one -> one.with(change.apply(one.plan()))).toList(),
-                testsClient,
-                endsEarly,
-                intervention);
     }
 
     /**

@@ -178,8 +178,9 @@ final class Replay {
                 needsPlain == needsNearby
                         ? quota.nearbyNeeded() > 0 && startedCount % 2 == 0
                         : needsNearby;
-        return new Variation(
-                isNearby ? Variation.Kind.NEARBY : Variation.Kind.OTHER_SEED, startedCount);
+        return isNearby
+                ? Variation.nearby(nearbyCount)
+                : new Variation(Variation.Kind.OTHER_SEED, plainCount);
     }
 
     private String progress() {

@@ -36,6 +36,11 @@ interface Runner {
             return new Conditions(waived, false, false, false, false);
         }
 
+        /** A wrong answer may be a stale read, which must not hide a worse finding. */
+        static Conditions untilBrokenRule(Set<Promise> waived) {
+            return new Conditions(waived, false, false, false, true);
+        }
+
         /** A stale read must not end a run before it can show a worse finding. */
         static Conditions ofReplay(Finding finding, boolean atTrueSpeed) {
             return new Conditions(

@@ -1,6 +1,7 @@
 package raft.harness.search;
 
 import raft.harness.judge.FindingSignature;
+import raft.harness.plan.FailureRate;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -71,6 +72,10 @@ final class SeedTrials {
 
     List<RunResult> failed() {
         return failed;
+    }
+
+    FailureRate rate() {
+        return new FailureRate(failed.size(), runCount());
     }
 
     int runCount() {

@@ -134,7 +134,7 @@ final class TestPlayer implements PlanPlayer {
         Asked asked =
                 variation.isExact() || plan == null
                         ? settings.asked()
-                        : settings.asked().withPlan(variation.plans().apply(plan), null);
+                        : settings.asked().withPlan(variation.plans(1).apply(plan), null);
         return Settings.of(
                 asked, subject.policy(), settings.members(), settings.seed() + variation.number());
     }

@@ -205,7 +205,7 @@ final class Triage {
                     "shrinking its plan for up to " + seconds + " s; Ctrl-C keeps the finding");
             best =
                     new ClusterOracle(best, pool, width, Duration.ofSeconds(seconds), observer)
-                            .smallest();
+                            .smallest(!options.budget().isZero());
         }
         Finding smallest = best;
         seenAs.add(sure);

@@ -8,12 +8,19 @@ import java.util.function.UnaryOperator;
 /**
  * How one run of a replay differs from the original.
  *
- * @param number counts the runs after the exact one, from 1. It is added to the seed
+ * @param number 0 for the exact run. It is added to the seed
  */
 public record Variation(Kind kind, int number) {
 
     static final Variation EXACT = new Variation(Kind.EXACT, 0);
     static final Variation RESTORED = new Variation(Kind.RESTORED, 0);
+
+    /** Nearby plans get other seeds than the saved plan does. */
+    private static final int FIRST_NEARBY = 1_000_000;
+
+    static Variation nearby(int index) {
+        return new Variation(Kind.NEARBY, FIRST_NEARBY + index);
+    }
 
     public enum Kind {
         EXACT,
@@ -31,8 +38,12 @@ public record Variation(Kind kind, int number) {
         return number == 0;
     }
 
-    /** Returns the function that gives the plan of this run, or of each of its episodes. */
-    UnaryOperator<FaultPlan> plans() {
-        return kind == Kind.NEARBY ? new NearbyPlans(number)::near : plan -> plan;
+    /**
+     * Returns the function that gives the plan of this run, or of each of its episodes.
+     *
+     * @param rounds how many plans each run takes
+     */
+    UnaryOperator<FaultPlan> plans(int rounds) {
+        return kind == Kind.NEARBY ? new NearbyPlans((long) number * rounds)::near : plan -> plan;
     }
 }

@@ -20,7 +20,7 @@ final class FailureRateTest {
         "0,0,59",
         "1,3,59",
         "1,50,149",
-        "0,50,299"
+        "0,10,299"
     })
     void aRarerFailureNeedsMorePasses(int failures, int runs, int passes) {
         assertThat(new FailureRate(failures, runs).passesNeeded(20)).isEqualTo(passes);

@@ -74,4 +74,26 @@ final class NearbyPlansTest {
                 .anyMatch(text -> text.matches("\\d\\d ms.*"))
                 .anyMatch(text -> text.matches("2\\d\\d ms.*"));
     }
+
+    @Test
+    void sixPlansHitTheOtherEndOfEachMessage() {
+        PlannedFault cut =
+                new PlannedFault(1, FaultKind.PARTITION_ONE, 1_000, 1_001, NODES)
+                        .aimedAt(Target.RECEIVER);
+        PlannedFault kill =
+                new PlannedFault(2, FaultKind.KILL_ONE, 1_000, 1_001, NODES).aimedAt(Target.SENDER);
+
+        assertThat(near(new FaultPlan(List.of(cut, kill), true, 500)).subList(0, 6))
+                .extracting(
+                        plan ->
+                                plan.faults().stream()
+                                        .map(fault -> fault.target().label())
+                                        .toList()
+                                        .toString())
+                .contains(
+                        "[receiver, sender]",
+                        "[sender, receiver]",
+                        "[sender, sender]",
+                        "[receiver, receiver]");
+    }
 }

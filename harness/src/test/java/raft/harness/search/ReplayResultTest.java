@@ -133,11 +133,7 @@ final class ReplayResultTest {
     @Test
     void halfAFixComesBackWithANearbyPlan() throws Exception {
         ReplayResult result =
-                replay(
-                        run ->
-                                run.kind() == Variation.Kind.NEARBY && run.number() > 20
-                                        ? fails(run, SAVED)
-                                        : passes(run));
+                replay(run -> run.equals(Variation.nearby(20)) ? fails(run, SAVED) : passes(run));
 
         assertEnds(result, ReplayResult.Kind.CAME_BACK, 1);
         assertThat(result.chiefRate().wasMeasured())
