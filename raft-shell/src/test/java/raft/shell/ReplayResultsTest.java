@@ -30,13 +30,13 @@ final class ReplayResultsTest extends ThreadsProject {
     private static final String CONFIRMED = "confirmed >= self.majority";
     private static final String TEST =
             "test --seed 1 --faults partition-leader-alone --rate 40 --concurrency 14 --timeout"
-                + " 200ms --time-limit 3s --no-self-test";
+                    + " 200ms --time-limit 3s --no-self-test";
 
     /** The command that finds a bug, for each mode. */
     private enum Origin {
         SIMULATED_TEST(
                 "test --bin ./node.py --nodes 3 --seed 1 --faults partition-leader-alone"
-                    + " --time-limit 3s --rate 40"),
+                        + " --time-limit 3s --rate 40"),
         SCHEDULED_TEST(TEST + " --virtual-time"),
         REAL_TEST(TEST + " --test-count 5"),
         SIMULATED_SEARCH("search --bin ./node.py --fail-fast"),
