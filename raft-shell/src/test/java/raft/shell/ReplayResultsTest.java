@@ -33,7 +33,7 @@ final class ReplayResultsTest extends ThreadsProject {
                     + " 200ms --time-limit 3s --no-self-test";
 
     /** The command that finds a bug, for each mode. */
-    private enum Origin {
+    enum Origin {
         SIMULATED_TEST(
                 "test --bin ./node.py --nodes 3 --seed 1 --faults partition-leader-alone"
                         + " --time-limit 3s --rate 40"),

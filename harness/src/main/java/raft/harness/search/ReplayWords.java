@@ -1,7 +1,5 @@
 package raft.harness.search;
 
-import com.google.common.collect.Iterables;
-
 import raft.checker.history.Value;
 import raft.harness.explain.report.RunDifference;
 import raft.harness.explain.report.SavedRun;
@@ -58,7 +56,7 @@ public record ReplayWords(ReplayResult result) {
         if (!change.isCertain()) {
             return "the plan has passed";
         }
-        String first = Iterables.getFirst(change.parts(), "the program");
+        String first = change.parts().stream().findFirst().orElse("the program");
         if (first.equals(ProgramDigest.OPTIONS)) {
             return "the options have changed";
         }
