@@ -3,6 +3,7 @@ package raft.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -50,16 +51,15 @@ final class ReplayResultsTest extends ThreadsProject {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = ".*_TEST")
-    void theFailureOfATestComesBackUntilItIsFixed(Origin origin) throws Exception {
-        check(origin);
+    @Test
+    void theFailureOfATestInVirtualTimeComesBackUntilItIsFixed() throws Exception {
+        check(Origin.SCHEDULED_TEST);
     }
 
     @ParameterizedTest
     @Tag("nightly")
-    @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = ".*_SEARCH")
-    void theFindingOfASearchComesBackUntilItIsFixed(Origin origin) throws Exception {
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SCHEDULED_TEST")
+    void anyOtherFindingComesBackUntilItIsFixed(Origin origin) throws Exception {
         check(origin);
     }
 

@@ -125,7 +125,7 @@ final class ReplayTest {
 
         Files.writeString(program, Files.readString(CommandRun.HOME.resolve("examples/raft.py")));
 
-        assertThat(run("replay " + copy).status()).isZero();
+        assertThat(run("replay --budget 1s " + copy).status()).isZero();
     }
 
     @Test
