@@ -82,6 +82,7 @@ final class ReplayElsewhereTest extends ThreadsProject {
 
     /** Neither folder exists here, and the nodes cannot create them. */
     @Test
+    @Tag("nightly")
     void aFindingRepeatsWithThePathsOfAnotherMachine() throws Exception {
         edit(
                 MAIN,
@@ -130,6 +131,7 @@ final class ReplayElsewhereTest extends ThreadsProject {
     }
 
     @Test
+    @Tag("nightly")
     void aVariableThatTheNodeNeedsReachesItAndIsNamedIfItIsMissing() throws Exception {
         edit(
                 "os.environ.get('CONFIRMATIONS', 0)",

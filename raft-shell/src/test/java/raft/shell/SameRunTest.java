@@ -96,6 +96,7 @@ final class SameRunTest {
     }
 
     @Test
+    @Tag("nightly")
     void whyExplainsAShrunkFileWithoutFurtherOptions() {
         String file = root.resolve("small.json").toString();
         StringWriter out = new StringWriter();

@@ -44,6 +44,7 @@ final class SimRunTest {
 
     @Test
     @NeedsPrograms("python3")
+    @Tag("nightly")
     void searchInWhichNoWriteSucceedsDoesNotPassEvenAfterAMerge() throws Exception {
         String search =
                 "sim run --count 2 --time-limit 2s --bin " + refusing("\"write\", \"cas\"", 14);

@@ -102,7 +102,7 @@ final class StoredFilesTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void passingReplayIsValidOnlyInTheSameSimulation() throws IOException {
         Path file = fixedFailureOfAnotherSimulation();
 

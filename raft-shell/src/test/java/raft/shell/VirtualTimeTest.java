@@ -130,6 +130,7 @@ final class VirtualTimeTest extends ThreadsProject {
 
     @ParameterizedTest
     @CsvSource({"1, pass", "0, 'os.fsync(os.open(\".\", os.O_RDONLY))'"})
+    @Tag("nightly")
     void aPowerLossUndoesARenameUnlessASyncFollows(int status, String sync) throws Exception {
         String last = "            os.fsync(self.file.fileno())\n";
         edit(

@@ -85,6 +85,7 @@ final class WhyOfRealNodesTest {
     }
 
     @Test
+    @Tag("nightly")
     void thePlanOfAFindingFailsUntilTheBugIsFixed() throws IOException {
         String[] bug = {
             "            self.become_follower()\n\n    def become",

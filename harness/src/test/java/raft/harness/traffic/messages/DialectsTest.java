@@ -56,6 +56,7 @@ class DialectsTest {
     }
 
     @Test
+    @Tag("nightly")
     void aBugIsFoundOrItsRuleIsNotClaimed() {
         List<String> passed = new ArrayList<>();
         Set<Bug> shown = EnumSet.of(Bug.NONE);

@@ -85,7 +85,7 @@ final class SimulationTest {
         "M14,but without the others",
         "P21,believes that its log ended"
     })
-    @Tag("slow")
+    @Tag("nightly")
     void subtleBugIsFoundByItsRule(String id, String rule) throws IOException {
         NodeCode code = NodeCode.planted(PlantedBug.named(id), SOURCES);
         assertThat(
