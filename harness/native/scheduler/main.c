@@ -3,6 +3,7 @@
  *
  * Runs unchanged programs in virtual time. One thread runs at a time, until it would block. When all threads wait, the time jumps.
  * The seed decides the order of the threads, the latencies, and all random bytes. So it repeats the run.
+ * The variable SCHEDULER_START has the date of the start, in seconds since 1970.
  *
  * The lab starts the programs, and controls them through standard input (lab/lab.c). With PROGRAM, the scheduler runs only that, and
  * returns its exit status. It must be root, which a user namespace grants. If it cannot go on, it prints one sentence, and all programs end.
@@ -20,7 +21,7 @@
  *                   tools         injection.c, watchdog.c, x86_64.c
  *   disk/rules/     what a power loss keeps: pagecache.c, renames.c
  *   network/rules/  tcp.c and udp.c, which share socket.c; addresses.c for ports and routes; links.c for packets on their way
- *   base/           hosts.c, time.c, random.c, failure.c
+ *   base/           hosts.c, time.c, random.c, notices.c, failure.c
  *   ../tracing/     registers, memory and the seccomp filter of a traced process
  */
 #include "scheduler.h"
@@ -46,6 +47,8 @@ int main(int count, char **words) {
   if (count < 2) {
     fail("usage: scheduler SEED [PROGRAM ARGUMENT...]");
   }
+  time_begin();
+  notices_begin(lab_tell_notice);
   random_begin(strtoull(words[1], NULL, 10));
   programs_begin(&lab_program_observer);
   sockets_begin(&lab_network_observer);

@@ -38,6 +38,8 @@ struct host {
   bool is_node;
   /* Whether all connections seem to come from 127.0.0.1. */
   bool hides_callers;
+  /* From the loss of its power until its next start. */
+  bool is_off;
 };
 
 /* failure.c */
@@ -50,6 +52,11 @@ extern struct host hosts[HOSTS_MAX];
 extern int host_count;
 struct host *add_host(const char *name);
 
+/* notices.c */
+typedef void notice_observer(const struct host *host, const char *text);
+void notices_begin(notice_observer *observer);
+void notice(const struct host *host, const char *format, ...) __attribute__((format(printf, 2, 3)));
+
 /* random.c */
 void random_begin(uint64_t seed);
 uint64_t random_next(uint64_t *state);
@@ -57,6 +64,8 @@ int64_t random_between(int64_t least, int64_t most);
 
 /* time.c */
 extern int64_t now;
+extern int64_t start_date;
+void time_begin(void);
 int64_t tick_after(int64_t time);
 int64_t from_timespec(struct timespec time);
 int64_t from_timeval(struct timeval time);

@@ -1,7 +1,19 @@
 /* The virtual time, and the forms in which programs give a time. */
 #include "base.h"
 
+#define START_VARIABLE "SCHEDULER_START"
+
 int64_t now;
+/* What the wall clocks show at the start. */
+int64_t start_date = 1800000000 * SECOND;
+
+void time_begin(void) {
+  const char *seconds = getenv(START_VARIABLE);
+  if (seconds) {
+    start_date = MIN(strtoull(seconds, NULL, 10), (uint64_t)SECONDS_MAX / 2) * SECOND;
+    unsetenv(START_VARIABLE);
+  }
+}
 
 /* Returns the first tick after this time. */
 int64_t tick_after(int64_t time) {

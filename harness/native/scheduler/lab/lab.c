@@ -15,6 +15,7 @@
  *   FLUSH     host
  *   POWER     host
  *   BREAK     host     time or change    text: PEER DEPTH (threads/breakpoints.c); the peer is -1 for a change
+ *   CUT       host                       it is off until its next START
  *
  *   event
  *   IDLE      processor
@@ -26,6 +27,7 @@
  *   COUNTS    host                       text, like the launcher's file "seen"
  *   POWER     host     how many files have lost data
  *   CHANGE    host     its number        text: FATE VERB TIME PATH (disk/disks.c)
+ *   NOTICE    host                       text for the user
  */
 #include "lab.h"
 
@@ -45,7 +47,8 @@ enum request {
   REQUEST_ADJUST,
   REQUEST_FLUSH,
   REQUEST_POWER,
-  REQUEST_BREAK
+  REQUEST_BREAK,
+  REQUEST_CUT
 };
 
 enum event {
@@ -57,7 +60,8 @@ enum event {
   EVENT_PORT,
   EVENT_COUNTS,
   EVENT_POWER,
-  EVENT_CHANGE
+  EVENT_CHANGE,
+  EVENT_NOTICE
 };
 
 struct header {
@@ -125,6 +129,15 @@ static void tell_change(const struct host *host, const char *fate, const struct 
   tell(EVENT_CHANGE, host - hosts, change->number, text, size);
 }
 
+void lab_tell_notice(const struct host *host, const char *text) {
+  char sentence[1024];
+  snprintf(sentence, sizeof sentence, "%s %s", host->name, text);
+  if (!is_serving) {
+    fprintf(stderr, "%s\n", sentence);
+  }
+  tell(EVENT_NOTICE, host - hosts, 0, sentence, strlen(sentence));
+}
+
 const struct program_observer lab_program_observer = {.printed = tell_output, .logged = tell_log_size, .ended = tell_end};
 const struct network_observer lab_network_observer = {.sent = tell_packet, .port_changed = tell_port};
 const struct disk_observer lab_disk_observer = {.sync_failed = tell_counts, .change_hit = tell_change};
@@ -159,6 +172,7 @@ static void start(const struct header *request, char *bytes) {
     words = ends_variables ? texts + count : words;
   }
   struct command command = {.log = texts[0], .folder = texts[1], .environment = texts + 2, .words = words};
+  hosts[request->number].is_off = false;
   programs_start(request->subject, &hosts[request->number], &command);
   disks_see_start(&hosts[request->number]);
   free(texts);
@@ -240,6 +254,9 @@ static void serve(const struct header *request, char *bytes) {
     break;
   case REQUEST_POWER:
     tell(EVENT_POWER, request->subject, disks_lose_power(&hosts[request->subject]), NULL, 0);
+    break;
+  case REQUEST_CUT:
+    hosts[request->subject].is_off = true;
     break;
   case REQUEST_BREAK:
     set_breakpoint(request, bytes);

@@ -17,5 +17,6 @@ extern int64_t lab_awaited_since;
 void lab_connect(void);
 bool lab_serve(int64_t *until);
 void lab_tell_idle(void);
+notice_observer lab_tell_notice;
 
 #endif

@@ -4,8 +4,7 @@
 #include <sys/resource.h>
 #include <sys/times.h>
 
-/* What the clocks show at the start. The lab knows the first, too. */
-#define WALL_ORIGIN (1800000000 * SECOND)
+/* What the monotonic clocks show at the start. */
 #define MONOTONIC_ORIGIN (1000 * SECOND)
 #define TIMES_UNIT (10 * MILLISECOND)
 
@@ -16,7 +15,7 @@ struct clock *clock_of(const struct host *host) {
 }
 
 static int64_t origin(const struct clock *clock, bool is_wall) {
-  return clock->shown + (is_wall ? WALL_ORIGIN + clock->jump + clock->correction : MONOTONIC_ORIGIN);
+  return clock->shown + (is_wall ? start_date + clock->jump + clock->correction : MONOTONIC_ORIGIN);
 }
 
 /* Returns how far the clocks have run since their last change. */

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** A cluster of unchanged programs in virtual time. The same seed and the same calls repeat it. */
 public final class ScheduledCluster extends HostCluster {
@@ -103,7 +104,9 @@ public final class ScheduledCluster extends HostCluster {
 
     @Override
     public ClusterReport report() {
-        return hosts.places().withHindrances(super.report(), exits());
+        return hosts.places()
+                .withHindrances(super.report(), exits())
+                .plus(Stream.empty(), hosts.notices());
     }
 
     @Override

@@ -144,9 +144,10 @@ final class ScheduledHost implements NodeHost {
             scheduler.send(Request.FLUSH, number, 0);
         }
 
-        /** A paused node writes nothing, so all can happen after its end. */
         @Override
-        public void cut() {}
+        public void cut() {
+            scheduler.send(Request.CUT, number, 0);
+        }
 
         @Override
         public boolean restore() {

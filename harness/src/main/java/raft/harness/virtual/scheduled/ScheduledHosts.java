@@ -119,6 +119,10 @@ public final class ScheduledHosts implements Hosts, ClientHost {
         return (ScheduledHost) named(node);
     }
 
+    Stream<String> notices() {
+        return scheduler.notices.stream();
+    }
+
     LocalHosts places() {
         return places;
     }

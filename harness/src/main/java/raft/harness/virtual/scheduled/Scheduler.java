@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -31,6 +32,9 @@ final class Scheduler implements AutoCloseable {
     final Inflow sent;
 
     final Outflow carried = new Outflow(this::carry);
+
+    /** What the simulation does otherwise than Linux, as sentences for the user. */
+    final List<String> notices = new CopyOnWriteArrayList<>();
 
     private final SchedulerPipes pipes;
     private final List<Consumer<Event>> hosts = new ArrayList<>();
@@ -147,6 +151,7 @@ final class Scheduler implements AutoCloseable {
                     program(event).ended((int) event.number());
                     programs.remove(event.subject());
                 }
+                case NOTICE -> notices.add(new String(event.bytes(), StandardCharsets.UTF_8));
                 case PORT, COUNTS, POWER, CHANGE -> hosts.get(event.subject()).accept(event);
             }
         }

@@ -33,7 +33,8 @@ final class SchedulerPipes implements AutoCloseable {
         ADJUST,
         FLUSH,
         POWER,
-        BREAK
+        BREAK,
+        CUT
     }
 
     enum Kind {
@@ -45,7 +46,8 @@ final class SchedulerPipes implements AutoCloseable {
         PORT,
         COUNTS,
         POWER,
-        CHANGE
+        CHANGE,
+        NOTICE
     }
 
     /**
