@@ -4,11 +4,22 @@ import raft.harness.run.Interruptible;
 
 /** Lets the search watch and end a run on another thread. */
 public final class RunHandle {
+    /**
+     * How far a run has come.
+     *
+     * @param nanos on the nodes' clocks
+     * @param startsNode whether it waits for the start or restart of a node
+     */
+    record Position(long nanos, boolean startsNode) {
+        static final Position START = new Position(0, true);
+    }
+
     final Interruptible starting = new Interruptible();
     private volatile boolean isFinishing;
     private volatile boolean isAborted;
     private volatile int speed;
     private volatile long leaderChanges;
+    private volatile Position position = Position.START;
 
     /** Asks for the final reads. A cluster that is still starting ends at once. */
     void finish() {
@@ -41,6 +52,14 @@ public final class RunHandle {
 
     void setSpeed(int now) {
         speed = now;
+    }
+
+    Position position() {
+        return position;
+    }
+
+    void setPosition(Position now) {
+        position = now;
     }
 
     long leaderChanges() {

@@ -4,7 +4,6 @@ import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryReader;
 import raft.harness.cluster.ExecutionMode;
 import raft.harness.explain.report.Results;
-import raft.harness.explain.report.RunDifference;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.faults.Promise;
 import raft.harness.judge.FindingSignature;
@@ -95,14 +94,5 @@ public record RunResult(
         return isComplete()
                 && results.faults().stream().noneMatch(fault -> fault.injected().equals("skipped"))
                 && finding.failedGate(results.messages(), waived) == null;
-    }
-
-    boolean isRepeatedBy(RunResult replay) throws IOException {
-        if (!results.signatures().equals(replay.results.signatures())
-                || results.operations() != replay.results.operations()) {
-            return false;
-        }
-        return results.operations() == 0
-                || RunDifference.of(new SavedRun(folder()), new SavedRun(replay.folder())) == null;
     }
 }

@@ -3,43 +3,29 @@ package raft.harness.search;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.ExecutionMode;
-import raft.harness.faults.FaultKind;
-import raft.harness.faults.FaultPlan;
-import raft.harness.faults.PlannedFault;
 import raft.harness.judge.Outcome;
-import raft.harness.plan.Scenario;
-import raft.harness.plan.episodes.StormPlanner;
 import raft.harness.real.docker.engine.FaultTools;
 import raft.harness.subject.Subject;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Iterator;
-import java.util.List;
 import java.util.Locale;
-import java.util.Set;
-import java.util.function.BooleanSupplier;
 
 /**
  * Decides whether the new storms of a search run in virtual time, and tells the user why. It has
  * the {@link StartPolicy} of each kind of time.
+ *
+ * <p>Only virtual time repeats a finding exactly. So the search stays there if a short run works
+ * and repeats, unless real time is measured to do far more ({@link TrialCost}).
  */
 final class TimeChoice {
-    /**
-     * A start, a few elections and a restart may take this long. Real time needs a few seconds for
-     * them.
-     */
-    private static final Duration TRIAL_TIME = Duration.ofSeconds(15);
+    /** Only a trial that hangs takes this long, however busy the machine is. */
+    private static final Duration HANG_TIME = Duration.ofMinutes(30);
 
     /** Only real time has parallel threads, so it gets the last part of a night's search. */
     private static final double REAL_SHARE_OF_NIGHT = 0.25;
 
-    /** On a busy machine, a trial may wait this many times as long as it may work. */
-    private static final int WAIT_FACTOR = 4;
-
-    private static final double SLOWDOWN_MAX = 2;
-
-    private static final String PROGRESS = "trying virtual time";
+    private static final String HINT = "; --virtual-time overrides this choice";
 
     private final SearchOptions options;
     private final ClusterPool pool;
@@ -93,7 +79,7 @@ final class TimeChoice {
     /**
      * Plays a short run twice, and chooses.
      *
-     * @return that run, if the search goes on in virtual time; otherwise null
+     * @return that run in the chosen kind of time, or null if there is none
      */
     @Nullable RunResult choose(int size, Deadline budget) throws IOException, InterruptedException {
         if (!pool.hasVirtualTime()) {
@@ -106,88 +92,90 @@ final class TimeChoice {
         }
         // The first search on a machine builds the scheduler, which says nothing about the nodes.
         var _ = FaultTools.find(listener::tell);
-        // A night cannot make up for lost time.
-        long millis =
-                options.isOfNight()
-                        ? Math.min(TRIAL_TIME.toMillis(), (long) (1e3 * budget.secondsLeft() / 4))
-                        : TRIAL_TIME.toMillis();
-        var conditions = new Runner.Conditions(options.waived(), false, false, true, true);
-        Scenario empty = StormFeed.emptyCluster(options.seed(0), size, options);
-        RunPool.Job job = pool.start(empty, oneRestart(empty), conditions, _ -> {});
-        job.mayFail = true;
-        WorkTimer timer = new WorkTimer(listener::load);
-        BooleanSupplier isLate = limit(timer, millis, budget);
-        RunResult first = pool.await(job, isLate, PROGRESS);
-        double seconds = timer.seconds();
-        String obstacle;
-        if (first == null) {
-            obstacle =
-                    isLate.getAsBoolean()
-                            ? "a short run took more than %d s in virtual time"
-                                    .formatted(millis / 1_000)
-                            : "the nodes did not start in virtual time";
-        } else if (first.outcome() == Outcome.ERROR) {
-            obstacle = failure(first);
-        } else if (isSlow(first, seconds)) {
-            obstacle =
-                    String.format(
-                            Locale.ROOT,
-                            "a run of %.0f s took %.0f s in virtual time",
-                            first.results().seconds(),
-                            seconds);
-        } else {
-            RunPool.Job replay = pool.play(Playback.of(first), conditions, _ -> {});
-            obstacle =
-                    difference(
-                            first, pool.await(replay, limit(timer, 3 * millis, budget), PROGRESS));
+        var trials = new Trials(options, pool, size);
+        Trials.Trial virtual = trials.play(trialEnd(budget, 2), TrialCost::isVeryHigh);
+        if (virtual.cost().isVeryHigh() && !listener.isStopped()) {
+            pool.setMode(ExecutionMode.REAL);
+            Trials.Trial real = trials.play(trialEnd(budget, 1), _ -> false);
+            if (hasWorked(real) && virtual.cost().isFarAbove(real.cost())) {
+                leave(comparison(virtual.cost(), real.cost()) + HINT);
+                return real.run();
+            }
+            pool.setMode(ExecutionMode.SCHEDULED);
+            if (virtual.wasCutShort()) {
+                virtual = trials.play(trialEnd(budget, 2), _ -> false);
+            }
         }
-        if (!obstacle.isEmpty()) {
-            leave(obstacle);
+        RunResult run = virtual.run();
+        if (run == null || !hasWorked(virtual)) {
+            leave(obstacle(virtual));
             return null;
         }
-        listener.tell(
-                "the search uses virtual time, because a run repeats there, and is fast enough");
-        return first;
+        return staysAfter(run, trials.replay(run, trialEnd(budget, 1))) ? run : null;
     }
 
-    /** Returns a test of whether the trials have used up this much work. */
-    private BooleanSupplier limit(WorkTimer timer, long millis, Deadline budget) {
-        Deadline end = Deadline.after(Duration.ofMillis(WAIT_FACTOR * millis));
-        return () -> 1e3 * timer.seconds() > millis || end.hasPassed() || isLastPartOfNight(budget);
-    }
-
-    private boolean isLastPartOfNight(Deadline budget) {
-        return options.isOfNight()
-                && budget.secondsLeft() < REAL_SHARE_OF_NIGHT * options.budget().toSeconds();
-    }
-
-    /** A quick trial is mostly the lab's own start, so it shows nothing. */
-    private static boolean isSlow(RunResult trial, double seconds) {
-        return seconds
-                > Math.max(TRIAL_TIME.toSeconds() / 2.0, SLOWDOWN_MAX * trial.results().seconds());
-    }
-
-    private Runner.EpisodeSource oneRestart(Scenario empty) {
-        Iterator<FaultKind> kinds = options.allowed(Set.of(FaultKind.KILL_ONE)).iterator();
-        return progress -> {
-            if (!kinds.hasNext()) {
-                return null;
-            }
-            var kill = new PlannedFault(1, kinds.next(), 1, 2, progress.capabilities().members());
-            Calibration measured = progress.calibration();
-            return StormFeed.episode(
-                    empty,
-                    new FaultPlan(List.of(kill), true, measured.electionMillis()),
-                    measured.load(StormPlanner.requestsPerElection(0), false));
-        };
-    }
-
-    private static String difference(RunResult first, @Nullable RunResult second)
-            throws IOException {
-        if (second == null) {
-            return "a replay took too long in virtual time";
+    private boolean staysAfter(RunResult run, Trials.Trial replay) throws IOException {
+        if (replay.run() == null) {
+            leave(obstacle(replay));
+            return false;
         }
-        return first.isRepeatedBy(second) ? "" : "two runs with one seed differed in virtual time";
+        Repetition repetition = Repetition.of(run, replay.run());
+        if (!repetition.hasSameHistory()) {
+            leave("two runs with one seed had different histories in virtual time" + HINT);
+        } else if (repetition.difference().isEmpty()) {
+            listener.tell("the search uses virtual time, because a run repeats there");
+        } else {
+            listener.tell(
+                    "the search uses virtual time, because a run repeats its history there, though"
+                            + " not all its messages");
+        }
+        repetition.tellDifference(listener);
+        return repetition.hasSameHistory();
+    }
+
+    /**
+     * A night cannot make up for lost time.
+     *
+     * @param trialCount this trial and those that must follow it
+     */
+    private Deadline trialEnd(Deadline budget, int trialCount) {
+        return Deadline.after(
+                options.isOfNight()
+                        ? Duration.ofMillis((long) (1e3 * virtualSecondsLeft(budget) / trialCount))
+                        : HANG_TIME);
+    }
+
+    /** Returns how long a night's search may still use virtual time. */
+    private double virtualSecondsLeft(Deadline budget) {
+        return budget.secondsLeft() - REAL_SHARE_OF_NIGHT * options.budget().toSeconds();
+    }
+
+    private static boolean hasWorked(Trials.Trial trial) {
+        return trial.run() != null && trial.run().outcome() != Outcome.ERROR;
+    }
+
+    private String obstacle(Trials.Trial trial) {
+        if (trial.run() != null) {
+            return failure(trial.run());
+        }
+        if (!trial.wasCutShort()) {
+            return "the nodes did not start in virtual time";
+        }
+        if (options.isOfNight() && !trial.cost().seemsEndless()) {
+            return "its budget is too short for a trial of virtual time" + HINT;
+        }
+        return "a short run in virtual time had not ended after %d s of processor time"
+                        .formatted(Math.round(trial.cost().totalSeconds()))
+                + HINT;
+    }
+
+    private static String comparison(TrialCost virtual, TrialCost real) {
+        return String.format(
+                Locale.ROOT,
+                "a second of a run costs %.1f s of processor time there, and %.1f s in virtual"
+                        + " time",
+                real.rate(),
+                virtual.rate());
     }
 
     private static String failure(RunResult run) {
@@ -210,7 +198,8 @@ final class TimeChoice {
     void look(Deadline budget) {
         if (pool.mode().usesScheduler()
                 && !options.demandsVirtualTime()
-                && isLastPartOfNight(budget)) {
+                && options.isOfNight()
+                && virtualSecondsLeft(budget) < 0) {
             leave("a night also tests parallel threads");
         }
     }

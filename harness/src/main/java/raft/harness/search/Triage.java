@@ -261,10 +261,15 @@ final class Triage {
         }
         Finding again = sure.in(replay);
         // An aborted run has not played its last episode to the end.
-        if (again == null || !(sure.run().wasAborted() || sure.run().isRepeatedBy(replay))) {
+        Repetition repetition =
+                sure.run().wasAborted()
+                        ? new Repetition(true, "")
+                        : Repetition.of(sure.run(), replay);
+        if (again == null || !repetition.hasSameHistory()) {
             observer.tell(
                     "its replay was another run, so this finding may not repeat; see"
                             + " docs/virtual-time.md");
+            repetition.tellDifference(observer);
         }
         return again == null ? sure : again;
     }

@@ -248,6 +248,9 @@ final class WarmCluster implements Steering, AutoCloseable {
 
     @Override
     public void look(boolean isRestarting, boolean isNetworkSlow, long outageNanos) {
+        if (cluster != null) {
+            handle.setPosition(new RunHandle.Position(cluster.nowNanos(), isRestarting));
+        }
         writes.setNetworkSlow(isNetworkSlow);
         if (calibrator != null && calibrator.givesUp(outageNanos)) {
             endCalibration();
