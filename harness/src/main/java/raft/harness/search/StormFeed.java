@@ -43,7 +43,7 @@ final class StormFeed implements Runner.EpisodeSource {
     private final ClusterRota rota;
 
     private final Set<Promise> waived;
-    private final Deadline budget;
+    private final SearchBudget budget;
     private final Set<FaultKind> faults;
 
     /** The first cluster can lose power, but only in a simple case. */
@@ -58,6 +58,7 @@ final class StormFeed implements Runner.EpisodeSource {
     private Deadline stormEnd = Deadline.after(Duration.ZERO);
     private double stormEndNodeSeconds;
     private long snapshotCount;
+    private boolean playsSimpleCase;
 
     // The search reads these after the run.
     boolean hasNoFault;
@@ -74,7 +75,7 @@ final class StormFeed implements Runner.EpisodeSource {
             ClusterRota rota,
             Set<Promise> waived,
             Predicate<FaultKind> isAvoided,
-            Deadline budget) {
+            SearchBudget budget) {
         this.shape = shape;
         this.options = options;
 
@@ -172,10 +173,7 @@ final class StormFeed implements Runner.EpisodeSource {
     private @Nullable Scenario nextEpisode(ClusterProgress progress, ClusterCapabilities cluster) {
         EpisodeAgenda.Storm present = Objects.requireNonNull(storm);
         boolean restarts = (present.restarts() || cutsPower) && progress.affordsRestart();
-        EpisodeAgenda.Turn turn =
-                shape.isExtra()
-                        ? null
-                        : agenda.nextSimple(present, progress.capabilities().within(simpleFaults));
+        EpisodeAgenda.Turn turn = shape.isExtra() ? null : nextSimpleCase(present, progress);
         if (turn == null) {
             turn = agenda.next(present, cluster, restarts);
         }
@@ -190,6 +188,22 @@ final class StormFeed implements Runner.EpisodeSource {
                 empty,
                 withSkews(turn.plan(), progress),
                 progress.calibration().load(requests, turn.isPatient()));
+    }
+
+    private EpisodeAgenda.@Nullable Turn nextSimpleCase(
+            EpisodeAgenda.Storm present, ClusterProgress progress) {
+        if (playsSimpleCase) {
+            budget.endedCase();
+        }
+        ClusterCapabilities cluster = progress.capabilities().within(simpleFaults);
+        EpisodeAgenda.Turn turn = agenda.nextSimple(present, cluster);
+        playsSimpleCase = turn != null;
+        if (playsSimpleCase) {
+            budget.beginsCase(shape.number(), 1 + agenda.simpleCasesLeft(cluster));
+        } else {
+            budget.hasNoCase(shape.number());
+        }
+        return turn;
     }
 
     /**
@@ -233,7 +247,7 @@ final class StormFeed implements Runner.EpisodeSource {
         stormCount++;
 
         Duration time = options.time();
-        stormEnd = time == null ? Deadline.after(stormTime(progress)) : budget;
+        stormEnd = time == null ? Deadline.after(stormTime(progress)) : budget.end();
         stormEndNodeSeconds =
                 time == null ? Double.MAX_VALUE : progress.nodeSeconds() + time.toSeconds();
         return true;
@@ -252,10 +266,11 @@ final class StormFeed implements Runner.EpisodeSource {
         boolean staysLong =
                 growsOld
                         && !progress.isWorn()
-                        && (age < STORM_TIME_MAX.toSeconds() || age < budget.secondsLeft() / 10);
+                        && (age < STORM_TIME_MAX.toSeconds()
+                                || age < budget.end().secondsLeft() / 10);
         int starts = staysLong ? STARTS_PER_LONG_LIFE : STARTS_PER_LIFE;
         boolean hasTimeForAnother =
-                budget.secondsLeft() >= STARTS_PER_LIFE * progress.startSeconds();
+                budget.end().secondsLeft() >= STARTS_PER_LIFE * progress.startSeconds();
         return episodeCount == 0 || (age >= starts * progress.startSeconds() && hasTimeForAnother);
     }
 

@@ -29,6 +29,7 @@ final class TimeChoice {
 
     private final SearchOptions options;
     private final ClusterPool pool;
+    private final ClusterRota rota;
     private final SearchListener listener;
 
     private final VirtualTimeStarts virtualStarts;
@@ -37,6 +38,7 @@ final class TimeChoice {
     TimeChoice(SearchOptions options, ClusterPool pool, ClusterRota rota, SearchListener listener) {
         this.options = options;
         this.pool = pool;
+        this.rota = rota;
         this.listener = listener;
         this.virtualStarts = new VirtualTimeStarts(options, pool, rota);
         this.realStarts = new RealTimeStarts(options, pool, rota, listener);
@@ -81,7 +83,7 @@ final class TimeChoice {
      *
      * @return that run in the chosen kind of time, or null if there is none
      */
-    @Nullable RunResult choose(int size, Deadline budget) throws IOException, InterruptedException {
+    @Nullable RunResult choose(Deadline budget) throws IOException, InterruptedException {
         if (!pool.hasVirtualTime()) {
             return null;
         }
@@ -92,7 +94,7 @@ final class TimeChoice {
         }
         // The first search on a machine builds the scheduler, which says nothing about the nodes.
         var _ = FaultTools.find(listener::tell);
-        var trials = new Trials(options, pool, size);
+        var trials = new Trials(options, pool, rota);
         Trials.Trial virtual = trials.play(trialEnd(budget, 2), TrialCost::isVeryHigh);
         if (virtual.cost().isVeryHigh() && !listener.isStopped()) {
             pool.setMode(ExecutionMode.REAL);

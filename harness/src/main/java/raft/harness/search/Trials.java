@@ -26,13 +26,15 @@ final class Trials {
 
     private final SearchOptions options;
     private final ClusterPool pool;
+    private final ClusterRota rota;
     private final Scenario empty;
     private final Runner.Conditions conditions;
 
-    Trials(SearchOptions options, ClusterPool pool, int size) {
+    Trials(SearchOptions options, ClusterPool pool, ClusterRota rota) {
+        this.rota = rota;
         this.options = options;
         this.pool = pool;
-        this.empty = StormFeed.emptyCluster(options.seed(0), size, options);
+        this.empty = StormFeed.emptyCluster(options.seed(0), rota.firstSize(), options);
         this.conditions = new Runner.Conditions(options.waived(), false, false, true, true);
     }
 
@@ -69,6 +71,10 @@ final class Trials {
     private Runner.EpisodeSource oneRestart() {
         Iterator<FaultKind> kinds = options.allowed(Set.of(FaultKind.KILL_ONE)).iterator();
         return progress -> {
+            // The second cluster can then play the simple cases that change the members.
+            if (options.faults() == null) {
+                rota.learnFrom(progress.capabilities());
+            }
             if (!kinds.hasNext()) {
                 return null;
             }

@@ -57,7 +57,7 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
     private final TimeChoice time;
     private final Recurrences recurrences = new Recurrences();
     private @Nullable RunResult sample;
-    private Deadline budget = Deadline.after(Duration.ZERO);
+    private SearchBudget budget = SearchBudget.fixed(Deadline.after(Duration.ZERO));
 
     private int failuresInARow;
 
@@ -132,7 +132,10 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
 
     @Override
     public SearchTotals generate(Deadline end) throws IOException, InterruptedException {
-        budget = end;
+        budget =
+                options.hasLimit() || options.plan() != null
+                        ? SearchBudget.fixed(end)
+                        : SearchBudget.elastic(end, EpisodeAgenda.SIMPLE_CASE_COUNT);
         retries.errors().stream().limit(FAILURES_MAX).forEach(failures::add);
         failuresInARow = statistics.hasCompleteStorm() ? 0 : failures.size();
         for (Finding one : retries.returned()) {
@@ -141,7 +144,7 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
         reportFindings();
         chooseTime();
         while (goesOn()) {
-            time.look(budget);
+            time.look(budget());
             time.policy().adjust(this);
             listener.progress(progress());
             pool.poll();
@@ -176,29 +179,33 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
             return;
         }
         long sinceNanos = System.nanoTime();
-        RunResult trial = time.choose(rota.firstSize(), budget);
+        RunResult trial = time.choose(budget());
         if (!options.isOfNight()) {
-            budget = budget.plus(Duration.ofNanos(System.nanoTime() - sinceNanos));
+            budget.postpone(Duration.ofNanos(System.nanoTime() - sinceNanos));
         }
         if (trial != null) {
             statistics.addTrial(trial);
             Finding seen = Finding.of(trial);
             if (seen != null) {
-                triage.saw(seen, budget);
+                triage.saw(seen, budget());
                 reportFindings();
             }
         }
     }
 
-    /** Without a budget from the user, a cluster that seems stuck may show whether it is. */
+    /**
+     * Without a budget from the user, a cluster that seems stuck may show whether it is, and a slow
+     * one may restart its nodes.
+     */
     private Deadline lastEnd() {
-        return (triage.isConfirming() ? confirmationEnd() : budget)
-                .plus(options.budget().isZero() ? STALL_GRACE : GRACE);
+        Duration restarts = Duration.ofSeconds(2 * (long) pool.startSeconds());
+        return (triage.isConfirming() ? confirmationEnd() : budget())
+                .plus(options.budget().isZero() ? STALL_GRACE.plus(restarts) : GRACE);
     }
 
     /** Without a budget from the user, a suspicion gets the time that it needs. */
     private Deadline confirmationEnd() {
-        return options.budget().isZero() ? budget.plus(OVERTIME) : budget;
+        return options.budget().isZero() ? budget().plus(OVERTIME) : budget();
     }
 
     @Override
@@ -207,6 +214,7 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
     }
 
     private boolean goesOn() {
+        budget.update(pool.startSeconds(), listener::tell);
         return !triage.endsSearch()
                 && !listener.isStopped()
                 && !hasGivenUp()
@@ -233,7 +241,7 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
     public boolean mayStart() {
         return options.plan() == null
                 && agenda.hasNextStorm()
-                && budget.secondsLeft()
+                && budget().secondsLeft()
                         > time.policy().startsPerCluster(clusters) * pool.startSeconds();
     }
 
@@ -249,7 +257,7 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
 
     @Override
     public Deadline budget() {
-        return budget;
+        return budget.end();
     }
 
     @Override
@@ -283,6 +291,7 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
     }
 
     private void ended(StormFeed feed, RunResult run) throws IOException {
+        budget.clusterEnded(feed.shape.number());
         if (feed.shape.isExtra()) {
             rota.tinyEnded(statistics.seconds());
             if (!run.wasAborted() && !run.hasWritten()) {
@@ -301,7 +310,7 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
         if (feed.hasNoFault) {
             listener.tell(
                     "none of the chosen faults is possible on these nodes; choose other --faults");
-            budget = Deadline.after(Duration.ZERO);
+            budget = SearchBudget.fixed(Deadline.after(Duration.ZERO));
         }
         boolean hasFailed = run.outcome() == Outcome.ERROR && !run.wasAborted();
         if (hasFailed && time.leavesAfter(run)) {
@@ -332,7 +341,7 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
         recurrences.clusterEnded(known);
         if (time.policy(run.mode()).playsPastViolations() && recurrences.areUnavoidable()) {
             for (FindingSignature later : run.results().signatures()) {
-                triage.saw(Finding.of(run, later), budget);
+                triage.saw(Finding.of(run, later), budget());
             }
         } else if (known != null && feed.lastEpisode != null) {
             agenda.avoid(feed.lastEpisode);
@@ -358,7 +367,7 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
             if (reported != null) {
                 folder.findings().add(reported.saved(1), seconds);
             }
-            budget = budget.plus(Duration.ofNanos(System.nanoTime() - sinceNanos));
+            budget.postpone(Duration.ofNanos(System.nanoTime() - sinceNanos));
             time.policy().resumeAt(statistics.seconds());
         }
     }
@@ -369,7 +378,7 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
         String left =
                 options.count() > 0
                         ? ""
-                        : ", " + Math.max(0, Math.round(budget.secondsLeft())) + " s left";
+                        : ", " + Math.max(0, Math.round(budget().secondsLeft())) + " s left";
         if (agenda.stormCount() == 0 && !triage.isConfirming()) {
             return time.policy().startWords() + left;
         }

@@ -80,7 +80,7 @@ final class EpisodeReachTest {
                             rota,
                             Set.of(),
                             _ -> false,
-                            Deadline.after(Duration.ofHours(1)));
+                            SearchBudget.fixed(Deadline.after(Duration.ofHours(1))));
             var progress =
                     new ClusterProgress(
                             cluster(shape.size(), faults, hearsRaft),

@@ -69,7 +69,8 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
             converter = SecondsOption.class,
             defaultValue = "0",
             description =
-                    "real time for the search (default: no limit; 2m for --run and containers)")
+                    "real time for the search (default: no limit; 2m for --run and containers, or"
+                            + " more if they are slow)")
     int budget;
 
     @Option(

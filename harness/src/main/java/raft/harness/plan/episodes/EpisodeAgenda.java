@@ -29,6 +29,8 @@ import java.util.function.Predicate;
  * mature one.
  */
 public final class EpisodeAgenda {
+    public static final int SIMPLE_CASE_COUNT = SimpleCase.ALL.size();
+
     private static final double YOUNG_SHARE = 0.1;
     private static final double MATURE_SHARE = 0.8;
     private static final double EVEN_SHARE = 0.5;
@@ -197,6 +199,11 @@ public final class EpisodeAgenda {
         }
         coverage.addPlayed(place.episode());
         return planned(place, storm, cluster);
+    }
+
+    /** Returns how many of the simple cases that this cluster can play have not begun yet. */
+    public synchronized int simpleCasesLeft(ClusterCapabilities cluster) {
+        return rotation.simpleCasesLeft(cluster).size();
     }
 
     /** Makes an episode rarer, because it has shown a known finding again. */

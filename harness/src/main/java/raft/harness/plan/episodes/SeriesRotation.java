@@ -35,12 +35,15 @@ final class SeriesRotation {
 
     /** Returns null if all that this cluster can play have had their turn. */
     @Nullable Place nextSimple(ClusterCapabilities cluster) {
-        List<Place> left =
-                ordered(SimpleCase.ALL, OutlinePosition.SIMPLE, cluster).stream()
-                        .map(one -> new Place(one, OutlinePosition.SIMPLE + one))
-                        .filter(place -> turns.getOrDefault(place.list, 0) == 0)
-                        .toList();
+        List<Place> left = simpleCasesLeft(cluster);
         return left.isEmpty() ? null : taken(left.getFirst());
+    }
+
+    List<Place> simpleCasesLeft(ClusterCapabilities cluster) {
+        return ordered(SimpleCase.ALL, OutlinePosition.SIMPLE, cluster).stream()
+                .map(one -> new Place(one, OutlinePosition.SIMPLE + one))
+                .filter(place -> turns.getOrDefault(place.list, 0) == 0)
+                .toList();
     }
 
     /**
