@@ -13,14 +13,14 @@
  *   ./              rounds.c chooses the threads, turns.c runs one, and calls.c lists the system calls at which it stops
  *   lab/            the protocol with the lab: lab.c, and frames.c for packets
  *   disk/           the calls on files, and their faults: disks.c, changes.c
- *   network/        the calls on sockets: sockets.c, streams.c, datagrams.c, names.c, options.c
+ *   network/        the calls on sockets: sockets.c, streams.c, datagrams.c, names.c, options.c, controls.c, tables.c
  *   threads/        processes     programs.c, threads.c, exec.c, namespaces.c, and interrupts.c for signals
  *                   waiting       waits.c, futexes.c, polls.c, tokens.c, and transfers.c for reads and writes
  *                   time, chance  clocks.c, timers.c, entropy.c, processors.c
  *                   faults        holds.c, breakpoints.c
  *                   tools         injection.c, watchdog.c, x86_64.c
  *   disk/rules/     what a power loss keeps: pagecache.c, renames.c
- *   network/rules/  tcp.c and udp.c, which share socket.c; addresses.c for ports and routes; links.c for packets on their way
+ *   network/rules/  tcp.c, timeouts.c and udp.c, which share socket.c; ports.c, addresses.c for routes, links.c for packets on their way
  *   base/           hosts.c, time.c, random.c, notices.c, failure.c
  *   ../tracing/     registers, memory and the seccomp filter of a traced process
  */

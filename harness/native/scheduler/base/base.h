@@ -34,6 +34,8 @@ struct host {
   /* A process in the host's namespaces, as the lab numbers it; or 0 for those of the scheduler. */
   pid_t namespaces;
   uint32_t address;
+  /* The port that the user has declared for the node, or 0. */
+  uint16_t port;
   /* Only nodes have faults. */
   bool is_node;
   /* Whether all connections seem to come from 127.0.0.1. */

@@ -5,7 +5,7 @@
  *   request   subject  number            bytes
  *   RUN                until when
  *   PACKET                               a frame that may go on (frames.c)
- *   HOST               its namespaces    text: ADDRESS IS_NODE HIDES_CALLERS NAME
+ *   HOST               its namespaces    text: ADDRESS IS_NODE HIDES_CALLERS PORT NAME
  *   START     program  host              texts, each with a null byte: log, folder, variables, "", words
  *   INPUT     program                    for its standard input
  *   SIGNAL    program  signal            text: the least depth of the processes that get it
@@ -154,10 +154,12 @@ static void describe_host(pid_t namespaces, const char *text) {
   char address[INET_ADDRSTRLEN] = "";
   int is_node = 0;
   int hides_callers = 0;
-  sscanf(text, "%15s %d %d %63[^\n]", address, &is_node, &hides_callers, name);
+  uint16_t port = 0;
+  sscanf(text, "%15s %d %d %hu %63[^\n]", address, &is_node, &hides_callers, &port, name);
   struct host *host = add_host(name);
   host->namespaces = namespaces;
   host->address = ntohl(inet_addr(address));
+  host->port = port;
   host->is_node = is_node;
   host->hides_callers = hides_callers;
 }

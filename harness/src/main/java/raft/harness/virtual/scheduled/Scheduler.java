@@ -77,14 +77,12 @@ final class Scheduler implements AutoCloseable {
 
     /** Returns the number of the new host. */
     int addNode(LocalHost host, Forwarding.Mode mode, Consumer<Event> listener) {
-        return add(
-                host,
-                "1 " + (mode == Forwarding.Mode.LOOPBACK ? 1 : 0) + " " + host.node(),
-                listener);
+        int hidesCallers = mode == Forwarding.Mode.LOOPBACK ? 1 : 0;
+        return add(host, "1 " + hidesCallers + " " + host.port() + " " + host.node(), listener);
     }
 
     int addClients(LocalHost host) {
-        return add(host, "0 0 the client", _ -> {});
+        return add(host, "0 0 0 the client", _ -> {});
     }
 
     private int add(LocalHost host, String traits, Consumer<Event> listener) {
