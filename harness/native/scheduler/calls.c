@@ -13,6 +13,9 @@
 #define CALL_EPOLL_PWAIT2 441
 #define CALL_FUTEX_WAITV 449
 
+#define OPEN_CHANGES (O_CREAT | O_TRUNC | (O_TMPFILE & ~O_DIRECTORY))
+#define OPEN_NEVER_WAITS (O_NONBLOCK | O_DIRECTORY | O_PATH | O_RDWR)
+
 #define IS(index, wanted) EQUALS(index, UINT32_MAX, wanted)
 
 struct call {
@@ -22,19 +25,30 @@ struct call {
   /* For a call without a handler. */
   long result;
   const char *unsupported;
+  /* For a call that has no descriptor to show it. */
+  bool is_on_files;
 };
 
 static long map_file(struct thread *thread) {
-  return argument(thread, 3) & MAP_SHARED ? disks_map(thread) : entropy_map_code(thread);
+  return argument(thread, 3) & MAP_SHARED ? writes_map(thread) : entropy_map_code(thread);
+}
+
+static long read_from_any(struct thread *thread) {
+  long result = reads_file(thread);
+  if (result == PASS) {
+    return transfers_read(thread);
+  }
+  thread->call_count--;
+  return result;
 }
 
 static long write_to_any(struct thread *thread) {
-  return transfers_write(thread, disks_write);
+  return transfers_write(thread, writes_plain);
 }
 
 static long send_file(struct thread *thread) {
   bool is_to_file = waits_take_descriptor(thread, 0) && S_ISREG(thread->wait.status.st_mode);
-  return is_to_file ? disks_change_file(thread) : streams_sendfile(thread);
+  return is_to_file ? writes_copy(thread) : streams_sendfile(thread);
 }
 
 /* clang-format off */
@@ -53,8 +67,8 @@ static const struct call calls[] = {
   {SYS_pselect6,          .handle = polls_select},
 
   /* Reads and writes */
-  {SYS_read,              .handle = transfers_read},
-  {SYS_readv,             .handle = transfers_read},
+  {SYS_read,              .handle = read_from_any},
+  {SYS_readv,             .handle = read_from_any},
   {SYS_recvfrom,          .handle = transfers_read},
   {SYS_recvmsg,           .handle = transfers_read},
   {SYS_recvmmsg,          .handle = transfers_read},
@@ -62,6 +76,7 @@ static const struct call calls[] = {
   {SYS_writev,            .handle = write_to_any},
   {SYS_pwrite64,          .handle = write_to_any},
   {SYS_pwritev,           .handle = write_to_any},
+  {SYS_pwritev2,          .handle = writes_with_flags},
   {SYS_sendto,            .handle = write_to_any},
   {SYS_sendmsg,           .handle = write_to_any},
   {SYS_sendmmsg,          .handle = write_to_any},
@@ -85,35 +100,49 @@ static const struct call calls[] = {
   {SYS_ioctl,             .handle = options_control,    .conditions = {EQUALS(1, ~0xffU, SOCK_IOC_TYPE << 8)}},
 
   /* Files */
-  {SYS_fsync,             .handle = disks_sync},
-  {SYS_fdatasync,         .handle = disks_sync},
-  {SYS_sync,              .handle = disks_sync_all},
-  {SYS_syncfs,            .handle = disks_sync_all},
-  {SYS_msync,             .handle = disks_sync_all,     .conditions = {HAS(2, MS_SYNC)}},
-  {SYS_ftruncate,         .handle = disks_change_file},
-  {SYS_fallocate,         .handle = disks_change_file},
-  {SYS_copy_file_range,   .handle = disks_change_file},
-  {SYS_sync_file_range,   .handle = disks_change_file},
-  {SYS_open,              .handle = disks_change_name,  .conditions = {HAS(1, O_CREAT | O_TRUNC)}},
-  {SYS_openat,            .handle = disks_change_name,  .conditions = {HAS(2, O_CREAT | O_TRUNC)}},
-  {SYS_creat,             .handle = disks_change_name},
-  {SYS_truncate,          .handle = disks_change_name},
-  {SYS_rename,            .handle = disks_change_name},
-  {SYS_renameat,          .handle = disks_change_name},
-  {SYS_renameat2,         .handle = disks_change_name},
-  {SYS_link,              .handle = disks_change_name},
-  {SYS_linkat,            .handle = disks_change_name},
-  {SYS_unlink,            .handle = disks_change_name},
-  {SYS_unlinkat,          .handle = disks_change_name},
-  {SYS_mkdir,             .handle = disks_change_name},
-  {SYS_mkdirat,           .handle = disks_change_name},
-  {SYS_rmdir,             .handle = disks_change_name},
-  {SYS_mmap,              .handle = map_file,           .conditions = {HAS(2, PROT_WRITE), EQUALS(3, MAP_SHARED | MAP_ANONYMOUS, MAP_SHARED)}},
-  {SYS_mmap,              .handle = map_file,           .conditions = {HAS(2, PROT_EXEC), EQUALS(3, MAP_SHARED | MAP_ANONYMOUS, 0)}},
-  {SYS_io_submit,         .handle = disks_submit},
-  {SYS_flock,             .handle = disks_flock,        .conditions = {EQUALS(1, LOCK_NB | LOCK_UN, 0)}},
-  {SYS_fcntl,             .handle = disks_lock_range,   .conditions = {IS(1, F_SETLKW)}},
-  {SYS_fcntl,             .handle = disks_lock_range,   .conditions = {IS(1, F_OFD_SETLKW)}},
+  {SYS_fsync,             .handle = syncs_file},
+  {SYS_fdatasync,         .handle = syncs_file},
+  {SYS_sync,              .handle = syncs_all},
+  {SYS_syncfs,            .handle = syncs_all},
+  {SYS_msync,             .handle = syncs_mapping,       .conditions = {HAS(2, MS_SYNC)}},
+  {SYS_ftruncate,         .handle = writes_truncate},
+  {SYS_fallocate,         .handle = writes_allocate},
+  {SYS_copy_file_range,   .handle = writes_copy},
+  {SYS_io_submit,         .handle = writes_submit},
+  {SYS_mmap,              .handle = map_file,            .conditions = {HAS(2, PROT_WRITE), EQUALS(3, MAP_SHARED | MAP_ANONYMOUS, MAP_SHARED)}},
+  {SYS_mmap,              .handle = map_file,            .conditions = {HAS(2, PROT_EXEC), EQUALS(3, MAP_SHARED | MAP_ANONYMOUS, 0)}},
+  {SYS_flock,             .handle = locks_flock,         .conditions = {EQUALS(1, LOCK_NB | LOCK_UN, 0)}},
+  {SYS_fcntl,             .handle = locks_range,         .conditions = {IS(1, F_SETLKW)}},
+  {SYS_fcntl,             .handle = locks_range,         .conditions = {IS(1, F_OFD_SETLKW)}},
+
+  /* Paths */
+  {SYS_open,              .handle = opens_call,          .is_on_files = true, .conditions = {HAS(1, OPEN_CHANGES)}},
+  {SYS_open,              .handle = opens_call,          .is_on_files = true, .conditions = {EQUALS(1, OPEN_NEVER_WAITS, 0)}},
+  {SYS_openat,            .handle = opens_call,          .is_on_files = true, .conditions = {HAS(2, OPEN_CHANGES)}},
+  {SYS_openat,            .handle = opens_call,          .is_on_files = true, .conditions = {EQUALS(2, OPEN_NEVER_WAITS, 0)}},
+  {SYS_creat,             .handle = opens_call,          .is_on_files = true},
+  {SYS_truncate,          .handle = opens_truncate,      .is_on_files = true},
+  {SYS_rename,            .handle = folders_rename,      .is_on_files = true},
+  {SYS_renameat,          .handle = folders_rename,      .is_on_files = true},
+  {SYS_renameat2,         .handle = folders_rename,      .is_on_files = true},
+  {SYS_link,              .handle = folders_create,      .is_on_files = true},
+  {SYS_linkat,            .handle = folders_create,      .is_on_files = true},
+  {SYS_symlink,           .handle = folders_create,      .is_on_files = true},
+  {SYS_symlinkat,         .handle = folders_create,      .is_on_files = true},
+  {SYS_mkdir,             .handle = folders_create,      .is_on_files = true},
+  {SYS_mkdirat,           .handle = folders_create,      .is_on_files = true},
+  {SYS_unlink,            .handle = folders_delete,      .is_on_files = true},
+  {SYS_unlinkat,          .handle = folders_delete,      .is_on_files = true},
+  {SYS_rmdir,             .handle = folders_delete,      .is_on_files = true},
+  {SYS_stat,              .handle = stats_get,           .is_on_files = true},
+  {SYS_lstat,             .handle = stats_get,           .is_on_files = true},
+  {SYS_fstat,             .handle = stats_get,           .is_on_files = true},
+  {SYS_newfstatat,        .handle = stats_get,           .is_on_files = true},
+  {SYS_statx,             .handle = stats_get_extended,  .is_on_files = true},
+  {SYS_utime,             .handle = stats_set_times,     .is_on_files = true},
+  {SYS_utimes,            .handle = stats_set_times,     .is_on_files = true},
+  {SYS_futimesat,         .handle = stats_set_times,     .is_on_files = true},
+  {SYS_utimensat,         .handle = stats_set_times,     .is_on_files = true},
 
   /* Processes and signals */
   {SYS_exit,              .handle = threads_exit},
@@ -141,24 +170,29 @@ static const struct call calls[] = {
   {SYS_timerfd_create,    .handle = timers_create},
   {SYS_timerfd_settime,   .handle = timers_settime},
   {SYS_timerfd_gettime,   .handle = timers_gettime},
+  {SYS_timer_create,      .handle = posix_timers_create},
+  {SYS_timer_delete,      .handle = posix_timers_delete},
+  {SYS_timer_settime,     .handle = posix_timers_settime},
+  {SYS_timer_gettime,     .handle = posix_timers_gettime},
+  {SYS_timer_getoverrun,  .handle = posix_timers_getoverrun},
   {SYS_alarm,             .handle = timers_alarm},
   {SYS_setitimer,         .handle = timers_setitimer},
   {SYS_getitimer,         .handle = timers_getitimer},
   {SYS_getrandom,         .handle = entropy_getrandom},
   {SYS_sched_getaffinity, .handle = processors_get_affinity},
   {SYS_sched_setaffinity, .result = 0},
+  {SYS_sysinfo,           .handle = machine_sysinfo},
   {SYS_getcpu,            .handle = processors_get_current},
 
   /* Programs do without these, as on an older kernel */
   {SYS_io_uring_setup,    .result = -ENOSYS},
   {SYS_rseq,              .result = -ENOSYS},
   {SYS_preadv2,           .result = -ENOSYS},
-  {SYS_pwritev2,          .result = -ENOSYS},
+  {SYS_openat2,           .result = -ENOSYS},
   {CALL_FUTEX_WAITV,      .result = -ENOSYS},
   {SYS_splice,            .result = -EINVAL},
 
   /* These would use the true time, or wake nobody */
-  {SYS_timer_settime,     .unsupported = "POSIX timers (timer_settime)"},
   {SYS_signalfd,          .unsupported = "signalfd"},
   {SYS_signalfd4,         .unsupported = "signalfd"},
   {SYS_mq_timedreceive,   .unsupported = "POSIX message queues"},
@@ -173,6 +207,16 @@ void calls_build_filter(void) {
   }
 }
 
+/* Work on files does not make a thread busy, and a line in a log takes no time. So neither changes the order of the turns. */
+static long serve(struct thread *thread, const struct call *call) {
+  long result = call->handle ? call->handle(thread) : call->result;
+  if (result != BLOCKED && !programs_is_log(thread)) {
+    thread->call_count -= call->is_on_files;
+    clocks_see_call(thread, call->is_on_files || S_ISREG(thread->wait.status.st_mode));
+  }
+  return result;
+}
+
 long calls_handle(struct thread *thread) {
   long number = call_of(thread);
   /* Before its first exec, a process runs the scheduler's own code. */
@@ -181,7 +225,7 @@ long calls_handle(struct thread *thread) {
       threads_refuse(thread, call->unsupported);
     }
     if (call->number == number) {
-      return call->handle ? call->handle(thread) : call->result;
+      return serve(thread, call);
     }
   }
   return PASS;

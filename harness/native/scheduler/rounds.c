@@ -89,7 +89,7 @@ static int64_t settle(void) {
   }
   threads_sweep();
   programs_sweep();
-  pagecache_write_back();
+  writeback_run();
   int64_t next_packet = links_deliver();
   waits_wake_watchers();
   return MIN(next_timer, next_packet);

@@ -5,6 +5,7 @@
 #include "disk/disk.h"
 #include "lab/lab.h"
 #include "network/network.h"
+#include "procfs/procfs.h"
 #include "threads/threads.h"
 
 /* calls.c */

@@ -13,9 +13,9 @@
  *   STRIKE    host     which change
  *   ADJUST    host                       text, like the launcher's file "wanted"
  *   FLUSH     host
- *   POWER     host
+ *   POWER     host     seed              text: the severity of the loss (disk/rules/rules.h)
  *   BREAK     host     time or change    text: PEER DEPTH (threads/breakpoints.c); the peer is -1 for a change
- *   CUT       host                       it is off until its next START
+ *   CUT       host     which sync, or 0  it is off until its next START; with a sync, from just before its end, and POWER follows
  *
  *   event
  *   IDLE      processor
@@ -25,8 +25,8 @@
  *   ENDED     program  exit status
  *   PORT      host     port              negative if it was closed
  *   COUNTS    host                       text, like the launcher's file "seen"
- *   POWER     host     how many files have lost data
- *   CHANGE    host     its number        text: FATE VERB TIME PATH (disk/disks.c)
+ *   POWER     host     how many files and names have lost something
+ *   CHANGE    host     its number        text: FATE SEVERITY VERB TIME PATH (disk/disks.c)
  *   NOTICE    host                       text for the user
  */
 #include "lab.h"
@@ -125,8 +125,13 @@ static void tell_counts(const struct host *host) {
 
 static void tell_change(const struct host *host, const char *fate, const struct change *change) {
   char text[sizeof change->path + NAME_SIZE];
-  int size = snprintf(text, sizeof text, "%s %s %" PRId64 " %s", fate, change->verb, change->time, change->path);
-  tell(EVENT_CHANGE, host - hosts, change->number, text, size);
+  int size =
+      snprintf(text, sizeof text, "%s %d %s %" PRId64 " %s", fate, change->severity, change->call.verb, change->call.time, change->path);
+  tell(EVENT_CHANGE, host - hosts, change->call.number, text, size);
+}
+
+static void tell_cut(const struct host *host) {
+  tell(EVENT_POWER, host - hosts, 0, NULL, 0);
 }
 
 void lab_tell_notice(const struct host *host, const char *text) {
@@ -140,7 +145,7 @@ void lab_tell_notice(const struct host *host, const char *text) {
 
 const struct program_observer lab_program_observer = {.printed = tell_output, .logged = tell_log_size, .ended = tell_end};
 const struct network_observer lab_network_observer = {.sent = tell_packet, .port_changed = tell_port};
-const struct disk_observer lab_disk_observer = {.sync_failed = tell_counts, .change_hit = tell_change};
+const struct disk_observer lab_disk_observer = {.sync_failed = tell_counts, .change_hit = tell_change, .power_cut = tell_cut};
 
 /* Ends a RUN. */
 void lab_tell_idle(void) {
@@ -162,6 +167,7 @@ static void describe_host(pid_t namespaces, const char *text) {
   host->port = port;
   host->is_node = is_node;
   host->hides_callers = hides_callers;
+  disks_add(host);
 }
 
 static void start(const struct header *request, char *bytes) {
@@ -199,7 +205,7 @@ static void adjust(struct host *host, const char *text) {
   disk->sync_delay = delay_ms * MILLISECOND;
   if (disk->first_hanging != first_hanging) {
     disk->change_count = 0;
-    disk->stopped.verb = NULL;
+    disk->stopped.call.verb = NULL;
   }
   disk->first_hanging = first_hanging;
   disk->fails_all = all_fail;
@@ -252,13 +258,14 @@ static void serve(const struct header *request, char *bytes) {
     adjust(&hosts[request->subject], bytes);
     break;
   case REQUEST_FLUSH:
-    pagecache_flush(&hosts[request->subject]);
+    writeback_flush(journal_of(&hosts[request->subject]));
     break;
   case REQUEST_POWER:
-    tell(EVENT_POWER, request->subject, disks_lose_power(&hosts[request->subject]), NULL, 0);
+    tell(EVENT_POWER, request->subject, disks_lose_power(&hosts[request->subject], atoi(bytes), request->number), NULL, 0);
     break;
   case REQUEST_CUT:
-    hosts[request->subject].is_off = true;
+    hosts[request->subject].is_off |= request->number == 0;
+    disk_of(&hosts[request->subject])->cut = request->number;
     break;
   case REQUEST_BREAK:
     set_breakpoint(request, bytes);

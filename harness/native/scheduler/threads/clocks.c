@@ -7,6 +7,9 @@
 /* What the monotonic clocks show at the start. */
 #define MONOTONIC_ORIGIN (1000 * SECOND)
 #define TIMES_UNIT (10 * MILLISECOND)
+#define CALL_TIME MICROSECOND
+/* Within a turn, a host's clocks run ahead. If they get further than this, the virtual time follows. */
+#define LEAD_MAX (5 * TICK)
 
 static struct clock clocks[HOSTS_MAX] = {[0 ... HOSTS_MAX - 1] = {.rate_percent = 100}};
 
@@ -18,10 +21,13 @@ static int64_t origin(const struct clock *clock, bool is_wall) {
   return clock->shown + (is_wall ? start_date + clock->jump + clock->correction : MONOTONIC_ORIGIN);
 }
 
-/* Returns how far the clocks have run since their last change. */
+/* Returns how far the clocks have run since their last change, by the virtual time alone. */
+static int64_t exact_progress(const struct clock *clock) {
+  return (__int128)(now - clock->since) * clock->rate_percent / 100;
+}
+
 static int64_t progress(const struct clock *clock) {
-  int64_t exact = (__int128)(now - clock->since) * clock->rate_percent / 100;
-  return MAX(exact, clock->floor - origin(clock, false));
+  return MAX(exact_progress(clock), clock->floor - origin(clock, false));
 }
 
 int64_t clocks_read(const struct host *host, bool is_wall) {
@@ -37,7 +43,7 @@ int64_t clocks_due(const struct host *host, struct deadline deadline) {
 
 struct deadline clocks_after(const struct thread *thread, int64_t span) {
   const struct shared_page *page = thread->process->page;
-  return span == NEVER ? NO_DEADLINE : (struct deadline){.time = page->monotonic + page->read_count + span};
+  return span == NEVER ? NO_DEADLINE : (struct deadline){.time = page->monotonic + span};
 }
 
 int64_t clocks_left(const struct host *host, struct deadline deadline) {
@@ -64,9 +70,11 @@ void clocks_set(struct host *host, int64_t jump, int rate_percent) {
 
 void clocks_begin_turn(struct process *process) {
   struct shared_page *page = process->page;
+  const struct clock *clock = clock_of(process->program->host);
   if (page) {
     page->monotonic = clocks_read(process->program->host, false);
-    page->wall = clocks_read(process->program->host, true);
+    page->wall_offset = origin(clock, true) - origin(clock, false);
+    page->wall = clock->wall_floor + page->wall_offset;
     page->read_count = 0;
     page->wall_read_count = 0;
   }
@@ -76,10 +84,29 @@ void clocks_end_turn(struct process *process) {
   const struct shared_page *page = process->page;
   struct clock *clock = clock_of(process->program->host);
   if (page) {
-    clock->floor = page->monotonic + page->read_count;
+    clock->floor = page->monotonic;
+    clock->wall_floor = page->wall - page->wall_offset;
+    int64_t lead = MAX(clock->floor, clock->wall_floor) - origin(clock, false) - exact_progress(clock);
+    now += MAX(0, lead - LEAD_MAX) * 100 / clock->rate_percent;
     clock->wall_reads += page->wall_read_count;
     clock->monotonic_reads += page->read_count - page->wall_read_count;
   }
+}
+
+/* All work on files between two readings takes the time of one call. So another import or a longer PATH changes no run. */
+void clocks_see_call(const struct thread *thread, bool is_on_files) {
+  struct shared_page *page = thread->process->page;
+  if (is_on_files) {
+    page->file_time = CALL_TIME;
+  } else {
+    page->monotonic += CALL_TIME;
+  }
+}
+
+/* What the wall clock shows, without the time of a reading. */
+int64_t clocks_peek_wall(const struct thread *thread) {
+  const struct shared_page *page = thread->process->page;
+  return MAX(page->wall, page->monotonic + page->wall_offset);
 }
 
 /* For programs that ask the kernel, and not the stub. */
@@ -87,9 +114,7 @@ static int64_t read_by_call(struct thread *thread, int clock) {
   if (is_processor_clock(clock)) {
     return ++thread->process->processor_time;
   }
-  struct shared_page *page = thread->process->page;
-  page->wall_read_count += is_wall_clock(clock);
-  return (is_wall_clock(clock) ? page->wall : page->monotonic) + ++page->read_count;
+  return read_page(thread->process->page, is_wall_clock(clock));
 }
 
 long clocks_gettime(struct thread *thread) {

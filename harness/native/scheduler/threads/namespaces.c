@@ -47,3 +47,9 @@ bool namespaces_enter(const struct host *host) {
   }
   return mount_own_processes();
 }
+
+int namespaces_open_root(const struct host *host) {
+  char path[NAME_SIZE];
+  snprintf(path, sizeof path, "%d/root", host->namespaces);
+  return openat(outer_processes, host->namespaces ? path : "/", O_PATH | O_CLOEXEC);
+}

@@ -186,3 +186,9 @@ void programs_sweep(void) {
     }
   }
 }
+
+/* Whether the descriptor of the thread's call is that of its program's log. */
+bool programs_is_log(const struct thread *thread) {
+  const struct stat *log = &thread->process->program->log_status;
+  return thread->wait.descriptor && thread->wait.status.st_ino == log->st_ino && thread->wait.status.st_dev == log->st_dev;
+}

@@ -21,6 +21,7 @@ static void open_memory(struct process *process) {
 struct process *threads_add_process(pid_t id, struct program *program) {
   struct process *process = allocate(sizeof *process);
   *process = (struct process){.id = id, .program = program, .handle = syscall(SYS_pidfd_open, id, 0)};
+  process->start_time = clocks_read(program->host, false);
   open_memory(process);
   program->process_count++;
   return process;
@@ -46,6 +47,26 @@ struct thread *threads_find(pid_t id) {
     }
   }
   return NULL;
+}
+
+/* The line has the thread's ID in each of its namespaces, the innermost last. */
+static pid_t seen_id_of(struct thread *thread) {
+  char status[STATUS_SIZE];
+  char *line = thread->seen_id ? NULL : strstr(proc_read(thread->id, "status", status, sizeof status), "\nNSpid:");
+  if (line) {
+    *strchrnul(line + 1, '\n') = '\0';
+    thread->seen_id = atoi(strrchr(line, '\t'));
+  }
+  return thread->seen_id;
+}
+
+/* Takes an ID that a thread of the same program has named. A node has its own namespace, whose threads are the youngest. */
+struct thread *threads_find_seen(const struct thread *asker, pid_t id) {
+  struct thread *found = NULL;
+  FOREACH (thread, thread, &all_threads) {
+    found = is_in(thread, asker->process->program) && seen_id_of(thread) == id ? thread : found;
+  }
+  return found;
 }
 
 void threads_see_birth(struct thread *parent, bool is_vfork) {
@@ -75,6 +96,7 @@ static void release_vforker(struct process *process) {
 void threads_see_exec(struct thread *thread) {
   release_vforker(thread->process);
   clocks_end_turn(thread->process);
+  posix_timers_forget(thread->process);
   exec_release(thread->process);
   exec_prepare(thread);
   clocks_begin_turn(thread->process);
@@ -110,6 +132,7 @@ static void see_end(struct thread *thread, int status) {
 /* A thread that calls exec takes the place of the first thread. */
 static void replace_first(struct thread *first, struct thread *thread) {
   thread->id = first->id;
+  thread->seen_id = first->seen_id;
   see_end(first, 0);
 }
 

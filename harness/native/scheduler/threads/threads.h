@@ -32,8 +32,9 @@ struct clock {
   /* Only the wall clock has these two offsets. */
   int64_t jump;
   int64_t correction;
-  /* No later reading of the monotonic clock is lower. */
+  /* No later reading of the monotonic clock is lower. The second is for the wall clock, without its offset. */
   int64_t floor;
+  int64_t wall_floor;
   int64_t wall_reads;
   int64_t monotonic_reads;
 };
@@ -63,9 +64,13 @@ struct program {
 
 /* The memory that a process shares with the scheduler. */
 struct shared_page {
+  /* The last readings. They go on within a turn, while the virtual time stands still. */
   int64_t monotonic;
   int64_t wall;
-  /* In this turn. Each reading takes a nanosecond. */
+  int64_t wall_offset;
+  /* The time that work on files has taken since the last reading. */
+  int64_t file_time;
+  /* In this turn. */
   uint32_t read_count;
   uint32_t wall_read_count;
   int process_count;
@@ -89,6 +94,8 @@ struct process {
   /* The thread that waits in vfork until this process calls exec, or 0. */
   pid_t vforker;
   int64_t processor_time;
+  /* On its host's monotonic clock. */
+  int64_t start_time;
   struct timer *alarm;
 };
 
@@ -114,6 +121,11 @@ struct wait {
   uint64_t ticket;
   /* The handler's own count, for example of the bytes that it has written. */
   long progress;
+  /* Of a call that has run, and still waits. */
+  long result;
+  /* The last steps that a sync saves. */
+  int64_t synced_data;
+  int64_t synced_journal;
 };
 
 enum stop {
@@ -131,6 +143,8 @@ struct thread {
   /* Null once the thread has ended. */
   struct process *process;
   pid_t id;
+  /* Its ID in its own namespace, or 0 if nobody has asked yet. */
+  pid_t seen_id;
   enum stop stop;
   /* Whether it must not run even for a signal. */
   bool is_held;
@@ -218,6 +232,8 @@ int64_t clocks_left(const struct host *host, struct deadline deadline);
 void clocks_set(struct host *host, int64_t jump, int rate_percent);
 void clocks_begin_turn(struct process *process);
 void clocks_end_turn(struct process *process);
+void clocks_see_call(const struct thread *thread, bool is_on_files);
+int64_t clocks_peek_wall(const struct thread *thread);
 handler clocks_gettime, clocks_gettimeofday, clocks_time, clocks_getrusage, clocks_times;
 
 static inline __attribute__((always_inline)) bool is_wall_clock(int clock) {
@@ -227,6 +243,34 @@ static inline __attribute__((always_inline)) bool is_wall_clock(int clock) {
 static inline __attribute__((always_inline)) bool is_processor_clock(int clock) {
   return clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID;
 }
+
+/*
+ * A reading takes a nanosecond, so that a line in a log shifts no timer. But the wall clock moves by a microsecond, because its seconds
+ * are often kept in a float, which cannot show less.
+ */
+static inline __attribute__((always_inline, no_sanitize_undefined)) int64_t read_page(volatile struct shared_page *page, bool is_wall) {
+  page->read_count++;
+  page->monotonic += 1 + page->file_time;
+  page->file_time = 0;
+  if (!is_wall) {
+    return page->monotonic;
+  }
+  page->wall_read_count++;
+  page->wall = MAX(page->wall + MICROSECOND, page->monotonic + page->wall_offset);
+  return page->wall;
+}
+
+/* countdowns.c */
+struct countdown {
+  struct deadline deadline;
+  int64_t interval;
+};
+
+int64_t countdown_expire(struct countdown *countdown, const struct host *host);
+int64_t countdown_left(const struct countdown *countdown, const struct host *host);
+struct itimerspec countdown_describe(const struct countdown *countdown, const struct host *host);
+long countdown_set(struct countdown *countdown, const struct thread *thread, int64_t first, int64_t interval);
+long countdown_set_spec(struct countdown *countdown, const struct thread *thread, struct itimerspec wanted, bool is_absolute, bool is_wall);
 
 /* entropy.c */
 long entropy_fill(struct thread *thread, uint64_t address, size_t size);
@@ -259,9 +303,15 @@ handler interrupts_send, interrupts_suspend, interrupts_await;
 /* namespaces.c */
 void namespaces_create(void);
 bool namespaces_enter(const struct host *host);
+int namespaces_open_root(const struct host *host);
 
 /* polls.c */
 handler polls_epoll, polls_poll, polls_select;
+
+/* posix_timers.c */
+int64_t posix_timers_fire(void);
+void posix_timers_forget(const struct process *process);
+handler posix_timers_create, posix_timers_delete, posix_timers_settime, posix_timers_gettime, posix_timers_getoverrun;
 
 /* processors.c */
 void processors_claim(void);
@@ -292,6 +342,7 @@ void programs_feed(struct program *program, const char *bytes, size_t size);
 void programs_signal(struct program *program, int signal, int least_depth);
 void programs_after_turn(struct program *program);
 void programs_sweep(void);
+bool programs_is_log(const struct thread *thread);
 
 /* threads.c */
 TAILQ_HEAD(thread_list, thread);
@@ -299,6 +350,7 @@ extern struct thread_list all_threads;
 struct process *threads_add_process(pid_t id, struct program *program);
 struct thread *threads_add(pid_t id, struct process *process);
 struct thread *threads_find(pid_t id);
+struct thread *threads_find_seen(const struct thread *asker, pid_t id);
 void threads_see_birth(struct thread *parent, bool is_vfork);
 void threads_see_exec(struct thread *thread);
 int threads_await(struct thread *thread, bool may_end_others);

@@ -9,8 +9,7 @@ struct timer {
   /* Who gets SIGALRM; null for a timerfd. */
   struct process *process;
   bool is_wall;
-  struct deadline deadline;
-  int64_t interval;
+  struct countdown countdown;
   uint64_t expiry_count;
 };
 
@@ -41,17 +40,13 @@ static const struct token_kind timer_kind = {.read = read_timer, .close = close_
 static struct timer *add_timer(const struct thread *thread) {
   struct timer *timer = allocate(sizeof *timer);
   tokens_init(&timer->token, &timer_kind, host_of(thread));
-  timer->deadline = NO_DEADLINE;
+  timer->countdown.deadline = NO_DEADLINE;
   TAILQ_INSERT_TAIL(&timers, timer, link);
   return timer;
 }
 
-static void expire(struct timer *timer) {
-  int64_t late = clocks_read(timer->token.host, timer->deadline.is_wall) - timer->deadline.time;
-  bool repeats = timer->interval > 0 && timer->interval != NEVER;
-  int64_t count = repeats ? 1 + late / timer->interval : 1;
+static void expire(struct timer *timer, int64_t count) {
   timer->expiry_count += count;
-  timer->deadline.time = repeats ? timer->deadline.time + count * timer->interval : NEVER;
   if (timer->process) {
     kill(timer->process->id, SIGALRM);
     timer->process->program->has_news = true;
@@ -62,29 +57,15 @@ static void expire(struct timer *timer) {
 
 /* Returns when the next timer expires. */
 int64_t timers_fire(void) {
-  int64_t next = NEVER;
+  int64_t next = posix_timers_fire();
   FOREACH (timer, timer, &timers) {
-    if (clocks_due(timer->token.host, timer->deadline) <= now) {
-      expire(timer);
+    int64_t count = countdown_expire(&timer->countdown, timer->token.host);
+    if (count > 0) {
+      expire(timer, count);
     }
-    next = MIN(next, clocks_due(timer->token.host, timer->deadline));
+    next = MIN(next, clocks_due(timer->token.host, timer->countdown.deadline));
   }
   return next;
-}
-
-/* Only a timer that is off has no time left. */
-static int64_t time_left(const struct timer *timer) {
-  return timer->deadline.time == NEVER ? 0 : MAX(MICROSECOND, clocks_left(timer->token.host, timer->deadline));
-}
-
-static long set(const struct thread *thread, struct timer *timer, int64_t first, int64_t interval) {
-  if (first < 0 || interval < 0) {
-    return -EINVAL;
-  }
-  timer->deadline = clocks_after(thread, first ? first : NEVER);
-  timer->interval = interval;
-  timer->expiry_count = 0;
-  return 0;
 }
 
 long timers_create(struct thread *thread) {
@@ -100,7 +81,7 @@ static struct timer *describe(struct thread *thread, int index) {
     return NULL;
   }
   struct timer *timer = (struct timer *)token;
-  struct itimerspec setting = {.it_interval = to_timespec(timer->interval), .it_value = to_timespec(time_left(timer))};
+  struct itimerspec setting = countdown_describe(&timer->countdown, token->host);
   STORE(thread, argument(thread, index), setting);
   return timer;
 }
@@ -115,11 +96,8 @@ long timers_settime(struct thread *thread) {
   if (!timer) {
     return PASS;
   }
-  int64_t first = from_timespec(wanted.it_value);
-  long error = set(thread, timer, first, from_timespec(wanted.it_interval));
-  if (!error && first && (argument(thread, 1) & TFD_TIMER_ABSTIME)) {
-    timer->deadline = (struct deadline){first, timer->is_wall};
-  }
+  long error = countdown_set_spec(&timer->countdown, thread, wanted, argument(thread, 1) & TFD_TIMER_ABSTIME, timer->is_wall);
+  timer->expiry_count = error ? timer->expiry_count : 0;
   tokens_take_input(thread, &timer->token, timer->expiry_count > 0);
   return error;
 }
@@ -134,20 +112,22 @@ static struct timer *alarm_of(const struct thread *thread) {
 }
 
 void timers_forget(struct process *process) {
+  posix_timers_forget(process);
   if (process->alarm) {
     close_timer(&process->alarm->token);
   }
 }
 
 long timers_alarm(struct thread *thread) {
-  int64_t left = time_left(alarm_of(thread));
-  set(thread, alarm_of(thread), (unsigned)argument(thread, 0) * SECOND, 0);
+  struct countdown *countdown = &alarm_of(thread)->countdown;
+  int64_t left = countdown_left(countdown, host_of(thread));
+  countdown_set(countdown, thread, (unsigned)argument(thread, 0) * SECOND, 0);
   return left ? MAX(1, (left + SECOND / 2) / SECOND) : 0;
 }
 
 static void describe_alarm(struct thread *thread, int index) {
-  const struct timer *timer = alarm_of(thread);
-  struct itimerval setting = {.it_interval = to_timeval(timer->interval), .it_value = to_timeval(time_left(timer))};
+  const struct countdown *countdown = &alarm_of(thread)->countdown;
+  struct itimerval setting = {to_timeval(countdown->interval), to_timeval(countdown_left(countdown, host_of(thread)))};
   STORE(thread, argument(thread, index), setting);
 }
 
@@ -167,5 +147,5 @@ long timers_setitimer(struct thread *thread) {
     return injection_change(thread, 1, 0);
   }
   describe_alarm(thread, 2);
-  return set(thread, alarm_of(thread), from_timeval(wanted.it_value), from_timeval(wanted.it_interval));
+  return countdown_set(&alarm_of(thread)->countdown, thread, from_timeval(wanted.it_value), from_timeval(wanted.it_interval));
 }

@@ -30,8 +30,7 @@ static inline INTO_STUB uint64_t read_clock(bool is_wall) {
   if (page->read_count >= READS_PER_TURN) {
     call_kernel(SYS_sched_yield, 0, NULL);
   }
-  page->wall_read_count += is_wall;
-  return (is_wall ? page->wall : page->monotonic) + ++page->read_count;
+  return read_page(page, is_wall);
 }
 
 IN_STUB long stub_clock_gettime(int clock, struct timespec *time) {
@@ -128,8 +127,7 @@ bool machine_emulate_counter(struct thread *thread) {
   } else {
     return false;
   }
-  struct shared_page *page = thread->process->page;
-  uint64_t cycles = page->monotonic + ++page->read_count;
+  uint64_t cycles = read_page(thread->process->page, false);
   registers->rax = (uint32_t)cycles;
   registers->rdx = cycles >> 32;
   return machine_store(thread->id, &thread->registers);

@@ -1,194 +1,94 @@
-/*
- * What a node would lose with its power. Before a write, the scheduler saves the bytes that it replaces. A sync drops them, and a power
- * loss puts them back. All else counts as synced at once: most names (renames.c), truncations, and files that are mapped for writing. Linux may do that too,
- * so a correct program never loses more here than it could there.
- */
+/* The unsynced content of files. Before a write or a truncation, the scheduler saves the bytes that it replaces. */
 #include "rules.h"
 
-#include <linux/magic.h>
-#include <sys/vfs.h>
+/* With more than this, the file is written back. Linux may do that at any time. */
+#define DIRTY_BYTES_MAX (128L << 20)
 
-/* Linux writes a file back after this time, or if much of it is dirty. */
-#define DIRTY_TIME_MAX (30 * SECOND)
-#define SAVED_SIZE_MAX (16 << 20)
+static off_t weight_of(const struct edit *edit) {
+  return sizeof *edit + (edit->kind == EDIT_RESIZE ? edit->old_length : edit->length);
+}
 
-struct old_bytes {
-  struct old_bytes *earlier;
-  off_t offset;
-  ssize_t size;
-  char bytes[];
-};
-
-struct dirty_file {
-  TAILQ_ENTRY(dirty_file) link;
-  /* It is not open for writing, which would keep the node from running the file. */
-  int handle;
-  struct stat synced;
-  /* Another size shows a change that the scheduler has not seen, such as O_TRUNC. */
-  off_t expected_size;
-  int64_t since;
-  bool is_mapped;
-  size_t saved_size;
-  struct old_bytes *latest;
-  /* The first write since the last sync. */
-  struct change oldest;
-};
-
-static TAILQ_HEAD(dirty_file_list, dirty_file) dirty_files[HOSTS_MAX];
-
-void pagecache_begin(void) {
-  for (int index = 0; index < HOSTS_MAX; index++) {
-    TAILQ_INIT(&dirty_files[index]);
+/* Copies the head, and gives it the next step. */
+struct edit *pagecache_add(struct file *file, const struct edit *head, const char *old_bytes) {
+  struct edit *edit = reallocate(NULL, sizeof *edit + head->old_length);
+  *edit = *head;
+  if (head->old_length > 0) {
+    memcpy(edit->old_bytes, old_bytes, head->old_length);
   }
+  edit->step = file->changed_at = ++file->journal->step_count;
+  TAILQ_INSERT_TAIL(&file->edits, edit, link);
+  file->dirty_bytes += weight_of(edit);
+  return edit;
 }
 
-static int reopen(int descriptor, int flags) {
-  char path[NAME_SIZE];
-  snprintf(path, sizeof path, "/proc/self/fd/%d", descriptor);
-  return open(path, flags | O_CLOEXEC);
-}
-
-static void flush(struct dirty_file *file, off_t size) {
-  while (file->latest) {
-    struct old_bytes *old = file->latest;
-    file->latest = old->earlier;
-    free(old);
-  }
-  file->saved_size = 0;
-  file->oldest.verb = NULL;
-  file->synced.st_size = size;
-  file->expected_size = size;
-  file->since = now;
-}
-
-static void forget(const struct host *host, struct dirty_file *file) {
-  flush(file, 0);
-  close(file->handle);
-  TAILQ_REMOVE(&dirty_files[host - hosts], file, link);
-  free(file);
-}
-
-static struct dirty_file *find(const struct host *host, const struct open_file *opened) {
-  FOREACH (dirty_file, file, &dirty_files[host - hosts]) {
-    if (file->synced.st_ino == opened->status.st_ino && file->synced.st_dev == opened->status.st_dev) {
-      return file;
+/* A block of zeros may be a hole. Taking it for one allows fewer losses, and never more. */
+static bool has_empty_block(const char *bytes, off_t length) {
+  for (off_t start = 0; start < length; start += BLOCK_BYTES) {
+    if (is_zero(bytes + start, BLOCK_BYTES)) {
+      return true;
     }
   }
-  return NULL;
+  return false;
 }
 
-bool pagecache_is_in_layer(int descriptor) {
-  struct statfs system;
-  return fstatfs(descriptor, &system) == 0 && (system.f_type == TMPFS_MAGIC || system.f_type == OVERLAYFS_SUPER_MAGIC);
-}
-
-/* Returns null for a file that is not in one of the node's layers. */
-static struct dirty_file *find_or_add(const struct host *host, const struct open_file *opened) {
-  struct dirty_file *file = find(host, opened);
-  if (file || !pagecache_is_in_layer(opened->descriptor)) {
-    return file;
-  }
-  file = allocate(sizeof *file);
-  file->handle = reopen(opened->descriptor, O_PATH);
-  file->synced = opened->status;
-  flush(file, file->synced.st_size);
-  TAILQ_INSERT_HEAD(&dirty_files[host - hosts], file, link);
-  return file;
-}
-
-static void save(struct dirty_file *file, off_t offset, size_t size) {
-  struct old_bytes *old = reallocate(NULL, sizeof *old + size);
-  int reader = reopen(file->handle, O_RDONLY);
-  *old = (struct old_bytes){.earlier = file->latest, .offset = offset, .size = size};
-  if (pread(reader, old->bytes, size, offset) != old->size) {
-    fail("the scheduler cannot read a node's file (%s)", strerror(errno));
-  }
-  close(reader);
-  file->latest = old;
-  file->saved_size += sizeof *old + size;
-}
-
-/* For the first write since the last sync, returns where the caller must describe it. Returns null for any other write. */
-struct change *pagecache_before_write(const struct host *host, const struct open_file *opened, off_t offset, size_t size) {
-  struct dirty_file *file = find_or_add(host, opened);
-  if (!file || file->is_mapped || size == 0) {
-    return NULL;
-  }
-  if (file->expected_size != opened->status.st_size || file->saved_size > SAVED_SIZE_MAX) {
-    flush(file, opened->status.st_size);
-  }
-  if (offset < file->synced.st_size) {
-    save(file, offset, MIN(size, (size_t)(file->synced.st_size - offset)));
-  }
-  file->expected_size = MAX(file->expected_size, offset + (off_t)size);
-  return file->oldest.verb ? NULL : &file->oldest;
-}
-
-void pagecache_see_mapping(const struct host *host, const struct open_file *opened) {
-  struct dirty_file *file = find_or_add(host, opened);
-  if (file) {
-    file->is_mapped = true;
-  }
-}
-
-void pagecache_flush_file(const struct host *host, const struct open_file *opened) {
-  renames_flush(host);
-  struct dirty_file *file = find(host, opened);
-  if (file) {
-    flush(file, file->expected_size);
-  }
-}
-
-void pagecache_flush(const struct host *host) {
-  renames_flush(host);
-  FOREACH (dirty_file, file, &dirty_files[host - hosts]) {
-    flush(file, file->expected_size);
-  }
-}
-
-/* Also lets go of deleted files, which would fill the disk. */
-void pagecache_write_back(void) {
-  static int64_t last;
-  int64_t period = 100 * MILLISECOND;
-  if (now / period == last / period) {
+static void save(struct file *file, struct edit head) {
+  head.old_length = MAX(0, MIN(head.length, head.old_size - head.offset));
+  if (head.old_length == 0) {
+    pagecache_add(file, &head, NULL);
     return;
   }
-  last = now;
-  for (struct host *host = hosts; host < hosts + host_count; host++) {
-    FOREACH (dirty_file, file, &dirty_files[host - hosts]) {
-      struct stat status;
-      bool is_old = !file->is_mapped && now / period * period - file->since > DIRTY_TIME_MAX;
-      if (is_old || fstat(file->handle, &status) || status.st_nlink == 0) {
-        forget(host, file);
-      }
-    }
+  off_t start = head.offset / BLOCK_BYTES * BLOCK_BYTES;
+  off_t length = roundup(head.offset + head.old_length, BLOCK_BYTES) - start;
+  char *blocks = reallocate(NULL, length);
+  int reader = files_reopen(file->handle, O_RDONLY);
+  files_read(file, reader, blocks, start, length);
+  close(reader);
+  if (head.kind == EDIT_OVERWRITE && has_empty_block(blocks, length)) {
+    head.kind = EDIT_ALLOCATE;
+  }
+  pagecache_add(file, &head, blocks + (head.offset - start));
+  free(blocks);
+}
+
+/* Returns false if the change is too large to be kept. It then counts as synced. */
+static bool make_room(struct file *file, off_t bytes) {
+  if (file->dirty_bytes + bytes > DIRTY_BYTES_MAX) {
+    pagecache_drop(file, NEVER);
+    entries_commit(file->journal, file->journal->step_count);
+  }
+  return bytes <= DIRTY_BYTES_MAX;
+}
+
+/* For a mapped file, mappings.c finds the write later. */
+void pagecache_before_write(struct file *file, off_t size, off_t offset, off_t length, struct call_stamp call) {
+  if (file->is_mapped || offset < 0 || length <= 0 || offset > NEVER - length || !make_room(file, length)) {
+    return;
+  }
+  enum edit_kind kind = offset + length > size ? EDIT_ALLOCATE : EDIT_OVERWRITE;
+  save(file, (struct edit){.call = call, .kind = kind, .offset = offset, .length = length, .old_size = size});
+}
+
+void pagecache_before_resize(struct file *file, off_t size, off_t new_size, struct call_stamp call) {
+  if (new_size == size || new_size < 0) {
+    return;
+  }
+  mappings_collect(file);
+  off_t kept = MIN(size, new_size);
+  if (make_room(file, size - kept)) {
+    save(file, (struct edit){.call = call, .kind = EDIT_RESIZE, .offset = kept, .length = size - kept, .old_size = size});
+    file->resized_at = file->changed_at;
   }
 }
 
-static bool restore(const struct dirty_file *file) {
-  int writer = reopen(file->handle, O_WRONLY);
-  bool works = ftruncate(writer, file->synced.st_size) == 0;
-  for (const struct old_bytes *old = file->latest; old && works; old = old->earlier) {
-    works = pwrite(writer, old->bytes, old->size, old->offset) == old->size;
-  }
-  close(writer);
-  return works;
-}
-
-/* Returns how many files have lost data. The processes of the node must have ended. */
-int pagecache_lose(const struct host *host, undo_observer *tell) {
-  int count = 0;
-  FOREACH (dirty_file, file, &dirty_files[host - hosts]) {
-    struct stat status;
-    bool is_dirty = !file->is_mapped && (file->latest || file->expected_size != file->synced.st_size);
-    if (is_dirty && fstat(file->handle, &status) == 0 && status.st_nlink > 0 && status.st_size == file->expected_size) {
-      if (!restore(file)) {
-        fail("the scheduler cannot take the unsynced data from a file of %s (%s)", host->name, strerror(errno));
-      }
-      tell(host, &file->oldest);
-      count++;
+/* The edits up to this step can no longer be lost. */
+void pagecache_drop(struct file *file, int64_t last_step) {
+  FOREACH (edit, edit, &file->edits) {
+    if (edit->step > last_step) {
+      return;
     }
-    forget(host, file);
+    file->dirty_bytes -= weight_of(edit);
+    TAILQ_REMOVE(&file->edits, edit, link);
+    free(edit->new_bytes);
+    free(edit);
   }
-  return count + renames_lose(host, tell);
 }

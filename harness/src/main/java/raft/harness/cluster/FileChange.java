@@ -1,14 +1,18 @@
 package raft.harness.cluster;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A change of a file that the end of a node has hit, in virtual time. It is a line of {@value
  * #FILE}.
  *
- * @param verb what the call does, such as "write" or "rename". Of a file's unsynced writes, it is
- *     the first
- * @param number counts the node's changes; a replay has the same numbers
+ * @param verb what the call does, such as "write" or "rename". Of a file's lost writes, it is the
+ *     first
+ * @param number counts the node's changes; a replay has the same numbers. It is 0 for a write to
+ *     mapped memory, which is no call
  * @param micros when the node made the call
  * @param endMicros when the node ended
+ * @param loss how a power loss has left the file; null in older runs
  */
 public record FileChange(
         String node,
@@ -17,7 +21,8 @@ public record FileChange(
         String path,
         long number,
         long micros,
-        long endMicros) {
+        long endMicros,
+        @Nullable LossSeverity loss) {
     /** It lies beside the node's log. Its times count from 1970. */
     public static final String FILE = "files.jsonl";
 
@@ -34,6 +39,13 @@ public record FileChange(
     /** Returns the same change with times that count from a moment. */
     public FileChange since(long beginMicros) {
         return new FileChange(
-                node, fate, verb, path, number, micros - beginMicros, endMicros - beginMicros);
+                node,
+                fate,
+                verb,
+                path,
+                number,
+                micros - beginMicros,
+                endMicros - beginMicros,
+                loss);
     }
 }

@@ -11,6 +11,9 @@ public sealed interface Intervention {
     /** A power loss keeps all data, as a kill does. */
     record WithoutDataLoss() implements Intervention {}
 
+    /** No power loss is worse than this. */
+    record MilderLoss(LossSeverity worst) implements Intervention {}
+
     /**
      * A node prints its stacks when it is about to send a message or to change a file.
      *

@@ -309,6 +309,7 @@ final class NodeProcess {
                     FaultOutcome killed;
                     boolean lost;
                     if (!before.paused()) {
+                        power.awaitWeakMoment();
                         control.pause();
                     }
                     boolean wasSpoiled = isSpoiled;

@@ -13,6 +13,9 @@ public interface PowerSwitch {
     /** Writes all their data to the disk. */
     void flush() throws IOException;
 
+    /** May wait a moment, until the running node has much to lose. */
+    default void awaitWeakMoment() {}
+
     /** Shuts them down without a flush. The node must be paused. */
     void cut() throws IOException;
 

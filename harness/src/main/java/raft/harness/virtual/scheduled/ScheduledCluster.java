@@ -57,7 +57,9 @@ public final class ScheduledCluster extends HostCluster {
         switch (intervention) {
             case Intervention.WithoutFault(long id) -> omittedFaults.add(id);
             case Intervention.WithoutDataLoss() ->
-                    nodes().forEach(node -> hosts.host(node).keepUnsyncedData());
+                    nodes().forEach(node -> hosts.host(node).power.keepUnsyncedData());
+            case Intervention.MilderLoss(var worst) ->
+                    nodes().forEach(node -> hosts.host(node).power.limitTo(worst));
             case Intervention.Breakpoint at when at.peer().isEmpty() ->
                     hosts.host(at.node()).breakAtChange(at.position());
             case Intervention.Breakpoint at ->

@@ -4,15 +4,16 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 
 import raft.harness.cluster.FileChange;
+import raft.harness.cluster.LossSeverity;
 import raft.harness.cluster.Timeline;
 import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.GoalCounts;
 import raft.harness.faults.Needs;
 import raft.harness.real.host.Forwarding;
 import raft.harness.real.host.Instruments;
+import raft.harness.real.host.NodeFiles;
 import raft.harness.real.host.NodeHost;
 import raft.harness.real.host.OpenPort;
-import raft.harness.real.host.PowerSwitch;
 import raft.harness.real.host.Shell;
 import raft.harness.real.host.Tool;
 import raft.harness.real.launcher.Launcher;
@@ -27,7 +28,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /** One node's namespaces. Its sockets, clocks, syncs and power are the scheduler's. */
@@ -42,10 +42,7 @@ final class ScheduledHost implements NodeHost {
     /** What the scheduler has last counted of the node's clocks and syncs. */
     private String seen = "";
 
-    /** How many files the last power loss has hit. */
-    private CompletableFuture<Long> loss = CompletableFuture.completedFuture(0L);
-
-    private boolean losesData = true;
+    final ScheduledPower power;
 
     final GoalCounts goals = new GoalCounts();
 
@@ -54,6 +51,7 @@ final class ScheduledHost implements NodeHost {
         this.place = place;
         this.number = scheduler.addNode(place, mode, this::hear);
         this.process = new ScheduledNode(scheduler, number, place.command());
+        this.power = new ScheduledPower(scheduler, number);
         this.instruments =
                 new Instruments(
                         false,
@@ -61,15 +59,26 @@ final class ScheduledHost implements NodeHost {
                         "",
                         false,
                         Tool.of(new Launcher(new Adjustments(), Needs.ALL)),
-                        place.instruments().files(),
-                        Tool.of(new Power()));
+                        flushingFirst(place.instruments().files()),
+                        Tool.of(power));
+    }
+
+    /** The scheduler does not see what the lab does to the files, so it must undo nothing older. */
+    private Tool<NodeFiles> flushingFirst(Tool<NodeFiles> files) {
+        return files.value() == null
+                ? files
+                : Tool.of(
+                        arguments -> {
+                            power.flush();
+                            return files.get().change(arguments);
+                        });
     }
 
     private void hear(Event event) {
         if (event.kind() == SchedulerPipes.Kind.COUNTS) {
             seen = new String(event.bytes(), StandardCharsets.UTF_8);
         } else if (event.kind() == SchedulerPipes.Kind.POWER) {
-            loss.complete(event.number());
+            power.hear(event.number());
             goals.add(CoverageGoal.UNSYNCED_LOST, Math.min(1, event.number()));
         } else if (event.kind() == SchedulerPipes.Kind.CHANGE) {
             record(event);
@@ -81,16 +90,17 @@ final class ScheduledHost implements NodeHost {
     }
 
     private void record(Event event) {
-        String[] words = new String(event.bytes(), StandardCharsets.UTF_8).split(" ", 4);
+        String[] words = new String(event.bytes(), StandardCharsets.UTF_8).split(" ", 5);
         var change =
                 new FileChange(
                         node(),
                         FileChange.Fate.valueOf(words[0]),
-                        words[1],
-                        words[3].replace(LocalHosts.DATA_FOLDER, "{data}"),
+                        words[2],
+                        words[4].replace(LocalHosts.DATA_FOLDER, "{data}"),
                         event.number(),
-                        (VirtualTimeline.WALL_ORIGIN_NANOS + Long.parseLong(words[2])) / 1_000,
-                        (VirtualTimeline.WALL_ORIGIN_NANOS + event.nanos()) / 1_000);
+                        (VirtualTimeline.WALL_ORIGIN_NANOS + Long.parseLong(words[3])) / 1_000,
+                        (VirtualTimeline.WALL_ORIGIN_NANOS + event.nanos()) / 1_000,
+                        LossSeverity.values()[Integer.parseInt(words[1])]);
         if (change.fate() == FileChange.Fate.PREVENTED) {
             goals.add(CoverageGoal.KILLED_WHILE_SAVING, 1);
         }
@@ -100,10 +110,6 @@ final class ScheduledHost implements NodeHost {
         } catch (IOException e) {
             // A full disk must not stop the run; the writer of the history reports it.
         }
-    }
-
-    void keepUnsyncedData() {
-        losesData = false;
     }
 
     void breakAtSend(ScheduledHost peer, long utcNanos) {
@@ -134,35 +140,6 @@ final class ScheduledHost implements NodeHost {
         @Override
         public Timeline timeline() {
             return scheduler.timeline;
-        }
-    }
-
-    private final class Power implements PowerSwitch {
-
-        @Override
-        public void flush() {
-            scheduler.send(Request.FLUSH, number, 0);
-        }
-
-        @Override
-        public void cut() {
-            scheduler.send(Request.CUT, number, 0);
-        }
-
-        @Override
-        public boolean restore() {
-            if (!losesData) {
-                flush();
-            }
-            loss = new CompletableFuture<>();
-            scheduler.send(Request.POWER, number, 0);
-            var _ = scheduler.timeline.join(loss);
-            return true;
-        }
-
-        @Override
-        public String evidence() {
-            return "has lost its power; files with unsynced data: " + loss.getNow(0L);
         }
     }
 

@@ -31,7 +31,8 @@ final class RestartStepsTest {
                         "wal",
                         7,
                         1_000,
-                        run.now / 1_000 + 1_000));
+                        run.now / 1_000 + 1_000,
+                        null));
         run.cutPower("n1");
         run.send("n1", "n3", Kind.VOTE_REQUEST, "'term': 2, 'index': 4, 'indexTerm': 1");
         run.send("n3", "n1", Kind.APPEND, "'term': 3, 'index': 4, 'indexTerm': 1, 'terms': [3]");

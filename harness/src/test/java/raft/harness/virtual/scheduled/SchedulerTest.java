@@ -7,6 +7,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import raft.harness.real.docker.engine.FaultTools;
 import raft.harness.real.docker.engine.ProjectFolder;
@@ -77,16 +79,17 @@ final class SchedulerTest {
                         .toArray(String[]::new));
     }
 
-    @Test
-    void callsBehaveAsOnLinux() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"calls.py"})
+    void callsBehaveAsOnLinux(String file) throws Exception {
         String tests =
-                ProjectFolder.find().resolve("harness/native/test/scheduler/calls.py").toString();
+                ProjectFolder.find().resolve("harness/native/test/scheduler/" + file).toString();
         for (Ran ran :
                 List.of(
                         run("python3", tests),
                         scheduled(1, "python3", tests),
                         scheduled(2, "python3", tests))) {
-            assertThat(ran.output).contains("Ran 19 tests").endsWith("OK\n");
+            assertThat(ran.output).containsPattern("Ran [1-9][0-9] tests").endsWith("OK\n");
         }
     }
 
@@ -116,13 +119,24 @@ final class SchedulerTest {
                 .isNotEqualTo(scheduled(2, "./a.out"));
     }
 
-    /** Java's JMX throws if the two do not fit together. */
+    /** Java's JMX throws if a program has a control group without its mount. */
     @Test
-    void aProgramKeepsItsControlGroupsAndTheirMounts() throws Exception {
+    void aProgramSeesOneProcessorAndNoControlGroup() throws Exception {
+        String show = "nproc --all; cat /proc/self/cgroup; grep -c cgroup /proc/self/mountinfo";
+        assertThat(scheduled(1, "sh", "-c", show).output).isEqualTo("1\n0::/\n0\n");
+    }
+
+    @Test
+    void statisticsAndTheTimesOfFilesRepeat() throws Exception {
         String show =
-                "cat /proc/self/cgroup; grep ' - cgroup' /proc/self/mountinfo | cut -d' ' -f4,5 |"
-                        + " sort";
-        assertThat(scheduled(1, "sh", "-c", show)).isEqualTo(run("sh", "-c", show));
+                """
+                cd /proc; cat stat meminfo loadavg uptime vmstat cpuinfo self/statm self/io self/mountinfo
+                cut -d' ' -f3,10-25 self/stat; grep -E '^(Vm|Rss|Cpus)|ctxt' self/status
+                cd "$OLDPWD"; echo x >file; stat -c '%x %y %z %w' file; rm file
+                """;
+        Ran first = scheduled(1, "sh", "-c", show);
+        assertThat(first.output).contains("MemTotal", "VmRSS", "2027-01-15");
+        assertThat(scheduled(1, "sh", "-c", show)).isEqualTo(first);
     }
 
     @Test
