@@ -1,38 +1,50 @@
 /* The calls that read and write with UDP. */
 #include "network.h"
 
-static long send_to(struct thread *thread, const struct socket *socket, const struct transfer *transfer, struct side to) {
+static long begin(struct thread *thread, struct socket *socket, const struct transfer *transfer) {
+  struct endpoint to = socket->peer.endpoint;
+  long error = socket->state == CONNECTED ? 0 : -EDESTADDRREQ;
+  if (transfer->name && transfer->name_size) {
+    error = names_load_peer(thread, socket, transfer->name, transfer->name_size, &to);
+    error = error || to.port ? error : -EINVAL;
+  }
+  return error ? error : udp_begin(socket, to, controls_load_source(thread, transfer));
+}
+
+static bool meets_breakpoint(struct thread *thread, const struct packet *packet) {
+  for (const struct host *host = hosts; host < hosts + host_count; host++) {
+    if ((!packet->to.host || packet->to.host == host) && breakpoints_catch_send(thread, host)) {
+      return true;
+    }
+  }
+  return false;
+}
+
+static long add(struct thread *thread, struct socket *socket, const struct transfer *transfer) {
   static char bytes[DATAGRAM_SIZE_MAX];
-  if (!to.host) {
-    return -ENETUNREACH;
+  if (transfer->size > sizeof bytes) {
+    return -EMSGSIZE;
   }
-  if (breakpoints_catch_send(thread, to.host)) {
-    return BLOCKED;
+  if (socket->error || socket->is_output_over) {
+    return socket->error ? socket_take_error(socket) : -EPIPE;
   }
-  if (!transfers_load(thread, transfer, 0, bytes, transfer->size)) {
-    return -EFAULT;
-  }
-  udp_send(socket, to, bytes, transfer->size);
-  return transfer->size;
+  return transfers_load(thread, transfer, 0, bytes, transfer->size) ? udp_add(socket, bytes, transfer->size) : -EFAULT;
 }
 
 long datagrams_write(struct thread *thread, struct socket *socket, const struct transfer *transfer) {
-  struct endpoint to = socket->peer.endpoint;
-  long result = socket->state == CONNECTED ? 0 : -EDESTADDRREQ;
-  if (transfer->name && transfer->name_size) {
-    result = names_load(thread, transfer->name, transfer->name_size, &to);
+  long error = socket->draft ? 0 : begin(thread, socket, transfer);
+  if (!error && meets_breakpoint(thread, socket->draft)) {
+    return BLOCKED;
   }
-  result = result ? result : transfer->size > DATAGRAM_SIZE_MAX ? -EMSGSIZE : addresses_ensure_port(socket);
-  if (result || socket->error) {
-    return result ? result : socket_take_error(socket);
+  error = error ? error : add(thread, socket, transfer);
+  if (error) {
+    udp_discard(socket);
+    return error;
   }
-  if (!addresses_is_for_all(socket->host, to.address)) {
-    return send_to(thread, socket, transfer, addresses_route(socket, to));
+  if (!(transfer->flags & MSG_MORE)) {
+    udp_send(socket);
   }
-  for (struct host *host = hosts; host < hosts + host_count && result != BLOCKED; host++) {
-    result = send_to(thread, socket, transfer, (struct side){.host = host, .endpoint = to});
-  }
-  return result;
+  return transfer->size;
 }
 
 long datagrams_read(struct thread *thread, struct socket *socket, const struct transfer *transfer) {
@@ -41,14 +53,14 @@ long datagrams_read(struct thread *thread, struct socket *socket, const struct t
     return socket_take_error(socket);
   }
   if (!packet) {
-    return socket->is_input_over ? 0 : sockets_await(thread, socket, POLLIN, transfer->flags);
+    return socket->is_input_over && waits_may_block(thread, transfer->flags) ? 0 : sockets_await(thread, socket, POLLIN, transfer->flags);
   }
   size_t size = packet->size;
   if (!transfers_store(thread, transfer, 0, packet->bytes, MIN(size, transfer->size))) {
     return -EFAULT;
   }
   names_store(thread, socket, packet->from.endpoint, transfer->name, transfer->name_size_at);
-  sockets_tell_flags(thread, transfer, size > transfer->size ? MSG_TRUNC : 0);
+  controls_store(thread, socket, transfer, packet);
   if (!(transfer->flags & MSG_PEEK)) {
     udp_take(socket);
   }

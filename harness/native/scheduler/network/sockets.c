@@ -21,10 +21,22 @@ static struct socket *socket_for(struct thread *user, struct token *token) {
   return held->socket;
 }
 
+/* No thread stops at close. But within a host, its effect must show in the next call. */
+static void see_closes(void) {
+  tokens_reap_closed();
+  links_deliver_local();
+}
+
 static long read_socket(struct thread *thread, struct token *token, const struct transfer *transfer) {
   struct socket *socket = socket_for(thread, token);
+  if ((transfer->flags & MSG_ERRQUEUE) && udp_wants_errors(socket)) {
+    notice(socket->host, "reads a socket's queue of errors (MSG_ERRQUEUE), which is always empty in virtual time");
+  }
   if (transfer->flags & (MSG_OOB | MSG_ERRQUEUE)) {
     return transfer->flags & MSG_OOB ? -EINVAL : -EAGAIN;
+  }
+  if (socket->peer.host == socket->host && socket->inbox_size == 0) {
+    see_closes();
   }
   return socket->type == SOCK_STREAM ? streams_read(thread, socket, transfer) : datagrams_read(thread, socket, transfer);
 }
@@ -34,6 +46,9 @@ static long write_socket(struct thread *thread, struct token *token, const struc
   if (transfer->flags & (MSG_OOB | MSG_FASTOPEN)) {
     threads_refuse(thread, "urgent data or TCP Fast Open");
   }
+  if (socket->peer.host == socket->host || socket->type == SOCK_DGRAM) {
+    see_closes();
+  }
   return socket->type == SOCK_STREAM ? streams_write(thread, socket, transfer) : datagrams_write(thread, socket, transfer);
 }
 
@@ -42,6 +57,13 @@ static void close_socket(struct token *token) {
 }
 
 static const struct token_kind socket_kind = {.read = read_socket, .write = write_socket, .close = close_socket};
+
+/* A token cannot show that a stream has not begun, or an error of a socket that still works. */
+static void show_state(const struct socket *socket) {
+  bool is_unconnected = socket->type == SOCK_STREAM && socket->state == UNCONNECTED && !socket->is_input_over;
+  bool has_error = socket->type == SOCK_DGRAM && socket->error;
+  tokens_correct(token_of(socket), is_unconnected ? POLLHUP : has_error ? POLLERR : 0);
+}
 
 static uint32_t adopt(struct socket *socket) {
   struct socket_token *held = socket->owner_data = allocate(sizeof *held);
@@ -68,6 +90,9 @@ static void show(struct socket *socket, enum sign sign) {
   case SIGN_END:
     tokens_show_end(&held->token);
     break;
+  case SIGN_HANG_UP:
+    tokens_hang_up(&held->token);
+    break;
   case SIGN_FULL:
     tokens_choke(held->user, &held->token);
     break;
@@ -77,10 +102,14 @@ static void show(struct socket *socket, enum sign sign) {
   case SIGN_BROKEN:
     tokens_break(&held->token);
     break;
+  case SIGN_STATE:
+    show_state(socket);
+    break;
   }
 }
 
 static void forget(struct socket *socket) {
+  tokens_correct(token_of(socket), 0);
   free(socket->owner_data);
 }
 
@@ -102,43 +131,39 @@ long sockets_await(struct thread *thread, const struct socket *socket, short eve
   return waits_for_descriptor(thread, events, flags);
 }
 
-/* Completes the header of a received message. It never has control data. */
-void sockets_tell_flags(const struct thread *thread, const struct transfer *transfer, int flags) {
-  size_t no_control = 0;
-  if (transfer->header) {
-    STORE(thread, transfer->header + offsetof(struct msghdr, msg_flags), flags);
-    STORE(thread, transfer->header + offsetof(struct msghdr, msg_controllen), no_control);
-  }
-}
-
 long sockets_create(struct thread *thread) {
   int type = argument(thread, 1) & TYPE_MASK;
   int protocol = argument(thread, 2);
+  if (type == SOCK_RAW) {
+    notice(host_of(thread), "asks for a raw socket, which fails in virtual time");
+  }
   if ((type != SOCK_STREAM && type != SOCK_DGRAM) || (protocol && protocol != (type == SOCK_STREAM ? IPPROTO_TCP : IPPROTO_UDP))) {
     return -EPROTONOSUPPORT;
   }
-  return tokens_open(thread, token_of(socket_new(host_of(thread), argument(thread, 0), type)), argument(thread, 1));
+  struct socket *socket = socket_new(host_of(thread), argument(thread, 0), type);
+  show_state(socket);
+  return tokens_open(thread, token_of(socket), argument(thread, 1));
 }
 
 long sockets_bind(struct thread *thread) {
-  /* The port may have been closed in this turn. */
-  tokens_reap_closed();
+  see_closes();
   struct socket *socket = sockets_find(thread);
   if (!socket) {
     return PASS;
   }
   struct endpoint wanted;
   long error = socket->local.port ? -EINVAL : names_load(thread, argument(thread, 1), argument(thread, 2), &wanted);
-  return error ? error : addresses_bind(socket, wanted);
+  return error ? error : ports_bind(socket, wanted);
 }
 
 long sockets_listen(struct thread *thread) {
+  see_closes();
   struct socket *socket = sockets_find(thread);
   if (!socket) {
     /* With a full backlog, a connect would block in the kernel. */
     return injection_change(thread, 1, SOMAXCONN);
   }
-  return socket->type == SOCK_STREAM ? tcp_listen(socket) : -EOPNOTSUPP;
+  return socket->type == SOCK_STREAM ? tcp_listen(socket, argument(thread, 1)) : -EOPNOTSUPP;
 }
 
 long sockets_accept(struct thread *thread) {
@@ -147,7 +172,7 @@ long sockets_accept(struct thread *thread) {
     return thread->wait.descriptor ? transfers_await_kernel(thread, POLLIN, 0) : PASS;
   }
   if (listener->state != LISTENING) {
-    return -EINVAL;
+    return listener->type == SOCK_STREAM ? -EINVAL : -EOPNOTSUPP;
   }
   struct socket *socket = tcp_next_caller(listener);
   if (!socket) {
@@ -163,13 +188,13 @@ long sockets_accept(struct thread *thread) {
 }
 
 long sockets_connect(struct thread *thread) {
-  tokens_reap_closed();
+  see_closes();
   struct socket *socket = sockets_find(thread);
   if (!socket) {
     return PASS;
   }
   struct endpoint to;
-  long error = names_load(thread, argument(thread, 1), argument(thread, 2), &to);
+  long error = names_load_peer(thread, socket, argument(thread, 1), argument(thread, 2), &to);
   if (socket->type == SOCK_STREAM) {
     return error ? error : streams_connect(thread, socket, to);
   }

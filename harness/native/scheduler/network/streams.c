@@ -19,7 +19,8 @@ static long read_inbox(struct thread *thread, struct socket *socket, const struc
   size_t done = 0;
   FOREACH (packet, packet, &socket->inbox) {
     size_t count = MIN(packet->size - packet->read_size, transfer->size - offset - done);
-    if (count == 0 || !transfers_store(thread, transfer, offset + done, packet->bytes + packet->read_size, count)) {
+    bool discards = transfer->flags & MSG_TRUNC;
+    if (count == 0 || !(discards || transfers_store(thread, transfer, offset + done, packet->bytes + packet->read_size, count))) {
       break;
     }
     done += count;
@@ -35,7 +36,22 @@ static long await_input(struct thread *thread, struct socket *socket, int flags)
   return result == -EAGAIN ? sockets_await(thread, socket, POLLIN, flags) : result;
 }
 
+/* A peek with MSG_WAITALL leaves the data in the inbox. So the socket must not seem readable while the call waits for more. */
+static bool waits_to_peek(struct thread *thread, struct socket *socket, const struct transfer *transfer) {
+  int flags = transfer->flags;
+  if (!(flags & MSG_PEEK) || !(flags & MSG_WAITALL) || socket->inbox_size == 0) {
+    return false;
+  }
+  bool may_grow = socket->inbox_size < transfer->size && socket->state == CONNECTED && !socket->is_input_over;
+  bool waits = may_grow && sockets_await(thread, socket, POLLIN, flags) == BLOCKED;
+  socket_show_rest(socket, !waits);
+  return waits;
+}
+
 long streams_read(struct thread *thread, struct socket *socket, const struct transfer *transfer) {
+  if (waits_to_peek(thread, socket, transfer)) {
+    return BLOCKED;
+  }
   long *done = &thread->wait.progress;
   long result = socket->inbox_size > 0 && transfer->size > 0 ? read_inbox(thread, socket, transfer, *done) : 0;
   *done += MAX(result, 0);
@@ -50,7 +66,7 @@ long streams_read(struct thread *thread, struct socket *socket, const struct tra
   if (transfer->name) {
     STORE(thread, transfer->name_size_at, no_name);
   }
-  sockets_tell_flags(thread, transfer, 0);
+  controls_store(thread, socket, transfer, NULL);
   return *done;
 }
 

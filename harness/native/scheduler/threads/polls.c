@@ -29,6 +29,13 @@ static bool watch(struct thread *thread, int descriptor, short events) {
   return copy >= 0;
 }
 
+/* A call that does not wait must still see a socket that was closed in this turn. */
+static void see_closes_if(bool is_hurried) {
+  if (is_hurried) {
+    tokens_reap_closed();
+  }
+}
+
 long polls_epoll(struct thread *thread) {
   long call = call_of(thread);
   int64_t timeout = call == SYS_epoll_wait || call == SYS_epoll_pwait ? in_milliseconds(argument(thread, 3)) : in_timespec(thread, 3);
@@ -41,7 +48,23 @@ long polls_epoll(struct thread *thread) {
   return waits_is_ready(thread) ? PASS : waits_block(thread, 0, -EINTR);
 }
 
-static long poll_list(struct thread *thread, struct pollfd *list, size_t count) {
+/* Answers a poll of which a token cannot show the whole result. Returns the number of ready descriptors, or 0 if there is no such token. */
+static long poll_corrected(struct thread *thread, struct pollfd *list, size_t count) {
+  bool is_corrected = false;
+  long ready_count = 0;
+  const struct pollfd *watched = thread->wait.watched;
+  for (struct pollfd *one = list; one < list + count; one++) {
+    if (one->fd >= 0) {
+      short correction = tokens_correction_of(watched->fd);
+      one->revents = (watched++->revents & ~(correction == POLLERR ? POLLIN : 0)) | correction;
+      is_corrected |= correction != 0;
+      ready_count += one->revents != 0;
+    }
+  }
+  return is_corrected ? ready_count : 0;
+}
+
+static long poll_list(struct thread *thread, struct pollfd *list, size_t count, bool may_wait) {
   if (!memory_read(thread->process->memory, argument(thread, 0), list, count * sizeof *list)) {
     return PASS;
   }
@@ -51,8 +74,10 @@ static long poll_list(struct thread *thread, struct pollfd *list, size_t count) 
       return PASS;
     }
   }
-  long result = waits_is_ready(thread) ? PASS : waits_block(thread, 0, -EINTR);
-  if (result == 0 || result == -EINTR) {
+  bool is_ready = waits_is_ready(thread);
+  long result = poll_corrected(thread, list, count);
+  result = result ? result : is_ready || !may_wait ? PASS : waits_block(thread, 0, -EINTR);
+  if (result >= 0 || result == -EINTR) {
     memory_write(thread->process->memory, argument(thread, 0), list, count * sizeof *list);
   }
   return result;
@@ -62,13 +87,14 @@ long polls_poll(struct thread *thread) {
   bool is_plain = call_of(thread) == SYS_poll;
   int64_t timeout = is_plain ? in_milliseconds(argument(thread, 2)) : in_timespec(thread, 2);
   size_t count = (unsigned)argument(thread, 1);
-  if (timeout <= 0 || count > DESCRIPTORS_MAX) {
+  see_closes_if(timeout == 0);
+  if (timeout < 0 || (timeout == 0 && !tokens_have_corrections()) || count > DESCRIPTORS_MAX) {
     return PASS;
   }
   thread->wait.signal_mask = is_plain ? 0 : argument(thread, 3);
   waits_limit(thread, timeout);
   struct pollfd *list = allocate(count * sizeof *list);
-  long result = poll_list(thread, list, count);
+  long result = poll_list(thread, list, count, timeout > 0);
   free(list);
   return result;
 }
@@ -126,6 +152,7 @@ long polls_select(struct thread *thread) {
   bool is_plain = call_of(thread) == SYS_select;
   int64_t timeout = is_plain ? in_timeval(thread, 4) : in_timespec(thread, 4);
   int count = argument(thread, 0);
+  see_closes_if(timeout == 0);
   if (timeout <= 0 || count < 0) {
     return PASS;
   }

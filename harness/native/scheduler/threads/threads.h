@@ -182,6 +182,10 @@ struct token {
   /* The scheduler's end, or 0. */
   int end;
   bool is_choked;
+  bool has_ended;
+  bool has_hung_up;
+  /* An event that poll must report, although the pair cannot show it; or 0. */
+  short correction;
 };
 
 struct token_kind {
@@ -376,6 +380,10 @@ struct token *tokens_find(struct thread *thread);
 void tokens_show_input(struct token *token);
 void tokens_take_input(struct thread *thread, struct token *token, bool is_more_left);
 void tokens_show_end(struct token *token);
+void tokens_hang_up(struct token *token);
+void tokens_correct(struct token *token, short event);
+bool tokens_have_corrections(void);
+short tokens_correction_of(int copy);
 void tokens_choke(struct thread *thread, struct token *token);
 void tokens_unchoke(struct token *token);
 void tokens_break(struct token *token);

@@ -5,7 +5,8 @@
  *
  *   readable      the scheduler has written a byte
  *   not writable  ballast fills the buffer of the program's end
- *   at its end    the scheduler has shut its end down
+ *   at its end    the scheduler has shut its end down for writing
+ *   hung up       it has done so for both directions. One byte stays unread, so that the program's close shows as an error
  *   broken        the scheduler has closed its end. One byte always waits there unread, so the kernel shows an error
  */
 #include "threads.h"
@@ -25,6 +26,7 @@ static LIST_HEAD(token_bucket, token) buckets[BUCKET_COUNT];
 static TAILQ_HEAD(token_list, token) broken = TAILQ_HEAD_INITIALIZER(broken);
 static size_t broken_count;
 static uint32_t token_count;
+static size_t corrected_count;
 static char ballast[BALLAST_SIZE + 1];
 /* An epoll set of the scheduler's ends, with room for an event of each. */
 static int ends;
@@ -92,17 +94,17 @@ void tokens_renew(struct thread *thread, struct token *token) {
   waits_take_descriptor(thread, 0);
 }
 
-/* Returns the token behind the call's first argument, or null. */
-struct token *tokens_find(struct thread *thread) {
-  const struct stat *status = &thread->wait.status;
-  if (!waits_take_descriptor(thread, 0) || !S_ISSOCK(status->st_mode)) {
-    return NULL;
-  }
-  struct token *token = LIST_FIRST(&buckets[status->st_ino % BUCKET_COUNT]);
+static struct token *token_at(const struct stat *status) {
+  struct token *token = S_ISSOCK(status->st_mode) ? LIST_FIRST(&buckets[status->st_ino % BUCKET_COUNT]) : NULL;
   while (token && token->inode != status->st_ino) {
     token = LIST_NEXT(token, bucket);
   }
   return token;
+}
+
+/* Returns the token behind the call's first argument, or null. */
+struct token *tokens_find(struct thread *thread) {
+  return waits_take_descriptor(thread, 0) ? token_at(&thread->wait.status) : NULL;
 }
 
 /* Each call is a new edge for epoll. */
@@ -114,6 +116,9 @@ void tokens_show_input(struct token *token) {
 }
 
 void tokens_take_input(struct thread *thread, struct token *token, bool is_more_left) {
+  if (token->has_ended && token->end) {
+    return;
+  }
   while (recv(thread->wait.descriptor, ballast, sizeof ballast, QUIETLY) == sizeof ballast) {
   }
   if (is_more_left) {
@@ -122,10 +127,37 @@ void tokens_take_input(struct thread *thread, struct token *token, bool is_more_
 }
 
 void tokens_show_end(struct token *token) {
-  if (token->end) {
+  if (token->end && !token->has_ended) {
+    token->has_ended = true;
+    tokens_show_input(token);
     shutdown(token->end, SHUT_WR);
+  }
+}
+
+void tokens_hang_up(struct token *token) {
+  if (token->end && !token->has_hung_up) {
+    token->has_hung_up = true;
+    tokens_show_end(token);
+    shutdown(token->end, SHUT_RDWR);
+    epoll_ctl(ends, EPOLL_CTL_MOD, token->end, &(struct epoll_event){.events = EPOLLHUP | EPOLLET, .data.ptr = token});
     waits_stir(token->host);
   }
+}
+
+/* Only poll reports this event. POLLERR replaces the input that has woken the program. */
+void tokens_correct(struct token *token, short event) {
+  corrected_count += (event != 0) - (token->correction != 0);
+  token->correction = event;
+}
+
+bool tokens_have_corrections(void) {
+  return corrected_count > 0;
+}
+
+short tokens_correction_of(int copy) {
+  struct stat status;
+  const struct token *token = corrected_count > 0 && fstat(copy, &status) == 0 ? token_at(&status) : NULL;
+  return token ? token->correction : 0;
 }
 
 void tokens_choke(struct thread *thread, struct token *token) {
@@ -178,6 +210,9 @@ void tokens_reap_closed(void) {
   }
   for (int index = 0; index < count; index++) {
     struct token *token = closed[index].data.ptr;
+    if (token->has_hung_up && !(closed[index].events & EPOLLERR)) {
+      continue;
+    }
     close_end(token);
     LIST_REMOVE(token, bucket);
     token->kind->close(token);

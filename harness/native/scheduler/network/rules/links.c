@@ -32,7 +32,9 @@ void links_carry(struct packet *packet) {
 }
 
 void links_send(struct packet *packet) {
-  if (links_pass_lab(packet)) {
+  if (packet->from.host->is_off) {
+    free(packet);
+  } else if (links_pass_lab(packet)) {
     pass_lab(packet);
     free(packet);
   } else if (packet->from.host == packet->to.host) {
@@ -57,13 +59,17 @@ void links_deliver_local(void) {
   deliver_due(&local);
 }
 
-/* Returns when the next packet is due. */
+/* Returns when the next packet or timer is due. */
 int64_t links_deliver(void) {
+  timeouts_fire();
   links_deliver_local();
   for (int index = 0; index < host_count; index++) {
+    if (hosts[index].is_off) {
+      ports_lose_power(&hosts[index]);
+    }
     deliver_due(&arriving[index]);
   }
-  int64_t next = NEVER;
+  int64_t next = timeouts_next();
   for (int index = 0; index < host_count; index++) {
     next = TAILQ_EMPTY(&arriving[index]) ? next : MIN(next, TAILQ_FIRST(&arriving[index])->due);
   }

@@ -15,6 +15,16 @@ struct socket_list *sockets_of(const struct host *host) {
   return &sockets[host - hosts];
 }
 
+/* Returns null if the socket is closed, or has left its host's list. */
+struct socket *socket_find(struct side side) {
+  FOREACH (socket, socket, sockets_of(side.host)) {
+    if (socket->number == side.socket) {
+      return socket;
+    }
+  }
+  return NULL;
+}
+
 struct socket *socket_new(struct host *host, int family, int type) {
   struct socket *socket = allocate(sizeof *socket);
   *socket = (struct socket){.host = host, .family = family, .type = type};
@@ -42,6 +52,13 @@ void socket_show_rest(struct socket *socket, bool is_input_left) {
   }
 }
 
+/* Call it after a direction has ended. */
+void socket_show_end(struct socket *socket) {
+  if (socket->is_input_over) {
+    socket_show(socket, socket->is_output_over ? SIGN_HANG_UP : SIGN_END);
+  }
+}
+
 struct side socket_own_side(const struct socket *socket) {
   return (struct side){socket->host, socket->local, socket->number};
 }
@@ -51,6 +68,7 @@ long socket_take_error(struct socket *socket) {
   int error = socket->error;
   if (error) {
     socket->error = 0;
+    socket_show(socket, SIGN_STATE);
     socket_show_rest(socket, !TAILQ_EMPTY(&socket->inbox));
   }
   return -error;
@@ -69,12 +87,12 @@ long socket_shut_down(struct socket *socket, int how) {
   }
   if (how != SHUT_WR && socket->state == LISTENING) {
     tcp_stop_listening(socket);
+    socket->is_output_over = true;
   }
   /* Programs also wake a reader of datagrams like this. */
-  if (how != SHUT_WR && (is_open || socket->type == SOCK_DGRAM)) {
-    socket->is_input_over = true;
-    socket_show(socket, SIGN_END);
-  }
+  socket->is_input_over |= how != SHUT_WR && (is_open || socket->type == SOCK_DGRAM);
+  socket->is_output_over |= how != SHUT_RD && socket->type == SOCK_DGRAM;
+  socket_show_end(socket);
   return is_open ? 0 : -ENOTCONN;
 }
 
@@ -96,6 +114,7 @@ void socket_close(struct socket *socket) {
     socket->options = option->next;
     free(option);
   }
+  free(socket->draft);
   owner->forget(socket);
   free(socket);
 }

@@ -1,17 +1,5 @@
-/* Connections. Acknowledgements carry nothing that a program can read, so they are no packets: they take effect at once. */
+/* The states of connections. windows.c has their buffers, and timeouts.c their timers. */
 #include "rules.h"
-
-/* A writer blocks when its peer has not read this much. The buffers of Linux hold about the same on 127.0.0.1. */
-#define WINDOW_SIZE (2500 << 10)
-
-static struct socket *find(struct side side) {
-  FOREACH (socket, socket, sockets_of(side.host)) {
-    if (socket->number == side.socket) {
-      return socket;
-    }
-  }
-  return NULL;
-}
 
 static struct packet *new_segment(const struct socket *socket, enum packet_type type, size_t size) {
   struct packet *packet = links_new_packet(type, socket_own_side(socket), socket->peer, size);
@@ -28,9 +16,7 @@ static void show_state(struct socket *socket) {
   if (socket->inbox_size > 0) {
     socket_show(socket, SIGN_INPUT);
   }
-  if (socket->is_input_over) {
-    socket_show(socket, SIGN_END);
-  }
+  socket_show_end(socket);
   if (socket->state == BROKEN) {
     TAILQ_REMOVE(sockets_of(socket->host), socket, link);
     socket_show(socket, SIGN_BROKEN);
@@ -38,9 +24,9 @@ static void show_state(struct socket *socket) {
 }
 
 /* A broken socket leaves its host's list. But one that has made its listener readable stays until it is accepted. */
-static void break_connection(struct socket *socket) {
+static void break_connection(struct socket *socket, int error) {
   bool is_half_open = socket->state == HALF_OPEN;
-  socket->error = socket->state == CONNECTING ? ECONNREFUSED : socket->is_input_over ? EPIPE : ECONNRESET;
+  socket->error = error;
   socket->state = BROKEN;
   if (is_half_open) {
     socket_close(socket);
@@ -49,9 +35,31 @@ static void break_connection(struct socket *socket) {
   }
 }
 
+/* The socket ends without a word. A peer with a closed window learns that from its next probe. */
+static void vanish(const struct socket *socket) {
+  struct socket *peer = socket_find(socket->peer);
+  if (peer && peer->state == CONNECTED && windows_is_closed(peer)) {
+    timeouts_see_send(peer);
+    timeouts_see_loss(peer);
+  }
+}
+
+void tcp_time_out(struct socket *socket) {
+  vanish(socket);
+  break_connection(socket, ETIMEDOUT);
+}
+
+/* Sends a keepalive probe, or repeats a lost segment. Data is only lost with its receiver, so a probe gets the same answer. */
+void tcp_probe(struct socket *socket) {
+  if (socket->state == CONNECTING) {
+    socket->peer = addresses_route(socket, socket->peer.endpoint);
+  }
+  tell_peer(socket, socket->state == CONNECTING ? SYN : PROBE);
+}
+
 static long begin_connection(struct socket *socket, struct endpoint to) {
   socket->peer = addresses_route(socket, to);
-  if (!socket->peer.host || addresses_ensure_port(socket)) {
+  if (!socket->peer.host || ports_ensure(socket)) {
     return socket->peer.host ? -EADDRNOTAVAIL : -ENETUNREACH;
   }
   if (socket->state == BROKEN) {
@@ -59,18 +67,23 @@ static long begin_connection(struct socket *socket, struct endpoint to) {
   }
   socket->local.address = addresses_source(socket, socket->peer.endpoint.address);
   socket->state = CONNECTING;
+  socket->timers = (struct tcp_timers){0};
+  socket_show(socket, SIGN_STATE);
   socket_show(socket, SIGN_FULL);
+  timeouts_see_send(socket);
   tell_peer(socket, SYN);
   return -EINPROGRESS;
 }
 
-long tcp_listen(struct socket *socket) {
+long tcp_listen(struct socket *socket, unsigned backlog) {
+  socket->backlog = MIN(backlog, SOMAXCONN);
   if (socket->state != UNCONNECTED) {
     return socket->state == LISTENING ? 0 : -EINVAL;
   }
-  long error = addresses_ensure_port(socket);
+  long error = ports_prepare_listening(socket);
   if (!error) {
     socket->state = LISTENING;
+    socket_show(socket, SIGN_STATE);
     socket_show(socket, SIGN_FULL);
     addresses_announce(socket, true);
   }
@@ -106,12 +119,15 @@ void tcp_accept(struct socket *socket) {
   show_state(socket);
 }
 
-/* Returns false if nobody listens. */
-static bool answer_call(const struct packet *packet) {
-  struct socket *listener = addresses_find_receiver(packet);
-  if (!listener) {
-    return false;
+static bool is_backlog_full(const struct socket *listener) {
+  unsigned count = 0;
+  FOREACH (socket, socket, sockets_of(listener->host)) {
+    count += socket->listener == listener && socket->state != HALF_OPEN;
   }
+  return count > listener->backlog;
+}
+
+static void answer_call(struct socket *listener, const struct packet *packet) {
   struct socket *socket = socket_new(packet->to.host, listener->family, SOCK_STREAM);
   socket->state = HALF_OPEN;
   socket->is_accepted = true;
@@ -125,55 +141,113 @@ static bool answer_call(const struct packet *packet) {
     socket_set_option(socket, option);
   }
   tell_peer(socket, SYN_ACK);
-  return true;
+}
+
+static void establish(struct socket *socket) {
+  socket->state = CONNECTED;
+  socket->was_connected = true;
+  socket->timers = (struct tcp_timers){0};
+  timeouts_hear(socket, 0);
+  windows_advertise(socket);
 }
 
 static void complete_handshake(struct socket *caller, struct side answerer) {
   caller->peer.socket = answerer.socket;
-  caller->state = CONNECTED;
-  caller->was_connected = true;
-  socket_show(caller, SIGN_ROOM);
-  struct socket *callee = find(answerer);
+  establish(caller);
+  struct socket *callee = socket_find(answerer);
   if (callee) {
-    callee->state = CONNECTED;
-    callee->was_connected = true;
+    establish(callee);
     socket_show(callee->listener, SIGN_INPUT);
   }
 }
 
-void tcp_arrive(struct packet *packet) {
-  struct socket *socket = packet->type == SYN ? NULL : find(packet->to);
-  if (!socket || socket->state == BROKEN) {
-    bool is_harmless = packet->type == RST || packet->type == FIN || (packet->type == SYN && answer_call(packet));
-    if (!is_harmless) {
-      links_send(links_new_packet(RST, packet->to, packet->from, 0));
-    }
-  } else if (packet->type == RST) {
-    break_connection(socket);
-  } else if (packet->type == SYN_ACK) {
-    complete_handshake(socket, packet->from);
-  } else if (packet->position != socket->received_size) {
-    fail("the lab has lost a segment from %s to %s", packet->from.host->name, packet->to.host->name);
-  } else if (packet->type == FIN) {
-    socket->is_input_over = true;
-    socket_show(socket, SIGN_END);
+static void drop(const struct packet *packet) {
+  struct socket *sender = socket_find(packet->from);
+  if (sender) {
+    timeouts_see_loss(sender);
+  }
+}
+
+static void reset(const struct packet *packet) {
+  links_send(links_new_packet(RST, packet->to, packet->from, 0));
+}
+
+static void take_call(const struct packet *packet) {
+  struct socket *listener = ports_find_receiver(packet);
+  if (listener ? is_backlog_full(listener) : addresses_is_undecided(packet->to.host, packet->to.endpoint)) {
+    drop(packet);
+  } else if (listener) {
+    answer_call(listener, packet);
   } else {
-    socket->received_size += packet->size;
+    reset(packet);
+  }
+}
+
+/* Handles a segment whose connection does not exist here. The last FIN of an orderly end needs no answer. */
+static void take_stray(const struct packet *packet) {
+  struct socket *sender = socket_find(packet->from);
+  bool is_last_fin = packet->type == FIN && (!sender || sender->is_input_over);
+  if (packet->type == DATA || packet->type == RST) {
+    ports_end_time_wait(packet->to);
+  }
+  if (is_last_fin && sender) {
+    timeouts_hear(sender, 1);
+  } else if (!is_last_fin && packet->type != RST && packet->type != PROBE_ACK) {
+    reset(packet);
+  }
+}
+
+static void take_reset(struct socket *socket) {
+  /* The FINs have crossed, and the connection has ended in order. */
+  if (socket->is_input_over && socket->is_output_over && socket->arrived_size == socket->sent_size) {
+    socket->timers = (struct tcp_timers){0};
+  } else {
+    break_connection(socket, socket->state == CONNECTING ? ECONNREFUSED : socket->is_input_over ? EPIPE : ECONNRESET);
+  }
+}
+
+/* Takes over a packet with data or a FIN. */
+static void take_in_order(struct socket *socket, struct packet *packet) {
+  if (packet->position != socket->received_size) {
+    fail("the lab has lost a segment from %s to %s", packet->from.host->name, packet->to.host->name);
+  }
+  struct socket *sender = socket_find(packet->from);
+  socket->received_size += packet->size;
+  if (sender) {
+    sender->arrived_size = socket->received_size;
+  }
+  timeouts_see_arrival(socket, sender);
+  if (packet->type == DATA) {
     socket_receive(socket, packet);
     return;
   }
+  socket->is_input_over = true;
+  socket_show_end(socket);
   free(packet);
 }
 
-static void acknowledge(struct socket *socket, size_t size) {
-  socket->inbox_size -= size;
-  struct socket *sender = find(socket->peer);
-  if (sender) {
-    sender->unread_size -= size;
-    if (sender->unread_size <= WINDOW_SIZE / 3 * 2) {
-      socket_show(sender, SIGN_ROOM);
+void tcp_arrive(struct packet *packet) {
+  struct socket *socket = packet->type == SYN ? NULL : socket_find(packet->to);
+  if (packet->to.host->is_off) {
+    drop(packet);
+  } else if (packet->type == SYN) {
+    take_call(packet);
+  } else if (!socket || socket->state == BROKEN) {
+    take_stray(packet);
+  } else if (packet->type == RST) {
+    take_reset(socket);
+  } else if (packet->type == SYN_ACK) {
+    complete_handshake(socket, packet->from);
+  } else if (packet->type == DATA || packet->type == FIN) {
+    take_in_order(socket, packet);
+    return;
+  } else {
+    timeouts_hear(socket, 0);
+    if (packet->type == PROBE) {
+      tell_peer(socket, PROBE_ACK);
     }
   }
+  free(packet);
 }
 
 /* Removes the bytes that a program has read from the start of the inbox. */
@@ -188,7 +262,8 @@ void tcp_take(struct socket *socket, size_t size) {
       free(packet);
     }
   }
-  acknowledge(socket, size);
+  socket->inbox_size -= size;
+  windows_open(socket, size);
   socket_show_rest(socket, socket->inbox_size > 0);
 }
 
@@ -206,8 +281,8 @@ long tcp_why_no_input(struct socket *socket, bool has_read) {
 /* Returns how many bytes the next segment may have, or why there can be none. A call that has sent something leaves the error pending. */
 long tcp_room(struct socket *socket, bool has_sent) {
   if (socket->state == CONNECTING || (socket->state == CONNECTED && !socket->is_output_over)) {
-    bool has_room = socket->state == CONNECTED && socket->unread_size < WINDOW_SIZE;
-    return has_room ? (long)MIN(SEGMENT_SIZE_MAX, WINDOW_SIZE - socket->unread_size) : -EAGAIN;
+    size_t room = socket->state == CONNECTED ? windows_room(socket) : 0;
+    return room ? (long)MIN(SEGMENT_SIZE_MAX, room) : -EAGAIN;
   }
   return socket->error && !has_sent ? socket_take_error(socket) : -EPIPE;
 }
@@ -218,15 +293,17 @@ void tcp_send(struct socket *socket, const char *bytes, size_t size) {
   links_send(packet);
   socket->sent_size += size;
   socket->unread_size += size;
-  if (socket->unread_size >= WINDOW_SIZE) {
-    socket_show(socket, SIGN_FULL);
-  }
+  timeouts_see_send(socket);
+  /* This shows a full buffer. */
+  windows_room(socket);
 }
 
 void tcp_end_output(struct socket *socket) {
   if (!socket->is_output_over) {
     socket->is_output_over = true;
+    socket->closes_first = !socket->is_input_over;
     socket_show(socket, SIGN_ROOM);
+    timeouts_see_send(socket);
     tell_peer(socket, FIN);
   }
 }
@@ -241,9 +318,20 @@ void tcp_stop_listening(struct socket *listener) {
   }
 }
 
-static bool aborts_at_close(const struct socket *socket) {
+/* Returns the seconds of SO_LINGER, or -1 if it is off. */
+static int linger_seconds(const struct socket *socket) {
   const struct option *option = socket_find_option(socket, SOL_SOCKET, SO_LINGER);
-  return option && option->value.linger.l_onoff && option->value.linger.l_linger == 0;
+  return option && option->value.linger.l_onoff ? option->value.linger.l_linger : -1;
+}
+
+static void close_in_order(struct socket *socket) {
+  if (linger_seconds(socket) > 0 && (timeouts_is_stuck(socket) || windows_is_closed(socket))) {
+    notice(socket->host, "closes a socket with SO_LINGER and unsent data; in virtual time, close does not wait");
+  }
+  tcp_end_output(socket);
+  if (socket->closes_first) {
+    ports_begin_time_wait(socket);
+  }
 }
 
 void tcp_close(struct socket *socket) {
@@ -251,9 +339,11 @@ void tcp_close(struct socket *socket) {
     tcp_stop_listening(socket);
   } else if (socket->state != CONNECTED && socket->state != HALF_OPEN) {
     return;
-  } else if (socket->listener || socket->inbox_size > 0 || aborts_at_close(socket)) {
+  } else if (socket->host->is_off) {
+    vanish(socket);
+  } else if (socket->listener || socket->inbox_size > 0 || linger_seconds(socket) == 0) {
     tell_peer(socket, RST);
   } else {
-    tcp_end_output(socket);
+    close_in_order(socket);
   }
 }
