@@ -73,7 +73,7 @@ final class ScheduledNode implements NodeControl, AutoCloseable {
                         grown ->
                                 times.note(
                                         grown.number(),
-                                        VirtualTimeline.WALL_ORIGIN_NANOS + grown.nanos()));
+                                        scheduler.timeline.startNanos + grown.nanos()));
     }
 
     @Override

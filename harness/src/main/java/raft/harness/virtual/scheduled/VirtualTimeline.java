@@ -36,6 +36,9 @@ final class VirtualTimeline implements Timeline {
      */
     static final long WALL_ORIGIN_NANOS = 1_800_000_000_000_000_000L;
 
+    /** What the wall clocks show at the start, since 1970. */
+    final long startNanos = WALL_ORIGIN_NANOS;
+
     private record Alarm(long dueNanos, long number, Runnable task) {}
 
     /** What a thread waits for. */
@@ -212,7 +215,7 @@ final class VirtualTimeline implements Timeline {
 
     @Override
     public long utcNanos() {
-        return WALL_ORIGIN_NANOS + nowNanos;
+        return startNanos + nowNanos;
     }
 
     @Override
