@@ -12,10 +12,10 @@
  *
  *   ./              rounds.c chooses the threads, turns.c runs one, and calls.c lists the system calls at which it stops
  *   lab/            the protocol with the lab: lab.c, and frames.c for packets
+ *   procfs/         the fixed files of /proc and /sys: reads.c, machine.c, processes.c
  *   disk/           the calls on files: opens.c, fifos.c, writes.c, syncs.c, folders.c, stats.c, locks.c; disks.c has their faults,
  *                   and paths.c and changes.c find out which file a call means
- *   procfs/         the fixed files of /proc and /sys: reads.c, machine.c, processes.c
- *   network/        the calls on sockets: sockets.c, streams.c, datagrams.c, names.c, options.c, controls.c, tables.c
+ *   network/        the calls on sockets: sockets.c, streams.c, datagrams.c, names.c, options.c, settings.c, controls.c, tables.c
  *   threads/        processes     programs.c, threads.c, exec.c, namespaces.c, and interrupts.c for signals
  *                   waiting       waits.c, futexes.c, polls.c, tokens.c, and transfers.c for reads and writes
  *                   time, chance  clocks.c, timers.c, posix_timers.c, countdowns.c, entropy.c, processors.c
@@ -23,7 +23,8 @@
  *                   tools         injection.c, watchdog.c, x86_64.c
  *   disk/rules/     pagecache.c, mappings.c and entries.c keep what is unsynced in files.c; writeback.c makes it durable, and power.c
  *                   loses it; times.c has the times of files
- *   network/rules/  tcp.c, timeouts.c and udp.c, which share socket.c; ports.c, addresses.c for routes, links.c for packets on their way
+ *   network/rules/  tcp.c, timeouts.c, windows.c and udp.c, which share socket.c; ports.c, addresses.c for routes,
+ *                   and links.c for packets on their way
  *   base/           hosts.c, time.c, random.c, notices.c, failure.c
  *   ../tracing/     registers, memory and the seccomp filter of a traced process
  */

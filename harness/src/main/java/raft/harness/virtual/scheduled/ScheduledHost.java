@@ -98,8 +98,8 @@ final class ScheduledHost implements NodeHost {
                         words[2],
                         words[4].replace(LocalHosts.DATA_FOLDER, "{data}"),
                         event.number(),
-                        (VirtualTimeline.WALL_ORIGIN_NANOS + Long.parseLong(words[3])) / 1_000,
-                        (VirtualTimeline.WALL_ORIGIN_NANOS + event.nanos()) / 1_000,
+                        (scheduler.timeline.startNanos + Long.parseLong(words[3])) / 1_000,
+                        (scheduler.timeline.startNanos + event.nanos()) / 1_000,
                         LossSeverity.values()[Integer.parseInt(words[1])]);
         if (change.fate() == FileChange.Fate.PREVENTED) {
             goals.add(CoverageGoal.KILLED_WHILE_SAVING, 1);
@@ -116,7 +116,7 @@ final class ScheduledHost implements NodeHost {
         scheduler.send(
                 Request.BREAK,
                 number,
-                utcNanos - VirtualTimeline.WALL_ORIGIN_NANOS,
+                utcNanos - scheduler.timeline.startNanos,
                 peer.number + " " + NodeCommand.DEPTH);
     }
 

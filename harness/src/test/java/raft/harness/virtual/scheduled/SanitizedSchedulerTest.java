@@ -53,16 +53,21 @@ final class SanitizedSchedulerTest {
                         + " 'mount -n -t tmpfs none disk && cd disk && ../test'");
     }
 
+    /** {@link SchedulerTest} runs the same tests on Linux. */
     @Test
     @NeedsPrograms("python3")
-    void callsBehaveAsOnLinux() throws Exception {
+    void eachHandlerIsComparedWithLinux() throws Exception {
         assumeNamespaces();
         // The stub needs the same options as in the script 'make'.
         succeed(
                 GCC
                         + "-O1 -fno-stack-protector -fno-jump-tables -fno-tree-vectorize"
-                        + " -o \"$OUT/scheduler\" $(find scheduler tracing -name '*.c')");
-        assertThat(succeed("unshare -rn \"$OUT/scheduler\" 1 python3 test/scheduler/calls.py"))
+                        + " -o \"$OUT/scheduler\" test/scheduler/coverage.c"
+                        + " $(find scheduler tracing -name '*.c' ! -name calls.c)");
+        assertThat(
+                        succeed(
+                                "unshare -rn \"$OUT/scheduler\" 1 sh -ec 'for tests in"
+                                        + " test/scheduler/*calls.py; do python3 $tests; done'"))
                 .endsWith("OK\n");
     }
 

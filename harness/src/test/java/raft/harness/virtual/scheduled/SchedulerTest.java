@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Tests harness/native/scheduler on single programs. */
-@NeedsPrograms({"python3", "unshare"})
+@NeedsPrograms({"python3", "unshare", "ip"})
 final class SchedulerTest {
     private static final int STATUS_FAILED = 125;
     private static final String CHANCE =
@@ -80,13 +80,19 @@ final class SchedulerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"calls.py"})
+    @ValueSource(strings = {"calls.py", "network_calls.py"})
     void callsBehaveAsOnLinux(String file) throws Exception {
         String tests =
                 ProjectFolder.find().resolve("harness/native/test/scheduler/" + file).toString();
         for (Ran ran :
                 List.of(
-                        run("python3", tests),
+                        run(
+                                "unshare",
+                                "-rn",
+                                "sh",
+                                "-c",
+                                "ip link set lo up; python3 \"$0\"",
+                                tests),
                         scheduled(1, "python3", tests),
                         scheduled(2, "python3", tests))) {
             assertThat(ran.output).containsPattern("Ran [1-9][0-9] tests").endsWith("OK\n");
