@@ -108,7 +108,8 @@ long disks_await(struct thread *thread) {
   struct disk *disk = disk_of(host_of(thread));
   struct wait *wait = &thread->wait;
   if (!wait->is_repeat) {
-    bool is_long = random_between(1, SYNCS_PER_LONG_SYNC) == 1;
+    /* Before a power loss, each is long, so that more happens meanwhile. */
+    bool is_long = random_between(1, SYNCS_PER_LONG_SYNC) == 1 || disk->cut > 0;
     wait->progress = now + random_between(0, is_long ? LONG_SYNC_TIME_MAX : SYNC_TIME_MAX);
     disk->slowed_count += disk->sync_delay > 0;
   }
