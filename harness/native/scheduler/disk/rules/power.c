@@ -24,6 +24,8 @@ struct damage {
   int64_t torn_step;
   off_t tear;
   uint64_t salt;
+  /* Whether an append leaves its new size although its data is lost. */
+  bool keeps_sizes;
   /* The first edit that has lost something. */
   struct change first;
 };
@@ -137,6 +139,10 @@ static void redo_write(struct damage *damage, const struct edit *edit) {
       note_lost(damage, edit, has_kept);
     }
   }
+  if (damage->keeps_sizes && edit->step <= damage->loss->last_committed && lseek(damage->descriptor, 0, SEEK_END) < edit->new_size) {
+    check(damage, ftruncate(damage->descriptor, edit->new_size) == 0);
+    note_kept(damage);
+  }
 }
 
 static void redo(struct damage *damage, const struct edit *edit) {
@@ -152,10 +158,11 @@ static void redo(struct damage *damage, const struct edit *edit) {
   }
 }
 
-/* Each edit is equally likely to be torn. The draws depend only on the file's own edits. */
+/* Each edit is equally likely to be torn. */
 static void choose_places(struct damage *damage, uint64_t random) {
   int64_t count = 0;
   damage->salt = random_next(&random);
+  damage->keeps_sizes = draw(&random, 0, 1) && damage->loss->severity == LOSS_REORDERED;
   FOREACH (edit, edit, &damage->file->edits) {
     if (edit->kind == EDIT_ALLOCATE && edit->length > 0) {
       note_new_blocks(damage, edit);

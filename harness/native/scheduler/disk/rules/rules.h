@@ -18,7 +18,7 @@ enum severity {
   LOSS_WHOLE,
   /* The start of a write is kept. */
   LOSS_TORN,
-  /* Later data is kept, and earlier data is not. */
+  /* Later data or a later size is kept, and earlier data is not. */
   LOSS_REORDERED
 };
 

@@ -6,6 +6,6 @@ public enum LossSeverity {
     WHOLE,
     /** The start of a write is kept. */
     TORN,
-    /** Later data is kept, although earlier data is lost. */
+    /** Later data or a later size is kept, although earlier data is lost. */
     REORDERED
 }
