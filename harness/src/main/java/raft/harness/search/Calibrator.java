@@ -161,21 +161,42 @@ final class Calibrator {
         }
     }
 
-    /** Returns the times from each cut to the next leader, the shortest first. */
+    /**
+     * The time from a cut to the next leader.
+     *
+     * @param terms more than one after a split vote
+     */
+    record Election(long millis, long terms) {}
+
+    /** Returns the times of the elections that count, the shortest first. */
     private List<Long> elections() {
-        List<Long> millis = new ArrayList<>();
+        List<Election> all = new ArrayList<>();
         for (RunRecord.FaultRecord cut : record.faults()) {
-            record.leaderChanges().stream()
-                    .filter(
-                            change ->
-                                    change.timeNanos() > cut.askedNanos
-                                            && !change.leader().equals(cut.leaderBefore))
-                    .findFirst()
-                    .ifPresent(
-                            change ->
-                                    millis.add((change.timeNanos() - cut.askedNanos) / 1_000_000));
+            long termBefore = 0;
+            for (RunRecord.LeaderChange change : record.leaderChanges()) {
+                if (change.timeNanos() > cut.askedNanos
+                        && !change.leader().equals(cut.leaderBefore)) {
+                    long millis = (change.timeNanos() - cut.askedNanos) / 1_000_000;
+                    all.add(new Election(millis, change.term() - termBefore));
+                    break;
+                }
+                termBefore = change.term();
+            }
         }
-        return millis.stream().sorted().toList();
+        return withoutSplitVotes(all);
+    }
+
+    /**
+     * Returns the sorted times of the elections that needed one term, or of all if none did. A
+     * split vote doubles the time, and all episodes would be twice as long.
+     */
+    static List<Long> withoutSplitVotes(List<Election> all) {
+        boolean hasPlain = all.stream().anyMatch(one -> one.terms == 1);
+        return all.stream()
+                .filter(one -> !hasPlain || one.terms == 1)
+                .map(Election::millis)
+                .sorted()
+                .toList();
     }
 
     /**

@@ -98,6 +98,16 @@ final class PacingTest {
     }
 
     @Test
+    void splitVotesDoNotStretchTheElection() {
+        var split = new Calibrator.Election(2_500, 2);
+        var plain = new Calibrator.Election(1_100, 1);
+
+        assertThat(Calibrator.withoutSplitVotes(List.of(split, plain, split)))
+                .containsExactly(1_100L);
+        assertThat(Calibrator.withoutSplitVotes(List.of(split))).containsExactly(2_500L);
+    }
+
+    @Test
     void aSlowRestartUsesUpTheRationAndAQuickOneDoesNot() {
         ClusterCosts costs = new ClusterCosts(10);
         costs.look(10.2, true, 5);
