@@ -278,5 +278,5 @@ def redis_cas(node: Node, key: str, old: str, new: str) -> bool:
 if IS_REDIS:
     raftlab.serve(read=lambda node, key: redis(node, "GET", key), write=redis_write, cas=redis_cas)
 else:
-    import raftlab_http  # noqa: F401  The import is slow, so it must not count against the first request's timeout.
+    import raftlab_http  # noqa: F401  The import must not count against the first request's timeout.
     raftlab.serve(read=http_read, write=http_write, cas=http_cas if "--http-cas" in options else None)

@@ -161,6 +161,16 @@ final class BuiltInClientsTest {
     }
 
     @Test
+    void answerMayComeInChunksAndAfterAContinue() throws IOException {
+        String chunked =
+                "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\ntransfer-encoding: Chunked\r\n\r\n"
+                        + "1;note\r\n4\r\n2\r\n27\r\n0\r\nTrailer: x\r\n\r\n";
+
+        assertThat(outcome(HTTP, "read", chunked)).isEqualTo("427");
+        assertThat(outcome(HTTP, "read", "200 7\r\n\r\n")).isEqualTo("code 13");
+    }
+
+    @Test
     void storeMayAnswerForEveryMissingKeyWithNothing() throws IOException {
         assertThat(outcome(HTTP, "read", http(200, ""))).isEqualTo("null");
         assertThat(outcome(HTTP, "read", HEAD_ONLY, HEAD_ONLY, HEAD_ONLY)).isEqualTo("null");
