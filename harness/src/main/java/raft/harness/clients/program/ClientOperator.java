@@ -10,29 +10,44 @@ import tools.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
- * Sends administrative requests to the user's client program. Each gets a client of its own,
- * because they are rare.
+ * Sends administrative requests to the user's client program. They are rare, but come in bursts, so
+ * a client that has just succeeded also gets the next request to its node.
  */
-final class ClientOperator implements Operator {
+final class ClientOperator implements Operator, AutoCloseable {
     private static final long ANSWER_MILLIS = 5_000;
+
+    /** An older client may hold a connection that a fault has broken. */
+    private static final long KEEP_NANOS = 1_000_000_000;
+
+    private record Idle(RunningClient client, long sinceNanos) {}
 
     private final ClientLauncher launcher;
     private final Path folder;
-    private final JsonNode offer;
+    private final Supplier<JsonNode> offer;
+    private final AtomicLong msgId = new AtomicLong(1);
+
+    // Guarded by this.
+    private final Map<String, Idle> idle = new TreeMap<>();
+    private boolean closed;
 
     /**
      * @param offer the body of the client's init_ok
      */
-    ClientOperator(ClientLauncher launcher, Path folder, JsonNode offer) {
+    ClientOperator(ClientLauncher launcher, Path folder, Supplier<JsonNode> offer) {
         this.launcher = launcher;
         this.folder = folder;
         this.offer = offer;
     }
 
     private boolean offers(String... requests) {
-        return offer.path("admin")
+        return offer.get()
+                .path("admin")
                 .valueStream()
                 .map(name -> name.asString(""))
                 .toList()
@@ -51,12 +66,12 @@ final class ClientOperator implements Operator {
 
     @Override
     public boolean rejoinsEmpty() {
-        return offer.path("rejoins_empty").asBoolean(false);
+        return offer.get().path("rejoins_empty").asBoolean(false);
     }
 
     @Override
     public boolean rejoinsRunning() {
-        return offer.path("rejoins_running").asBoolean(false);
+        return offer.get().path("rejoins_running").asBoolean(false);
     }
 
     @Override
@@ -93,22 +108,55 @@ final class ClientOperator implements Operator {
                 Message.JSON
                         .createObjectNode()
                         .put("type", type)
-                        .put("msg_id", 2)
+                        .put("msg_id", msgId.incrementAndGet())
                         .put("timeout", ANSWER_MILLIS);
         if (about != null) {
             body.put("node", about).put("address", launcher.address(about));
         }
-        RunningClient client = launcher.start(via, folder);
+        RunningClient kept = takeIdle(via);
+        RunningClient client = kept == null ? launcher.start(via, folder) : kept;
+        boolean isKept = false;
         try {
-            var _ = client.awaitOffer();
+            if (kept == null) {
+                var _ = client.awaitOffer();
+            }
             JsonNode answer = client.exchange(Message.of("c0", via, body), 2 * ANSWER_MILLIS);
             if (!answer.path("type").asString("").equals(type + "_ok")) {
                 throw new IOException(
                         type + " failed: " + answer.path("text").asString(answer.toString()));
             }
+            isKept = keep(via, client);
             return answer;
         } finally {
-            client.awaitEnd();
+            if (!isKept) {
+                client.awaitEnd();
+            }
         }
+    }
+
+    private synchronized @Nullable RunningClient takeIdle(String node) {
+        Idle last = idle.remove(node);
+        if (last != null && launcher.timeline().nanoTime() - last.sinceNanos > KEEP_NANOS) {
+            last.client.end();
+            return null;
+        }
+        return last == null ? null : last.client;
+    }
+
+    private synchronized boolean keep(String node, RunningClient client) {
+        return !closed
+                && idle.putIfAbsent(node, new Idle(client, launcher.timeline().nanoTime())) == null;
+    }
+
+    /** Ends the idle clients. Call it when a node has restarted, which breaks their connections. */
+    synchronized void endIdle() {
+        idle.values().forEach(one -> one.client.end());
+        idle.clear();
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        endIdle();
     }
 }

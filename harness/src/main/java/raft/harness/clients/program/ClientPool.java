@@ -437,10 +437,20 @@ final class ClientPool implements AutoCloseable {
             nodes.values().forEach(node -> node.usualCount = usual.applyAsInt(node.name));
             countMax = Math.max(names().stream().mapToInt(usual).sum(), concurrency) + SPARE;
         }
-        fill(usual);
+        fill(startsOnDemand() ? _ -> PER_NODE_MIN : usual);
         synchronized (this) {
             isLoaded = true;
         }
+    }
+
+    /**
+     * In virtual time, a start costs much of the processor, but a request hardly waits for it. So
+     * most programs start only when they are needed.
+     */
+    private synchronized boolean startsOnDemand() {
+        return !timeline.equals(Timeline.real())
+                && !launcher.sharesProcess()
+                && startupNanos < BACKLOG_NANOS_MIN;
     }
 
     private void fill(ToIntFunction<String> wanted) throws InterruptedException {

@@ -121,6 +121,7 @@ public final class UserClient {
         private final ClientPrograms programs;
         private final Map<String, InetSocketAddress> nodes;
         private final ClientStatus asking;
+        private final ClientOperator operator;
 
         Clients(Map<String, InetSocketAddress> nodes, Consumer<Completion> sink) {
             this.starter = new ClientLauncher(host, client.inside(launcher), nodes, secrets);
@@ -129,6 +130,9 @@ public final class UserClient {
                             starter, folder.resolve("clients"), functions, sink, remarks);
             this.nodes = nodes;
             this.asking = new ClientStatus(starter, folder.resolve("clients/status"));
+            this.operator =
+                    new ClientOperator(
+                            starter, folder.resolve("clients/admin"), programs.probes()::initOk);
         }
 
         @Override
@@ -155,8 +159,7 @@ public final class UserClient {
 
         @Override
         public Operator operator() {
-            return new ClientOperator(
-                    starter, folder.resolve("clients/admin"), programs.probes().initOk());
+            return operator;
         }
 
         @Override
@@ -194,6 +197,7 @@ public final class UserClient {
             states = null;
             writes = null;
             asking.close();
+            operator.close();
             ClientDecoder own = decoder;
             if (own != null) {
                 own.close();
@@ -203,6 +207,7 @@ public final class UserClient {
 
         @Override
         public void restarted(String node) {
+            operator.endIdle();
             programs.restarted(node);
         }
 

@@ -3,6 +3,7 @@ package raft.harness.clients.program;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -13,6 +14,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 
 /** A client in Python changes the members and the leader of a store that is only a file. */
@@ -23,6 +26,7 @@ final class ClientOperatorTest {
             sys.path.insert(0, "KIT")
             import raftlab
             store = pathlib.Path(__file__).with_name("members")
+            with store.with_name("starts").open("a") as starts: starts.write("start\\n")
             def read(node, key): pass
             def write(node, key, value): pass
             def members(node): return store.read_text().split()
@@ -33,6 +37,7 @@ final class ClientOperatorTest {
             """;
 
     @TempDir private Path folder;
+    private final List<ClientOperator> operators = new ArrayList<>();
 
     private ClientOperator operator(String members, String offer) throws IOException {
         Files.writeString(folder.resolve("members"), members);
@@ -41,16 +46,24 @@ final class ClientOperatorTest {
                         folder.resolve("client.py"),
                         CLIENT.replace("KIT", Path.of("../kit").toAbsolutePath().toString()));
         InetAddress loopback = InetAddress.getLoopbackAddress();
-        return new ClientOperator(
-                new ClientLauncher(
-                        Python.program(script),
-                        Map.of(
-                                "a",
-                                new InetSocketAddress(loopback, 1),
-                                "b",
-                                new InetSocketAddress(loopback, 2))),
-                folder,
-                Message.JSON.readTree(offer));
+        ClientOperator operator =
+                new ClientOperator(
+                        new ClientLauncher(
+                                Python.program(script),
+                                Map.of(
+                                        "a",
+                                        new InetSocketAddress(loopback, 1),
+                                        "b",
+                                        new InetSocketAddress(loopback, 2))),
+                        folder,
+                        () -> Message.JSON.readTree(offer));
+        operators.add(operator);
+        return operator;
+    }
+
+    @AfterEach
+    void endClients() {
+        operators.forEach(ClientOperator::close);
     }
 
     @Test
@@ -64,6 +77,18 @@ final class ClientOperatorTest {
         assertThat(operator.members("a")).containsExactly("a");
         operator.add("a", "b");
         assertThat(operator.members("a")).containsExactly("a", "b");
+    }
+
+    @Test
+    void aClientIsNotUsedAfterARestartOrAnError() throws IOException {
+        ClientOperator operator = operator("a b", "{}");
+
+        operator.members("a");
+        operator.endIdle();
+        assertThatThrownBy(() -> operator.transfer("a", "b")).isInstanceOf(IOException.class);
+        operator.members("a");
+
+        assertThat(Files.readAllLines(folder.resolve("starts"))).hasSize(3);
     }
 
     @Test
