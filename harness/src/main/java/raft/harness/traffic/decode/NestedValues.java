@@ -13,8 +13,8 @@ import tools.jackson.databind.node.ObjectNode;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Unpacks JSON, gob and protobuf that a message holds as bytes. It leaves the objects in lists and
@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  */
 record NestedValues(ProtoTypes types, Connection.Listener listener) implements Connection.Listener {
     private static final int DEPTH = 3;
+    private static final int FIRST_CHARS = 8;
     private static final int WORD_CHARS_MAX = 100;
     private static final Pattern SNAPSHOT = Pattern.compile("(?i)snap|last.?included");
     private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/]{2,}+={0,2}");
@@ -90,7 +91,12 @@ record NestedValues(ProtoTypes types, Connection.Listener listener) implements C
         if (text.length() % 4 == 0 && BASE64.matcher(text).matches()) {
             return Base64.getDecoder().decode(text);
         }
-        return text.chars().limit(8).anyMatch(letter -> letter < ' ') ? text.getBytes(UTF_8) : null;
+        for (int i = 0; i < Math.min(text.length(), FIRST_CHARS); i++) {
+            if (text.charAt(i) < ' ') {
+                return text.getBytes(UTF_8);
+            }
+        }
+        return null;
     }
 
     private static List<String> typeWords(ObjectNode owner) {
@@ -102,12 +108,15 @@ record NestedValues(ProtoTypes types, Connection.Listener listener) implements C
 
     /** Looks at the names of the field, of the call, and of the numbers beside it. */
     private static boolean isSnapshot(String name, ObjectNode owner, String label) {
-        return Stream.of(
-                        List.of(name, label),
-                        owner.propertyNames().stream()
-                                .filter(other -> owner.get(other).asLong(0) != 0)
-                                .toList())
-                .flatMap(List::stream)
-                .anyMatch(SNAPSHOT.asPredicate());
+        Matcher snapshot = SNAPSHOT.matcher(name);
+        if (snapshot.find() || snapshot.reset(label).find()) {
+            return true;
+        }
+        for (Map.Entry<String, JsonNode> other : owner.properties()) {
+            if (other.getValue().asLong(0) != 0 && snapshot.reset(other.getKey()).find()) {
+                return true;
+            }
+        }
+        return false;
     }
 }

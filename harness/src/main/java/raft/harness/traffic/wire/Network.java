@@ -43,6 +43,7 @@ final class Network {
     private final Map<Call, Said> datagramCalls = new Newest<>(OPEN_MAX);
 
     private boolean hasOverflowed;
+    private boolean hasBroken;
     private boolean hasSeenPacket;
 
     Network(Decoders decoders, Transcript transcript) {
@@ -69,7 +70,10 @@ final class Network {
             return packet.dataLength() == 0 ? () -> {} : datagram(from, destination, packet);
         }
         Ends ends = Ends.of(from, to, packet);
-        Conversation known = open.containsKey(ends) ? open.get(ends) : ended.get(ends);
+        Conversation known = open.get(ends);
+        if (known == null) {
+            known = ended.get(ends);
+        }
         if (packet.opens()
                 && !packet.acknowledges()
                 && (known == null || !known.wasOpenedBy(packet))) {
@@ -97,12 +101,16 @@ final class Network {
         Ends ends = Ends.of(from, to, segment);
         Conversation known = open.containsKey(ends) ? open.remove(ends) : ended.get(ends);
         if (known != null) {
+            hasBroken = true;
             known.broke();
             ended.put(ends, known);
         }
     }
 
     boolean isBroken(ObservedNode from, ObservedNode to, Packet segment) {
+        if (!hasBroken) {
+            return false;
+        }
         Ends ends = Ends.of(from, to, segment);
         Conversation known = open.containsKey(ends) ? null : ended.get(ends);
         return known != null && known.isBroken();
