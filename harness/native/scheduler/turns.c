@@ -6,11 +6,14 @@
 /* So time passes even if threads only wake each other. */
 #define TURN_TIME (2 * MICROSECOND)
 #define CALLS_PER_TURN 1000
+/* This limit also counts the work on files, so that a loop which waits for a file lets others run. */
+#define STOPS_PER_TURN 20000
 /* Nothing arrives during a turn, so more polls without data would only cost time. */
 #define POLLS_PER_TURN 64
 
 /* Whether the running thread may take other threads with it before its next stop. */
 static bool may_end_others;
+static int stop_count;
 
 static void resume(struct thread *thread, int signal) {
   thread->stop = OUTSIDE_CALL;
@@ -35,7 +38,7 @@ static bool is_poll(long number) {
 
 /* Returns whether the thread runs on. */
 static bool serve_call(struct thread *thread) {
-  if (++thread->call_count > CALLS_PER_TURN || thread->poll_count >= POLLS_PER_TURN) {
+  if (++thread->call_count > CALLS_PER_TURN || ++stop_count > STOPS_PER_TURN || thread->poll_count >= POLLS_PER_TURN) {
     waits_pause_busy(thread);
     return false;
   }
@@ -116,6 +119,7 @@ void turns_run(struct thread *thread) {
   now += TURN_TIME;
   thread->process->processor_time += TURN_TIME;
   thread->due = now;
+  stop_count = 0;
   thread->call_count = 0;
   thread->poll_count = 0;
   watchdog_watch(thread);

@@ -226,6 +226,12 @@ class Files(unittest.TestCase):
             self.assertEqual(call(IO_SUBMIT, context, 1, ctypes.byref(ctypes.pointer(block))), 1)
             self.assertEqual([call(IO_GETEVENTS, context, 1, 1, ctypes.create_string_buffer(32), 0), read("file")], [1, b"late"])
 
+    def test_a_process_that_watches_a_file_starves_no_other(self):
+        with subprocess.Popen(["touch", "made"]):
+            while not os.path.exists("made"):
+                pass
+        self.assertIn("made", os.listdir())
+
     def test_a_lock_of_a_range_waits_for_its_owner(self):
         with open("file", "wb") as other:
             fcntl.fcntl(other, fcntl.F_OFD_SETLK, struct.pack("hh28x", fcntl.F_WRLCK, 0))
