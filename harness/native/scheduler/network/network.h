@@ -56,6 +56,7 @@ const struct setting *settings_find(int level, int name);
 
 /* sockets.c */
 void sockets_begin(const struct network_observer *observer);
+void sockets_see_closes(void);
 struct socket *sockets_find(struct thread *thread);
 long sockets_await(struct thread *thread, const struct socket *socket, short events, int flags);
 handler sockets_create, sockets_bind, sockets_listen, sockets_accept, sockets_connect, sockets_shutdown, sockets_name;
@@ -65,5 +66,9 @@ long streams_connect(struct thread *thread, struct socket *socket, struct endpoi
 long streams_read(struct thread *thread, struct socket *socket, const struct transfer *transfer);
 long streams_write(struct thread *thread, struct socket *socket, const struct transfer *transfer);
 handler streams_sendfile;
+
+/* tables.c */
+int tables_state_of(const struct socket *socket);
+void tables_print(FILE *text, const struct host *host, const char *path);
 
 #endif

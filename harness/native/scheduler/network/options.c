@@ -134,10 +134,7 @@ static long answer(struct thread *thread, const void *value, socklen_t size) {
 }
 
 static long answer_tcp_info(struct thread *thread, const struct socket *socket) {
-  static const uint8_t states[] = {
-      [UNCONNECTED] = TCP_CLOSE, [LISTENING] = TCP_LISTEN, [CONNECTING] = TCP_SYN_SENT, [CONNECTED] = TCP_ESTABLISHED, [BROKEN] = TCP_CLOSE,
-  };
-  struct tcp_info info = {.tcpi_state = socket->state == CONNECTED && socket->is_input_over ? TCP_CLOSE_WAIT : states[socket->state]};
+  struct tcp_info info = {.tcpi_state = tables_state_of(socket)};
   return answer(thread, &info, sizeof info);
 }
 

@@ -22,7 +22,7 @@ static struct socket *socket_for(struct thread *user, struct token *token) {
 }
 
 /* No thread stops at close. But within a host, its effect must show in the next call. */
-static void see_closes(void) {
+void sockets_see_closes(void) {
   tokens_reap_closed();
   links_deliver_local();
 }
@@ -36,7 +36,7 @@ static long read_socket(struct thread *thread, struct token *token, const struct
     return transfer->flags & MSG_OOB ? -EINVAL : -EAGAIN;
   }
   if (socket->peer.host == socket->host && socket->inbox_size == 0) {
-    see_closes();
+    sockets_see_closes();
   }
   return socket->type == SOCK_STREAM ? streams_read(thread, socket, transfer) : datagrams_read(thread, socket, transfer);
 }
@@ -47,7 +47,7 @@ static long write_socket(struct thread *thread, struct token *token, const struc
     threads_refuse(thread, "urgent data or TCP Fast Open");
   }
   if (socket->peer.host == socket->host || socket->type == SOCK_DGRAM) {
-    see_closes();
+    sockets_see_closes();
   }
   return socket->type == SOCK_STREAM ? streams_write(thread, socket, transfer) : datagrams_write(thread, socket, transfer);
 }
@@ -146,7 +146,7 @@ long sockets_create(struct thread *thread) {
 }
 
 long sockets_bind(struct thread *thread) {
-  see_closes();
+  sockets_see_closes();
   struct socket *socket = sockets_find(thread);
   if (!socket) {
     return PASS;
@@ -157,7 +157,7 @@ long sockets_bind(struct thread *thread) {
 }
 
 long sockets_listen(struct thread *thread) {
-  see_closes();
+  sockets_see_closes();
   struct socket *socket = sockets_find(thread);
   if (!socket) {
     /* With a full backlog, a connect would block in the kernel. */
@@ -188,7 +188,7 @@ long sockets_accept(struct thread *thread) {
 }
 
 long sockets_connect(struct thread *thread) {
-  see_closes();
+  sockets_see_closes();
   struct socket *socket = sockets_find(thread);
   if (!socket) {
     return PASS;

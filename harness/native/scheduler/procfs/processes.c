@@ -1,6 +1,8 @@
 /* The files of a process. It has a fixed size, the processor time that the scheduler has counted, and no control group. */
 #include "procfs.h"
 
+#include "../network/network.h"
+
 #define SIZE_KILOBYTES (256L << 10)
 #define RESIDENT_KILOBYTES (32L << 10)
 #define PAGE_KILOBYTES 4
@@ -98,6 +100,11 @@ static void print_zeros(const struct reading *reading) {
   "/dev/root / ext4 rw,noatime 0 0\nproc /proc proc rw,relatime 0 0\nsysfs /sys sysfs ro,relatime 0 0\n" \
   "tmpfs /dev/shm tmpfs rw,relatime 0 0\n"
 
+static void print_sockets(const struct reading *reading) {
+  fprintf(reading->text, "%.*s\n", (int)strcspn(reading->true_text, "\n"), reading->true_text);
+  tables_print(reading->text, host_of(reading->thread), reading->path);
+}
+
 /* The star also stands for "PID/task/ID". */
 const struct fixed_file process_files[] = {
     {"/proc/[1-9]*/stat", .print = print_stat},
@@ -108,5 +115,9 @@ const struct fixed_file process_files[] = {
     {"/proc/[1-9]*/cgroup", .text = "0::/\n"},
     {"/proc/[1-9]*/mountinfo", .text = MOUNT_INFO},
     {"/proc/[1-9]*/mounts", .text = MOUNTS},
+    {"/proc/[1-9]*/net/tcp", .print = print_sockets},
+    {"/proc/[1-9]*/net/tcp6", .print = print_sockets},
+    {"/proc/[1-9]*/net/udp", .print = print_sockets},
+    {"/proc/[1-9]*/net/udp6", .print = print_sockets},
     {0},
 };

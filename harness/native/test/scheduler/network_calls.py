@@ -229,6 +229,11 @@ class Ports(SocketTest):
         late.settimeout(SHORT)
         self.assertRaises(socket.timeout, late.connect, listener.getsockname())
 
+    def test_proc_lists_a_listener(self):
+        row = ["0100007F:%04X" % self.listener().getsockname()[1], "00000000:0000", "0A"]
+        with open("/proc/net/tcp") as table:
+            self.assertIn(row, [line.split()[1:4] for line in table])
+
     def test_a_new_socket_has_hung_up(self):
         self.assertEqual(await_event(self.new(), select.POLLIN), select.POLLOUT | select.POLLHUP)
 
