@@ -1,19 +1,17 @@
 package raft.harness.real.host;
 
 import java.io.IOException;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.stream.Collectors;
 
 /**
  * Lets nodes that expect each other on 127.0.0.1 run on separate hosts. It watches on which ports
  * each node listens, and forwards these ports from the loopback addresses of all other hosts. So
- * the packets cross real links, which faults can cut.
+ * the packets cross real links, which faults can cut. The {@link PortMap} decides which ports.
  */
 public final class Forwarding implements AutoCloseable {
     /** The kernel settings that each host needs. */
@@ -66,12 +64,7 @@ public final class Forwarding implements AutoCloseable {
     private final Hosts hosts;
     private final Mode mode;
 
-    /**
-     * All ports that each node has ever had. A dead node keeps them, so that its own kernel refuses
-     * the connections.
-     */
-    private final Map<String, Set<OpenPort>> known = new TreeMap<>();
-
+    private final PortMap ports;
     private final Map<String, Set<OpenPort>> forwarded = new ConcurrentHashMap<>();
     private final Thread thread =
             Thread.ofPlatform().name("forwarding").daemon(true).unstarted(this::watch);
@@ -82,7 +75,10 @@ public final class Forwarding implements AutoCloseable {
     public Forwarding(Hosts hosts, Mode mode) {
         this.hosts = hosts;
         this.mode = mode;
-        hosts.all().forEach(host -> known.put(host.node(), new LinkedHashSet<>()));
+        this.ports =
+                new PortMap(
+                        hosts.all().stream()
+                                .collect(Collectors.toMap(NodeHost::node, NodeHost::port)));
         thread.start();
     }
 
@@ -103,15 +99,20 @@ public final class Forwarding implements AutoCloseable {
 
     private void watch() {
         boolean due = true;
+        long undecidedCount = 0;
         long pauseMillis = EAGER_MILLIS;
         while (!closed) {
             pauseMillis = Math.min(CALM_MILLIS, pauseMillis + BACKOFF_MILLIS);
             try {
                 for (NodeHost host : hosts.all()) {
-                    due |= Objects.requireNonNull(known.get(host.node())).addAll(host.openPorts());
+                    due |= ports.add(host.node(), host.openPorts(), System.nanoTime());
                 }
-                if (due) {
-                    apply();
+                long nowNanos = System.nanoTime();
+                if (due
+                        || (undecidedCount > 0
+                                && ports.undecidedCount(nowNanos) < undecidedCount)) {
+                    apply(nowNanos);
+                    undecidedCount = ports.undecidedCount(nowNanos);
                     due = false;
                     pauseMillis = EAGER_MILLIS;
                     problem = "";
@@ -130,17 +131,23 @@ public final class Forwarding implements AutoCloseable {
         }
     }
 
-    private void apply() throws IOException {
-        if (hasNewUdpPort()) {
+    private void apply(long nowNanos) throws IOException {
+        Map<String, Set<OpenPort>> known =
+                hosts.all().stream()
+                        .map(NodeHost::node)
+                        .collect(
+                                Collectors.toMap(
+                                        node -> node, node -> Set.copyOf(ports.portsOf(node))));
+        if (hasNewUdpPort(known)) {
             // A host must know its own port before the first datagram comes. Otherwise its kernel
             // treats all later ones like that one, and the link stays dead.
-            install(forwarded);
+            install(forwarded, nowNanos);
         }
-        install(known);
-        known.forEach((node, ports) -> forwarded.put(node, Set.copyOf(ports)));
+        install(known, nowNanos);
+        forwarded.putAll(known);
     }
 
-    private boolean hasNewUdpPort() {
+    private boolean hasNewUdpPort(Map<String, Set<OpenPort>> known) {
         for (var node : known.entrySet()) {
             Set<OpenPort> old = forwarded.getOrDefault(node.getKey(), Set.of());
             if (node.getValue().stream()
@@ -154,17 +161,22 @@ public final class Forwarding implements AutoCloseable {
     /**
      * @param targets the ports of each node to which the other hosts send
      */
-    private void install(Map<String, Set<OpenPort>> targets) throws IOException {
+    private void install(Map<String, Set<OpenPort>> targets, long nowNanos) throws IOException {
         new EveryHost(hosts.all(), hosts.workers())
                 .check(
                         host ->
                                 host.shell()
                                         .check(
-                                                command(host.node(), host.address(), targets),
+                                                command(
+                                                        host.node(),
+                                                        host.address(),
+                                                        targets,
+                                                        nowNanos),
                                                 COMMAND_MILLIS));
         Hosts.Outside outside = hosts.outside();
         if (outside != null) {
-            outside.shell().check(command("", outside.address(), targets), COMMAND_MILLIS);
+            outside.shell()
+                    .check(command("", outside.address(), targets, nowNanos), COMMAND_MILLIS);
         }
         hasChains = true;
     }
@@ -173,7 +185,8 @@ public final class Forwarding implements AutoCloseable {
      * Returns the command that replaces the rules of one host. It leaves the rules of others, such
      * as Docker, alone.
      */
-    private String command(String node, String address, Map<String, Set<OpenPort>> targets) {
+    private String command(
+            String node, String address, Map<String, Set<OpenPort>> targets, long nowNanos) {
         StringBuilder nat =
                 new StringBuilder(
 """
@@ -184,8 +197,7 @@ public final class Forwarding implements AutoCloseable {
 :RAFTSEEN - [0:0]
 """);
         StringBuilder raw = new StringBuilder("*raw\n:RAFTUDP - [0:0]\n");
-        Set<OpenPort> own = known.getOrDefault(node, Set.of());
-        for (OpenPort open : own) {
+        for (OpenPort open : ports.portsOf(node)) {
             if (open.isLoopback()) {
                 for (String chain : List.of("RAFTIN", "RAFTOUT")) {
                     nat.append(rule(chain, address, open))
@@ -198,16 +210,17 @@ public final class Forwarding implements AutoCloseable {
         }
         for (NodeHost other : hosts.all()) {
             for (OpenPort open : targets.getOrDefault(other.node(), Set.of())) {
-                if (!other.node().equals(node) && isOnlyAt(other.node(), open)) {
-                    nat.append(
-                                    rule(
-                                            "RAFTOUT",
-                                            open.isLoopback() ? open.address() : "127.0.0.0/8",
-                                            open))
+                PortMap.Route route = ports.route(node, other.node(), open, nowNanos);
+                String loopback = open.isLoopback() ? open.address() : "127.0.0.0/8";
+                if (route == PortMap.Route.FORWARDED) {
+                    nat.append(rule("RAFTOUT", loopback, open))
                             .append(" -j DNAT --to-destination ")
                             .append(other.address())
                             .append('\n');
                     raw.append(tracked(open));
+                } else if (route == PortMap.Route.UNDECIDED && open.protocol().equals("tcp")) {
+                    // The kernel repeats the SYN after a second.
+                    raw.append(rule("RAFTUDP", loopback, open)).append(" --syn -j DROP\n");
                 }
             }
             if (mode == Mode.LOOPBACK && !node.isEmpty() && !other.node().equals(node)) {
@@ -259,21 +272,6 @@ public final class Forwarding implements AutoCloseable {
         return open.protocol().equals("udp")
                 ? "-A RAFTUDP -p udp --dport " + open.port() + " -j RETURN\n"
                 : "";
-    }
-
-    /** A port that several nodes have, such as one for debugging, is each node's own. */
-    private boolean isOnlyAt(String node, OpenPort open) {
-        return (open.isLoopback() || open.address().equals(OpenPort.ANY))
-                && known.entrySet().stream()
-                        .filter(other -> !other.getKey().equals(node))
-                        .flatMap(other -> other.getValue().stream())
-                        .noneMatch(
-                                other ->
-                                        other.protocol().equals(open.protocol())
-                                                && other.port() == open.port()
-                                                && (other.address().equals(open.address())
-                                                        || other.address().equals(OpenPort.ANY)
-                                                        || open.address().equals(OpenPort.ANY)));
     }
 
     @Override

@@ -50,6 +50,19 @@ public record OpenPort(String protocol, String address, int port) {
         return address.equals(NAME_SERVER) ? null : new OpenPort(protocol, address, port);
     }
 
+    boolean isFixed() {
+        return port < FIRST_TEMPORARY;
+    }
+
+    /** Returns whether one packet could be for both. */
+    boolean overlaps(OpenPort other) {
+        return protocol.equals(other.protocol)
+                && port == other.port
+                && (address.equals(other.address)
+                        || address.equals(ANY)
+                        || other.address.equals(ANY));
+    }
+
     boolean isLoopback() {
         return address.startsWith("127.");
     }
