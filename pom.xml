@@ -68,6 +68,8 @@
     <autoservice.version>1.1.1</autoservice.version>
     <googlejavaformat.version>1.37.0</googlejavaformat.version>
     <!-- How much the tests try: quick, full or nightly. Tests read it through raft.testing.Size. -->
+    <!-- Runs in virtual time start on this date, so that the tests' seeds hold on any day. -->
+    <test.date>2027-01-15T08:00:00Z</test.date>
     <test.size>full</test.size>
     <!-- JUnit tags of the tests to run. The profiles of the other two sizes choose other tags. -->
     <test.groups>!nightly</test.groups>
@@ -179,7 +181,7 @@
             <systemPropertyVariables><test.size>${test.size}</test.size></systemPropertyVariables>
             <argLine>${test.compiler} ${test.jvm} -XX:+EnableDynamicAgentLoading</argLine>
             <!-- With this variable, ./raft refuses to start. So no test can use the jar of an earlier build. -->
-            <environmentVariables><RAFT_NOT_PACKAGED>1</RAFT_NOT_PACKAGED></environmentVariables>
+            <environmentVariables><RAFT_NOT_PACKAGED>1</RAFT_NOT_PACKAGED><RAFT_DATE>${test.date}</RAFT_DATE></environmentVariables>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.packaged}</excludedGroups>
           </configuration>
@@ -198,6 +200,7 @@
               <RAFT_JAVA_OPTIONS>-XX:TieredStopAtLevel=1</RAFT_JAVA_OPTIONS>
               <!-- The tests call ./raft. It must not start a second build while this one runs. -->
               <RAFT_NO_BUILD>1</RAFT_NO_BUILD>
+              <RAFT_DATE>${test.date}</RAFT_DATE>
             </environmentVariables>
             <groups>(${test.groups}) &amp; (${test.packaged})</groups>
             <includes><include>**/*Test.java</include></includes>

@@ -12,26 +12,32 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Where nodes ran under the scheduler, and which variables they inherited. Both move a program's
- * memory, and so its garbage collections.
+ * Where and when nodes ran under the scheduler, and which variables they inherited. Paths and
+ * variables move a program's memory, and so its garbage collections.
  *
  * @param folder the one in which the nodes started
  * @param ids their user and group, as for chown
  * @param lengths of each variable's value, which may be a secret
  * @param values of the few variables that name the user, the locale and the search path
  * @param interpreters the paths of those that the commands name
+ * @param date what their wall clocks showed at the start, in ISO 8601
  */
 public record NodeEnvironment(
         String folder,
         String ids,
         Map<String, Long> lengths,
         Map<String, String> values,
-        List<String> interpreters) {
+        List<String> interpreters,
+        String date) {
+
+    /** The date of all runs whose plans name none. */
+    public static final String OLD_DATE = "2027-01-15T08:00:00Z";
 
     public NodeEnvironment {
         // A user may have removed a field from the file.
         folder = Objects.requireNonNullElse(folder, "");
         ids = Objects.requireNonNullElse(ids, "");
+        date = Objects.requireNonNullElse(date, OLD_DATE);
         lengths = present(lengths);
         values = present(values);
         interpreters =

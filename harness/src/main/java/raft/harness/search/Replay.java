@@ -67,7 +67,7 @@ final class Replay {
         }
         ReplayBaseline.Likeness likeness = baseline.likeness(exact);
         if (likeness != ReplayBaseline.Likeness.SAME && baseline.hasOtherEnvironment()) {
-            listener.tell("trying again with the paths and variables of the original run");
+            listener.tell("trying again with the date, paths and variables of the original run");
             ReplayRun restored = playRestored(end);
             if (restored != null
                     && restored.outcome() == Outcome.ERROR

@@ -124,7 +124,7 @@ public record ReplayWords(ReplayResult result) {
             return "";
         }
         String variables = otherVariables();
-        return " For that, the nodes got the paths and variables of that run."
+        return " For that, the nodes got the date, paths and variables of that run."
                 + (variables.isEmpty()
                         ? ""
                         : " Today's environment differs in "

@@ -40,7 +40,6 @@ import raft.harness.traffic.messages.Names;
 import raft.harness.virtual.scheduled.RestoredEnvironment;
 import raft.harness.virtual.scheduled.ScheduledCluster;
 import raft.harness.virtual.scheduled.ScheduledHosts;
-import raft.harness.virtual.scheduled.Variables;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -84,22 +83,20 @@ final class Command implements Subject {
 
     private final boolean isScheduled;
 
-    private final RestoredEnvironment restored;
+    /** Null in real time. */
+    private final @Nullable RestoredEnvironment restored;
+
     private @Nullable Program compiledClient;
 
     Command(Choice choice, String command, Installation lab) throws IOException {
-        this(choice, command, lab, false, RestoredEnvironment.NONE);
+        this(choice, command, lab, null);
     }
 
     private Command(
-            Choice choice,
-            String command,
-            Installation lab,
-            boolean isScheduled,
-            RestoredEnvironment restored)
+            Choice choice, String command, Installation lab, @Nullable RestoredEnvironment restored)
             throws IOException {
         this.restored = restored;
-        this.isScheduled = isScheduled;
+        this.isScheduled = restored != null;
         this.choice = choice;
         this.lab = lab;
         this.workingFolder =
@@ -244,18 +241,16 @@ final class Command implements Subject {
             return this;
         }
         return isLocal
-                ? new Command(choice, written(), lab, true, restored)
+                ? new Command(
+                        choice, written(), lab, isScheduled ? restored : RestoredEnvironment.none())
                 : Subject.super.inVirtualTime(remarks);
     }
 
     @Override
     public @Nullable NodeEnvironment environment() throws IOException {
-        NodeEnvironment saved = restored.saved();
-        return !isScheduled
+        return restored == null
                 ? null
-                : saved == null
-                        ? Variables.today(workingFolder, ProjectFiles.interpreters(parts()))
-                        : saved;
+                : restored.given(workingFolder, ProjectFiles.interpreters(parts()));
     }
 
     @Override
@@ -268,11 +263,7 @@ final class Command implements Subject {
                         .max()
                         .orElse(0);
         return new Command(
-                choice,
-                written(),
-                lab,
-                isScheduled,
-                RestoredEnvironment.of(saved, workingFolder, levelsUp));
+                choice, written(), lab, RestoredEnvironment.of(saved, workingFolder, levelsUp));
     }
 
     @Override
@@ -381,7 +372,7 @@ final class Command implements Subject {
                                 workingFolder,
                                 data == null ? null : Path.of(data),
                                 choice.diskBytes(),
-                                restored.ids()));
+                                restored == null ? "" : restored.ids()));
         if (isScheduled) {
             return startScheduled(hosts, user, mode, startupMillis, setup);
         }
@@ -431,7 +422,12 @@ final class Command implements Subject {
             Path built = build == null ? ClientCompiler.folderOf(compiledClient()) : build.folder();
             var hosts =
                     new ScheduledHosts(
-                            places, tools.get(), built, mode, setup.simulation().seed(), restored);
+                            places,
+                            tools.get(),
+                            built,
+                            mode,
+                            setup.simulation().seed(),
+                            Objects.requireNonNull(restored));
             opened = hosts;
             // The client's decoder belongs to the lab, so it stays outside the simulation.
             user.runInside(places.launcher(), ClientHost.MACHINE);

@@ -9,6 +9,7 @@ import raft.harness.support.files.ShellWords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,7 @@ import java.util.stream.Stream;
 
 /**
  * Gives programs the memory layout of a saved run: its paths, its user, and variables of the same
- * names and lengths. They still run today's files.
+ * names and lengths. They also get its date. They still run today's files.
  *
  * <p>The project and the home folder also appear at their old paths. A variable that is missing
  * today, or has another length, gets a filler. That is wrong for a variable that the program needs,
@@ -31,10 +32,6 @@ import java.util.stream.Stream;
  * <p>The saved run may be a stranger's. So nothing from it may choose which code runs.
  */
 public final class RestoredEnvironment {
-
-    /** Leaves all as it is. */
-    public static final RestoredEnvironment NONE =
-            new RestoredEnvironment(List.of(), null, Map.of());
 
     /** Linux starts no program with a longer variable. */
     private static final long VALUE_BYTES_MAX = 128 << 10;
@@ -81,11 +78,28 @@ public final class RestoredEnvironment {
     private final @Nullable NodeEnvironment saved;
     private final Map<String, String> inherited;
 
+    /** What the wall clocks show at the start. */
+    final Instant date;
+
     private RestoredEnvironment(
-            List<Move> moves, @Nullable NodeEnvironment saved, Map<String, String> inherited) {
+            List<Move> moves,
+            @Nullable NodeEnvironment saved,
+            Map<String, String> inherited,
+            Instant date) {
         this.moves = moves;
         this.saved = saved;
         this.inherited = inherited;
+        this.date = date;
+    }
+
+    /**
+     * Restores nothing, and chooses the date of new runs.
+     *
+     * @throws IOException with one sentence for the user
+     */
+    public static RestoredEnvironment none() throws IOException {
+        Instant date = StartDate.ofNewRun(System.getenv(StartDate.VARIABLE), Instant.now());
+        return new RestoredEnvironment(List.of(), null, Map.of(), date);
     }
 
     /**
@@ -98,7 +112,12 @@ public final class RestoredEnvironment {
         List<Move> moves = new ArrayList<>();
         add(moves, folder.toRealPath().toString(), saved.folder(), levelsUp);
         add(moves, inherited.getOrDefault("HOME", ""), saved.values().getOrDefault("HOME", ""), 0);
-        return new RestoredEnvironment(moves, saved, inherited);
+        Instant date = StartDate.parse(saved.date());
+        if (date == null) {
+            throw new IOException(
+                    "the plan's \"date\" is invalid; undo your edit, or remove that field");
+        }
+        return new RestoredEnvironment(moves, saved, inherited, date);
     }
 
     private static void add(List<Move> moves, String today, String then, int levelsUp) {
@@ -159,9 +178,9 @@ public final class RestoredEnvironment {
         return String.join(" && ", commands);
     }
 
-    /** Returns the environment that it restores, or null. */
-    public @Nullable NodeEnvironment saved() {
-        return saved;
+    /** Returns what nodes get that start in this folder. */
+    public NodeEnvironment given(Path folder, List<Path> interpreters) throws IOException {
+        return saved == null ? Variables.today(folder, interpreters, date) : saved;
     }
 
     /** Returns the user and group of the saved run, or "". */

@@ -58,8 +58,9 @@ final class Scheduler implements AutoCloseable {
         this.pipes =
                 new SchedulerPipes(
                         Stream.concat(command.stream(), Stream.of(Long.toUnsignedString(seed)))
-                                .toList());
-        this.timeline = new VirtualTimeline(seed, this::advance);
+                                .toList(),
+                        restored.date);
+        this.timeline = new VirtualTimeline(seed, restored.date, this::advance);
         this.sent = new Inflow(timeline);
     }
 

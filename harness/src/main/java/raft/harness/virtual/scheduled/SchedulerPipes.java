@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -61,8 +62,10 @@ final class SchedulerPipes implements AutoCloseable {
     private final Process process;
     private final DataInputStream events;
 
-    SchedulerPipes(List<String> command) throws IOException {
-        this.process = new ProcessBuilder(OperatingSystem.current().inOwnSession(command)).start();
+    SchedulerPipes(List<String> command, Instant start) throws IOException {
+        var builder = new ProcessBuilder(OperatingSystem.current().inOwnSession(command));
+        builder.environment().put("SCHEDULER_START", Long.toString(start.getEpochSecond()));
+        this.process = builder.start();
         this.events = new DataInputStream(process.getInputStream());
     }
 

@@ -9,6 +9,7 @@ import raft.harness.support.os.User;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -26,7 +27,7 @@ public final class Variables {
             Pattern.compile(
                     String.join(
                             "|",
-                            "_|SHLVL|OLDPWD|RAFT_JAVA_OPTIONS|RAFT_NO_BUILD",
+                            "_|SHLVL|OLDPWD|RAFT_JAVA_OPTIONS|RAFT_NO_BUILD|RAFT_DATE",
                             "COLUMNS|LINES|WINDOWID|STY|GPG_TTY|COLORTERM|LS_COLORS|TERM|TERM_PROGRAM.*",
                             "(TMUX|SSH_|SUDO_|XDG_SESSION_|VSCODE_|GNOME_TERMINAL_|KONSOLE_|KITTY_).*",
                             "INVOCATION_ID|JOURNAL_STREAM|SYSTEMD_EXEC_PID|(GITHUB|RUNNER|CI)_.*"));
@@ -71,7 +72,8 @@ public final class Variables {
     }
 
     /** Returns what nodes get that start in this folder. */
-    public static NodeEnvironment today(Path folder, List<Path> interpreters) throws IOException {
+    static NodeEnvironment today(Path folder, List<Path> interpreters, Instant date)
+            throws IOException {
         Map<String, String> all = inherited();
         User user = User.atKeyboard();
         return new NodeEnvironment(
@@ -79,6 +81,7 @@ public final class Variables {
                 user.uid() + ":" + user.gid(),
                 lengths(all),
                 Maps.filterKeys(all, SAVED.asMatchPredicate()::test),
-                interpreters.stream().map(Path::toString).toList());
+                interpreters.stream().map(Path::toString).toList(),
+                date.toString());
     }
 }

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.cluster.Timeline;
 import raft.harness.cluster.VirtualTimeException;
 
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -18,6 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongUnaryOperator;
@@ -30,14 +32,8 @@ import java.util.function.LongUnaryOperator;
  * has the turn may call a method, except {@link #end}.
  */
 final class VirtualTimeline implements Timeline {
-    /**
-     * What the wall clock shows at the start; harness/native/scheduler/threads/clocks.c has the
-     * same.
-     */
-    static final long WALL_ORIGIN_NANOS = 1_800_000_000_000_000_000L;
-
     /** What the wall clocks show at the start, since 1970. */
-    final long startNanos = WALL_ORIGIN_NANOS;
+    final long startNanos;
 
     private record Alarm(long dueNanos, long number, Runnable task) {}
 
@@ -105,7 +101,8 @@ final class VirtualTimeline implements Timeline {
     /**
      * @param advance runs the programs until a time or an event, and returns the new time
      */
-    VirtualTimeline(long seed, LongUnaryOperator advance) {
+    VirtualTimeline(long seed, Instant start, LongUnaryOperator advance) {
+        this.startNanos = TimeUnit.SECONDS.toNanos(start.getEpochSecond());
         this.random = new SplittableRandom(seed);
         this.advance = advance;
     }

@@ -10,6 +10,8 @@ import org.junit.jupiter.api.io.TempDir;
 import raft.harness.explain.report.Parameters;
 import raft.harness.plan.NodeEnvironment;
 
+import tools.jackson.databind.json.JsonMapper;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,7 +27,21 @@ final class RestoredEnvironmentTest {
             throws IOException {
         Map<String, Long> lengths = Maps.transformValues(then, Variables::length);
         return RestoredEnvironment.of(
-                new NodeEnvironment(folder, "0:0", lengths, then, List.of()), project, 0);
+                new NodeEnvironment(
+                        folder, "0:0", lengths, then, List.of(), "2030-01-02T00:00:00Z"),
+                project,
+                0);
+    }
+
+    @Test
+    void aSavedRunKeepsItsDate() throws IOException {
+        assertThat(restored("/old", Map.of()).date).isEqualTo("2030-01-02T00:00:00Z");
+    }
+
+    @Test
+    void aPlanWithoutADateHasThatOfEarlierReleases() throws IOException {
+        NodeEnvironment old = JsonMapper.shared().readValue("{}", NodeEnvironment.class);
+        assertThat(RestoredEnvironment.of(old, project, 0).date).isEqualTo("2027-01-15T08:00:00Z");
     }
 
     @Test
