@@ -13,6 +13,7 @@ import raft.testing.NeedsPrograms;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** Tests the search in virtual time, and the faults that it brings. */
@@ -75,6 +76,27 @@ final class VirtualSearchTest extends ThreadsProject {
         assertThat(run(0, "replay"))
                 .containsPattern(
                         "failed in [1-9]\\d* of \\d+ runs before, and in 0 of \\d+ runs now");
+    }
+
+    /** The replay has another date at first. */
+    @ParameterizedTest
+    @Tag("nightly")
+    @CsvSource({
+        "2.8e9, Only the simulation has shown this: the same plan passed",
+        "0, also fails in real time"
+    })
+    void aCrashIsAlsoPlayedInRealTime(String lastSecond, String words) throws Exception {
+        edit(
+                MAIN,
+                MAIN
+                        + "    assert time.time() < %s or not os.path.exists('ran')\n"
+                                .formatted(lastSecond)
+                        + "    open('ran', 'w').close()\n");
+        variables = List.of("RAFT_DATE=2060-01-01");
+        assertThat(run(1, "search --virtual-time --fail-fast --faults kill")).contains(words);
+        assertThat(run(1, "why")).contains(words);
+        variables = List.of();
+        assertThat(run(1, "replay")).contains("CAME BACK", SAME);
     }
 
     @Test

@@ -105,9 +105,28 @@ final class ClusterPool extends RunPool {
         Runner.Conditions conditions = Runner.Conditions.ofReplay(finding, atTrueSpeed);
         return finding.run().mode().usesScheduler()
                 ? play(Playback.of(scenario, true).withLaterSeed(++seedCount), conditions, receiver)
-                : start(
-                        handle -> real.run(scenario, Runner.EpisodeSource.NONE, conditions, handle),
-                        counting(receiver));
+                : playOn(real, scenario, conditions, receiver);
+    }
+
+    /** Starts a run that tries to show a finding in real time, at true speed. */
+    Job confirm(Scenario scenario, Finding finding, Receiver receiver) {
+        boolean isSimulated = finding.run().mode().usesScheduler();
+        Job job =
+                playOn(
+                        isSimulated ? real.apart() : real,
+                        scenario,
+                        Runner.Conditions.ofReplay(finding, true),
+                        receiver);
+        // The search has not needed real time so far, so it must not end if that does not work.
+        job.mayFail = isSimulated;
+        return job;
+    }
+
+    private Job playOn(
+            Runner runner, Scenario scenario, Runner.Conditions conditions, Receiver receiver) {
+        return start(
+                handle -> runner.run(scenario, Runner.EpisodeSource.NONE, conditions, handle),
+                counting(receiver));
     }
 
     /** See {@link Runner#record}. */

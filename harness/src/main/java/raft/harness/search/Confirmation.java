@@ -2,6 +2,7 @@ package raft.harness.search;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.explain.report.Results;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
 import raft.harness.judge.FindingKind;
@@ -17,9 +18,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Tries at true speed, on new clusters, what has happened with fast clocks. Such clusters need much
- * time and little of the processor, so they run beside the search, and beside each other if they
- * start cheaply.
+ * Tries at true speed, on new clusters, what has happened with fast clocks or in virtual time. Such
+ * clusters need much time and little of the processor, so they run beside the search, and beside
+ * each other if they start cheaply.
  */
 final class Confirmation {
     /** How long the faults of a run may go on. */
@@ -39,6 +40,7 @@ final class Confirmation {
     private final List<RunPool.Job> jobs = new ArrayList<>();
     private @Nullable Finding confirmed;
     private boolean wasTried;
+    private boolean hasPassed;
     private final Consumer<Finding> others;
 
     /**
@@ -54,13 +56,19 @@ final class Confirmation {
         long electionMillis = suspicion.run().scenario().plan().electionMillis();
         Duration time =
                 Collections.max(List.of(TIME_MIN, Duration.ofMillis(ELECTIONS * electionMillis)));
-        this.waiting = new ArrayDeque<>(candidates(time, patience));
+        List<Scenario> candidates = candidates(time, patience);
+        // A plan from virtual time is already shrunk, so only the whole of it is worth a run.
+        this.waiting = new ArrayDeque<>(isSimulated() ? PlanParts.last(candidates, 1) : candidates);
         // The second span is for the start and for the final reads.
         this.deadline =
                 Deadline.after(
                         Collections.max(List.of(time, patience))
                                 .plus(time)
                                 .plusMillis(FaultPlan.stallMillis(electionMillis)));
+    }
+
+    private boolean isSimulated() {
+        return suspicion.run().mode().usesScheduler();
     }
 
     private List<Scenario> candidates(Duration time, Duration patience) throws IOException {
@@ -81,7 +89,8 @@ final class Confirmation {
             boolean isWhole = count == 4 && patience.compareTo(time) > 0;
             FaultPlan last =
                     PlanParts.joined(
-                            whole.plan(), isWhole ? episodes : PlanParts.last(episodes, count));
+                            whole.plan(),
+                            isWhole || isSimulated() ? episodes : PlanParts.last(episodes, count));
             FaultPlan plan = PlanParts.early(PlanParts.repeated(last, ROUNDS));
             all.add(base.with(plan).lasting((isWhole ? patience : time).toNanos()));
             // With fast clocks all work seems slow, and a slow network comes close to that. But a
@@ -103,7 +112,7 @@ final class Confirmation {
         if (!waiting.isEmpty()
                 && ((pool.startsCheaply() && pool.hasBooted() && jobs.size() < RUNS_MAX)
                         || (jobs.isEmpty() && !pool.isAnyStarting()))) {
-            jobs.add(pool.replay(waiting.removeFirst(), suspicion, true, this::ended));
+            jobs.add(pool.confirm(waiting.removeFirst(), suspicion, this::ended));
         }
         return false;
     }
@@ -111,11 +120,32 @@ final class Confirmation {
     private void ended(RunResult run) throws IOException {
         Finding shown = run.wasAborted() ? null : Finding.of(run);
         wasTried |= run.isComplete();
+        hasPassed |= run.isComplete() && shown == null && !run.wasAborted() && hasAllFaults(run);
         if (confirmed == null && suspicion.isSame(shown)) {
             confirmed = shown;
         } else if (shown != null) {
             others.accept(shown);
         }
+    }
+
+    /** Returns whether a run has injected each kind of fault that the finding had. */
+    private boolean hasAllFaults(RunResult run) {
+        return injectedKinds(run.results().faults()).containsAll(injectedKinds(suspicion.faults()));
+    }
+
+    private static List<String> injectedKinds(List<Results.FaultResult> faults) {
+        return faults.stream()
+                .filter(fault -> !fault.injected().equals("skipped"))
+                .map(Results.FaultResult::kind)
+                .toList();
+    }
+
+    /**
+     * Returns whether a run with all the finding's kinds of faults has come to its end without a
+     * violation.
+     */
+    boolean hasPassed() {
+        return hasPassed;
     }
 
     /** Returns the finding as a run at true speed has shown it, or null. */

@@ -25,7 +25,8 @@ import java.util.Map;
 
 /**
  * Replays a finding in virtual time with one {@link Intervention} at a time, and saves the results
- * with its run. A replay counts only if it equals that run up to its intervention.
+ * with its run. A replay counts only if it equals that run up to its intervention. A crash or stall
+ * is also played in real time.
  */
 final class Experiments {
     /** Of a longer plan, only the last faults are tried. */
@@ -47,8 +48,37 @@ final class Experiments {
         this.end = Deadline.after(time);
     }
 
-    /** Runs those that tell most first, until the time is up. */
     void run() throws IOException, InterruptedException {
+        if (!finding.isOfStart()) {
+            intervene();
+        }
+        if (finding.mayBeOfSimulation() && !listener.isStopped()) {
+            playInRealTime();
+        }
+        ReportPage.write(original.folder());
+    }
+
+    /** Its line comes last, because an older lab stops reading at a kind that it does not know. */
+    private void playInRealTime() throws IOException, InterruptedException {
+        var real = new Confirmation(finding, pool, Duration.ZERO, _ -> {});
+        listener.tell(
+                "playing its plan in real time for up to %d s"
+                        .formatted(Math.round(real.deadline.secondsLeft())));
+        while (!real.advance() && !listener.isStopped()) {
+            listener.progress("playing its plan in real time");
+            pool.poll();
+        }
+        pool.abortAll();
+        boolean hasFailed = real.confirmed() != null;
+        Experiment.Kind kind =
+                hasFailed || real.hasPassed()
+                        ? Experiment.Kind.REAL_TIME
+                        : Experiment.Kind.REAL_TIME_UNFINISHED;
+        keep(new Experiment(kind, "", hasFailed, ""));
+    }
+
+    /** Tries those interventions that tell most first, until the time is up. */
+    private void intervene() throws IOException, InterruptedException {
         List<Results.FaultResult> faults =
                 finding.faults().stream()
                         .filter(fault -> !fault.injected().equals("skipped"))
@@ -71,7 +101,6 @@ final class Experiments {
                     name(fault),
                     replay(new Intervention.WithoutFault(fault.id()), fault.askedMillis()));
         }
-        ReportPage.write(original.folder());
     }
 
     private static String name(Results.FaultResult fault) {

@@ -167,6 +167,15 @@ public record Finding(
         return new Finding(signature, words, run, failed, all, roundCount, preconditions);
     }
 
+    /**
+     * Returns whether a flaw of the scheduler may have caused it. It counts all the same, because
+     * real time misses most rare schedules.
+     */
+    boolean mayBeOfSimulation() {
+        return run.mode().usesScheduler()
+                && (kind() == FindingKind.CRASH || kind() == FindingKind.STALL);
+    }
+
     /** Returns whether it counts without a second try at true speed. */
     boolean isCertain() throws IOException {
         if (kind().countsAtAnySpeed() || run.topSpeed() == 1) {

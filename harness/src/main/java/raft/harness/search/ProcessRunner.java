@@ -196,6 +196,11 @@ final class ProcessRunner implements Runner {
         };
     }
 
+    @Override
+    public Runner apart() {
+        return new ProcessRunner(subject, root, context, _ -> {});
+    }
+
     /** Returns a runner of the same nodes, with the paths and variables of a saved run. */
     ProcessRunner inEnvironment(NodeEnvironment saved) throws IOException {
         return new ProcessRunner(subject.inEnvironment(saved), root, context, notices);

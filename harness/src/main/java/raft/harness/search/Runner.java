@@ -81,6 +81,13 @@ interface Runner {
         return ReplayBaseline.of(finding);
     }
 
+    /**
+     * Returns a runner of the same nodes whose runs teach the search nothing, and print nothing.
+     */
+    default Runner apart() {
+        return this;
+    }
+
     /** Saves with the run of a finding what a replay must know. */
     default void record(Finding finding) {}
 

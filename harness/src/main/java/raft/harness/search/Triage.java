@@ -214,11 +214,7 @@ final class Triage {
             return null;
         }
         pool.record(best);
-        if (repeats
-                && usual > 0
-                && sure.runCount() == 0
-                && best.isFirstOfRun()
-                && !best.isOfStart()) {
+        if (repeats && usual > 0 && sure.runCount() == 0 && best.isFirstOfRun()) {
             long seconds = Math.min(2 * usual, usual + 2 * (long) best.run().cost().seconds());
             new Experiments(best, pool, observer, Duration.ofSeconds(seconds)).run();
         }

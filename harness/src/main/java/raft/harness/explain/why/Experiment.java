@@ -1,7 +1,8 @@
 package raft.harness.explain.why;
 
 /**
- * What a replay with one {@link Intervention} has shown. It is a line of {@value #FILE}.
+ * What a replay with one {@link Intervention}, or in real time, has shown. It is a line of {@value
+ * #FILE}.
  *
  * @param subject the name of the fault that was left out, or the node that printed its stacks;
  *     otherwise ""
@@ -11,11 +12,14 @@ package raft.harness.explain.why;
 public record Experiment(Experiment.Kind kind, String subject, boolean hasFailed, String stacks) {
     public static final String FILE = "experiments.jsonl";
 
-    /** The kinds of interventions. */
+    /** What was different in the replay. */
     public enum Kind {
         WITHOUT_FAULT,
         WITHOUT_DATA_LOSS,
         STACK_AT_SEND,
-        STACK_AT_CHANGE
+        STACK_AT_CHANGE,
+        REAL_TIME,
+        /** Real time lacked one of the faults, or its run ended in another way. */
+        REAL_TIME_UNFINISHED
     }
 }

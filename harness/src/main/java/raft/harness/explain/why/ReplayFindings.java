@@ -21,6 +21,7 @@ final class ReplayFindings {
     private static final long MILLI = 1_000_000;
     private static final int FILES_MAX = 2;
     private static final int FRAMES_MAX = 3;
+    private static final String ONLY_SIMULATED = "Only the simulation has shown this: ";
 
     /** These functions only move bytes. */
     private static final Pattern SENDER = Pattern.compile("(?i)_*(?:send|write|flush|call|encode)");
@@ -238,6 +239,23 @@ final class ReplayFindings {
     /** Says what the experiments have shown, one sentence each. */
     List<String> sentences(@Nullable Pointers source) {
         List<String> all = new ArrayList<>();
+        experiments(Experiment.Kind.REAL_TIME)
+                .forEach(
+                        one ->
+                                all.add(
+                                        one.hasFailed()
+                                                ? "The same plan also fails in real time."
+                                                : ONLY_SIMULATED
+                                                        + "the same plan passed one run in real"
+                                                        + " time. It may need rare timing, or the"
+                                                        + " simulation may be wrong."));
+        experiments(Experiment.Kind.REAL_TIME_UNFINISHED)
+                .forEach(
+                        _ ->
+                                all.add(
+                                        ONLY_SIMULATED
+                                                + "a run in real time lacked one of its faults, or"
+                                                + " ended in another way."));
         experiments(Experiment.Kind.WITHOUT_DATA_LOSS)
                 .forEach(
                         one ->
