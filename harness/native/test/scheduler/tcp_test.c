@@ -315,6 +315,20 @@ static void node_without_power_is_silent_until_its_peers_send(void) {
   CHECK(tcp_why_no_input(idle.caller, false) == -ECONNRESET);
 }
 
+static void clients_of_the_lab_see_a_power_loss_at_once(void) {
+  client->is_node = false;
+  struct connection both = establish();
+  switch_server_off();
+  CHECK(tcp_why_no_input(both.caller, false) == 0);
+  struct socket *caller = socket_new(client, AF_INET, SOCK_STREAM);
+  dial(caller, SERVER_PORT);
+  tcp_send(both.caller, "x", 1);
+  deliver_all();
+  CHECK(caller->error == ECONNREFUSED && both.caller->error == EPIPE);
+  switch_server_on();
+  client->is_node = true;
+}
+
 static void blocked_writer_learns_of_a_power_loss(void) {
   static const char bytes[SEGMENT_SIZE_MAX];
   struct connection both = establish();
@@ -433,6 +447,7 @@ int main(void) {
   acknowledgements_wait_behind_stuck_data();
   unanswered_handshake_times_out();
   node_without_power_is_silent_until_its_peers_send();
+  clients_of_the_lab_see_a_power_loss_at_once();
   blocked_writer_learns_of_a_power_loss();
   time_wait_ends_after_a_minute_or_a_reset_or_a_power_loss();
   slow_node_reaches_its_own_service();

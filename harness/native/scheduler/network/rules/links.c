@@ -25,6 +25,11 @@ bool links_pass_lab(const struct packet *packet) {
   return packet->from.host != packet->to.host && packet->from.host->is_node && packet->to.host->is_node;
 }
 
+/* Returns whether a host is off for another. The lab's clients must not wait for their timeouts, so they see a power loss as a kill. */
+bool links_is_dead(const struct host *host, const struct host *other) {
+  return host->is_off && other->is_node;
+}
+
 /* A host gets its packets in this order, whatever their latencies. */
 void links_carry(struct packet *packet) {
   packet->due = tick_after(now + random_between(0, LATENCY_MAX));
@@ -32,7 +37,7 @@ void links_carry(struct packet *packet) {
 }
 
 void links_send(struct packet *packet) {
-  if (packet->from.host->is_off) {
+  if (links_is_dead(packet->from.host, packet->to.host)) {
     free(packet);
   } else if (links_pass_lab(packet)) {
     pass_lab(packet);

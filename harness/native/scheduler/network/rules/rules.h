@@ -185,6 +185,7 @@ typedef void packet_observer(const struct packet *packet);
 void links_begin(packet_observer *observer);
 struct packet *links_new_packet(enum packet_type type, struct side from, struct side to, size_t size);
 bool links_pass_lab(const struct packet *packet);
+bool links_is_dead(const struct host *host, const struct host *other);
 void links_send(struct packet *packet);
 void links_carry(struct packet *packet);
 void links_deliver_local(void);

@@ -228,7 +228,7 @@ static void take_in_order(struct socket *socket, struct packet *packet) {
 
 void tcp_arrive(struct packet *packet) {
   struct socket *socket = packet->type == SYN ? NULL : socket_find(packet->to);
-  if (packet->to.host->is_off) {
+  if (links_is_dead(packet->to.host, packet->from.host)) {
     drop(packet);
   } else if (packet->type == SYN) {
     take_call(packet);
@@ -339,7 +339,7 @@ void tcp_close(struct socket *socket) {
     tcp_stop_listening(socket);
   } else if (socket->state != CONNECTED && socket->state != HALF_OPEN) {
     return;
-  } else if (socket->host->is_off) {
+  } else if (links_is_dead(socket->host, socket->peer.host)) {
     vanish(socket);
   } else if (socket->listener || socket->inbox_size > 0 || linger_seconds(socket) == 0) {
     tell_peer(socket, RST);

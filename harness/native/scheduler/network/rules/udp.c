@@ -145,7 +145,7 @@ static void offer_to_one(struct packet *packet) {
 }
 
 void udp_arrive(struct packet *packet) {
-  if (packet->to.host->is_off) {
+  if (links_is_dead(packet->to.host, packet->from.host)) {
     free(packet);
   } else if (addresses_is_for_all(packet->to.host, packet->to.endpoint.address)) {
     offer_to_all(packet);
