@@ -240,7 +240,7 @@ static void an_append_may_leave_whole_blocks_of_zeros(void) {
     fill("l.1", 0, 'n', 4 * BLOCK_BYTES);
     lose(LOSS_REORDERED, seed);
     ssize_t size = load("l.1", bytes);
-    CHECK(size % BLOCK_BYTES == 0 );
+    CHECK(size % BLOCK_BYTES == 0);
     bool has_hole = count_changes(bytes, size, BLOCK_BYTES) > 0 || (size > 0 && bytes[0] == 0);
     CHECK(has_hole == (undone.severity == LOSS_REORDERED));
     hole_count += has_hole;

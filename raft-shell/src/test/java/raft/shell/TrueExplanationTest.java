@@ -35,6 +35,7 @@ final class TrueExplanationTest extends ThreadsProject {
                         "had not synced its writes to",
                         "made the write that was lost",
                         "With a plain kill in place of each power loss, the run passes.",
+                        "The mildest loss that fails simply drops all unsynced data.",
                         "The run passes without disk-lost-writes-all");
     }
 

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryEvent;
 import raft.harness.cluster.Intervention;
+import raft.harness.cluster.LossSeverity;
 import raft.harness.explain.report.Explained;
 import raft.harness.explain.report.FaultFile;
 import raft.harness.explain.report.ReportPage;
@@ -58,7 +59,6 @@ final class Experiments {
         ReportPage.write(original.folder());
     }
 
-    /** Its line comes last, because an older lab stops reading at a kind that it does not know. */
     private void playInRealTime() throws IOException, InterruptedException {
         var real = new Confirmation(finding, pool, Duration.ZERO, _ -> {});
         listener.tell(
@@ -87,10 +87,7 @@ final class Experiments {
         for (Results.FaultResult fault : faults) {
             FaultEffect effect = effects.get(name(fault));
             if (effect != null && effect.sort() == FaultEffect.Sort.POWER_LOSS) {
-                keepOutcome(
-                        Experiment.Kind.WITHOUT_DATA_LOSS,
-                        "",
-                        replay(new Intervention.WithoutDataLoss(), fault.askedMillis()));
+                findMildestLoss(fault.askedMillis());
                 break;
             }
         }
@@ -100,6 +97,19 @@ final class Experiments {
                     Experiment.Kind.WITHOUT_FAULT,
                     name(fault),
                     replay(new Intervention.WithoutFault(fault.id()), fault.askedMillis()));
+        }
+    }
+
+    /** Tries ever worse losses until one fails, beginning with none. */
+    private void findMildestLoss(long millis) throws IOException, InterruptedException {
+        RunResult replay = replay(new Intervention.WithoutDataLoss(), millis);
+        keepOutcome(Experiment.Kind.WITHOUT_DATA_LOSS, "", replay);
+        for (LossSeverity worst : List.of(LossSeverity.WHOLE, LossSeverity.TORN)) {
+            if (replay == null || replay.outcome() == Outcome.VIOLATION) {
+                return;
+            }
+            replay = replay(new Intervention.MilderLoss(worst), millis);
+            keepOutcome(Experiment.Kind.MILDER_LOSS, worst.name(), replay);
         }
     }
 

@@ -4,8 +4,8 @@ package raft.harness.explain.why;
  * What a replay with one {@link Intervention}, or in real time, has shown. It is a line of {@value
  * #FILE}.
  *
- * @param subject the name of the fault that was left out, or the node that printed its stacks;
- *     otherwise ""
+ * @param subject the name of the fault that was left out, the worst loss that was allowed, or the
+ *     node that printed its stacks; otherwise ""
  * @param hasFailed whether the replay has shown the same finding; false for a stack
  * @param stacks the thread dump, or ""
  */
@@ -16,6 +16,7 @@ public record Experiment(Experiment.Kind kind, String subject, boolean hasFailed
     public enum Kind {
         WITHOUT_FAULT,
         WITHOUT_DATA_LOSS,
+        MILDER_LOSS,
         STACK_AT_SEND,
         STACK_AT_CHANGE,
         REAL_TIME,

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.FileChange;
 import raft.harness.cluster.Intervention;
+import raft.harness.cluster.LossSeverity;
 import raft.harness.explain.why.Diagnosis.Pointer;
 
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ final class ReplayFindings {
     private final Facts facts;
     private final @Nullable Step step;
 
-    /** Those of one end of one node, oldest first. */
+    /** Those of one end of one node, oldest first. Minor ones come last. */
     private final List<FileChange> changes;
 
     /**
@@ -55,8 +56,17 @@ final class ReplayFindings {
                                         last != null
                                                 && change.node().equals(last.node())
                                                 && change.endMicros() == last.endMicros())
-                        .sorted(Comparator.comparingLong(FileChange::number))
+                        .sorted(
+                                Comparator.comparing(ReplayFindings::isMinor)
+                                        .thenComparingLong(FileChange::micros)
+                                        .thenComparingLong(FileChange::number))
                         .toList();
+    }
+
+    /** Nodes often create and delete files that do not matter, such as locks. */
+    private static boolean isMinor(FileChange change) {
+        return change.fate() == FileChange.Fate.UNDONE
+                && !List.of("write", "rename").contains(change.verb());
     }
 
     private boolean isOfStep(FileChange change) {
@@ -113,8 +123,11 @@ final class ReplayFindings {
     Intervention.@Nullable Breakpoint breakpoint(long beginNanos) {
         FileChange change = suspect();
         if (change != null) {
-            return new Intervention.Breakpoint(
-                    change.node(), "", change.number(), change.micros() * 1000);
+            // A write to mapped memory is no call, so nothing can stop at it.
+            return change.number() == 0
+                    ? null
+                    : new Intervention.Breakpoint(
+                            change.node(), "", change.number(), change.micros() * 1000);
         }
         Sent sent = wrongMessage();
         // The start of a cluster is over before it takes an intervention.
@@ -167,11 +180,29 @@ final class ReplayFindings {
                         .filter(change -> change.fate() == FileChange.Fate.UNDONE)
                         .map(this::undone)
                         .toList();
-        return "At the power loss, %s had not synced %s%s."
+        return "At the power loss, %s had not synced %s%s.%s"
                 .formatted(
                         first.node(),
                         Words.list(undone.stream().limit(FILES_MAX).toList()),
-                        undone.size() > FILES_MAX ? ", among others" : "");
+                        undone.size() > FILES_MAX ? ", among others" : "",
+                        whatWasKept());
+    }
+
+    /** Says nothing if a plain loss fails too. */
+    private String whatWasKept() {
+        if (MildestLoss.of(facts.experiments()) == LossSeverity.WHOLE) {
+            return "";
+        }
+        for (FileChange change : changes) {
+            if (change.loss() == LossSeverity.TORN) {
+                return " The disk kept only the start of a write to %s.".formatted(file(change));
+            }
+            if (change.loss() == LossSeverity.REORDERED) {
+                return " %s has a gap: the disk kept later data or a later size."
+                        .formatted(file(change));
+            }
+        }
+        return "";
     }
 
     private String file(FileChange change) {
@@ -182,16 +213,27 @@ final class ReplayFindings {
 
     private String undone(FileChange change) {
         // Times count from the first request.
-        if (change.micros() < 0) {
-            return (change.verb().equals("write")
-                            ? "its writes to %s since the cluster started"
-                            : "its rename of %s while the cluster started")
-                    .formatted(file(change));
+        boolean isEarly = change.micros() < 0;
+        String time = Words.time(Math.max(0, change.micros()) * 1000);
+        if (change.verb().equals("write")) {
+            return "its writes to %s since %s"
+                    .formatted(file(change), isEarly ? "the cluster started" : time);
         }
-        return (change.verb().equals("write")
-                        ? "its writes to %s since %s"
-                        : "its rename of %s at %s")
-                .formatted(file(change), Words.time(change.micros() * 1000));
+        return "its %s of %s %s"
+                .formatted(
+                        noun(change),
+                        file(change),
+                        isEarly ? "while the cluster started" : "at " + time);
+    }
+
+    private static String noun(FileChange change) {
+        return switch (change.verb()) {
+            case "create" -> "creation";
+            case "delete" -> "deletion";
+            case "truncate" -> "truncation";
+            case "extend" -> "extension";
+            default -> change.verb();
+        };
     }
 
     /**
@@ -218,7 +260,7 @@ final class ReplayFindings {
         }
         String deed =
                 change.fate() == FileChange.Fate.UNDONE
-                        ? "made the " + change.verb() + " that was lost"
+                        ? "made the " + noun(change) + " that was lost"
                         : "was about to " + change.verb() + " that file";
         List<Pointer> places =
                 source.of(frames(Experiment.Kind.STACK_AT_CHANGE, change.node(), source));
@@ -262,6 +304,10 @@ final class ReplayFindings {
                                 all.add(
                                         "With a plain kill in place of each power loss, the run "
                                                 + (one.hasFailed() ? "fails too." : "passes.")));
+        LossSeverity mildest = MildestLoss.of(facts.experiments());
+        if (mildest != null) {
+            all.add(MildestLoss.sentence(mildest));
+        }
         List<String> needed = faults(false);
         if (!needed.isEmpty()) {
             all.add(
