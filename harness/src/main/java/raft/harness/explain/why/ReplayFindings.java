@@ -285,12 +285,7 @@ final class ReplayFindings {
                 .forEach(
                         one ->
                                 all.add(
-                                        one.hasFailed()
-                                                ? "The same plan also fails in real time."
-                                                : ONLY_SIMULATED
-                                                        + "the same plan passed one run in real"
-                                                        + " time. It may need rare timing, or the"
-                                                        + " simulation may be wrong."));
+                                        one.hasFailed() ? "The same plan also fails in real time." : passInRealTime()));
         experiments(Experiment.Kind.REAL_TIME_UNFINISHED)
                 .forEach(
                         _ ->
@@ -336,6 +331,15 @@ final class ReplayFindings {
                                             stack.stream().limit(FRAMES_MAX).toList())));
         }
         return all;
+    }
+
+    private String passInRealTime() {
+        LossSeverity mildest = MildestLoss.of(facts.experiments());
+        return ONLY_SIMULATED
+                + "the same plan passed one run in real time"
+                + (mildest == null || mildest == LossSeverity.WHOLE
+                        ? ". It may need rare timing, or the simulation may be wrong."
+                        : ", where the lab tears no write.");
     }
 
     private List<String> faults(boolean hasFailed) {
