@@ -109,13 +109,9 @@ final class VirtualSearchTest extends ThreadsProject {
     @Test
     @Tag("nightly")
     void aProgramThatDoesNotRepeatIsSearchedInRealTime() throws Exception {
-        edit(
-                MAIN,
-                MAIN
-                        + "    open('now', 'w').close(); random.seed(os.stat('now').st_mtime_ns +"
-                        + " int(sys.argv[1]))\n");
+        edit(MAIN, MAIN + "    random.seed(open('/proc/interrupts').read() + sys.argv[1])\n");
         assertThat(run(0, "search --count 1 --time-limit 1s"))
-                .contains("the search uses real time");
+                .contains("the search uses real time", "The first different");
     }
 
     /** Only a crash between these two syncs leaves the folder behind. */
