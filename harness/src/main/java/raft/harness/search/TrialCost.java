@@ -6,8 +6,11 @@ package raft.harness.search;
  * cost as much in real time.
  */
 final class TrialCost {
-    /** Real time must do this many times as much to be worth the loss of exact replays. */
-    private static final double GAIN_MIN = 5;
+    /**
+     * Real time must be this many times as cheap to be worth the loss of exact replays. A search
+     * gains less than that, because its starts cost as much in both.
+     */
+    private static final double GAIN_MIN = 10;
 
     /** A cheaper trial is mostly warm-up, so it shows nothing. */
     private static final double TELLING_SECONDS = 30;

@@ -36,7 +36,7 @@ final class TrialCostTest {
     @Test
     void onlyALongAndSlowTrialIsComparedWithRealTime() {
         assertThat(of(20, 1).isVeryHigh()).isFalse();
-        assertThat(of(40, 20).isVeryHigh()).isFalse();
+        assertThat(of(40, 6).isVeryHigh()).isFalse();
         assertThat(of(40, 2).isVeryHigh()).isTrue();
     }
 
