@@ -39,9 +39,10 @@ static long open_and_change(struct thread *thread, struct path_argument given, i
   char path[PATH_MAX];
   bool is_resolved = paths_resolve(thread, given, !(flags & O_NOFOLLOW), path);
   bool empties = (flags & O_TRUNC) && !(flags & O_EXCL);
-  struct open_file before = !is_resolved ? (struct open_file){.descriptor = -1}
-                            : empties    ? open_for_change(thread, path)
-                                         : paths_open(thread, path);
+  struct open_file before = {.descriptor = -1};
+  if (is_resolved) {
+    before = empties ? open_for_change(thread, path) : paths_open(thread, path);
+  }
   long result = empties && S_ISREG(before.status.st_mode) ? writes_resize(thread, &before, 0) : injection_pass(thread);
   if (result >= 0 && is_resolved) {
     see_opened(thread, result, flags, &before);

@@ -3,15 +3,18 @@
 
 #include <libgen.h>
 
+/* Most paths are shorter. */
+#define READ_SIZE 256
+
 static bool load(const struct thread *thread, struct path_argument given, char path[PATH_MAX]) {
-  size_t size = 0;
-  for (ssize_t count = 0; !memchr(path, '\0', size); size += count) {
-    count = pread(thread->process->memory, path + size, MIN(256, PATH_MAX - size), argument(thread, given.name) + size);
-    if (count <= 0) {
-      return false;
+  for (size_t size = 0; size < PATH_MAX;) {
+    ssize_t count = pread(thread->process->memory, path + size, MIN(READ_SIZE, PATH_MAX - size), argument(thread, given.name) + size);
+    if (count <= 0 || memchr(path + size, '\0', count)) {
+      return count > 0;
     }
+    size += count;
   }
-  return true;
+  return false;
 }
 
 /* Writes the link in /proc that leads to the folder in which the path begins. */

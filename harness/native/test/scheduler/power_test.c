@@ -250,7 +250,7 @@ static void an_append_may_leave_whole_blocks_of_zeros(void) {
 
 /* Each write has a higher byte than all before it. So no byte may be lower than at the last sync, or higher than the newest. */
 static void random_writes_never_lose_synced_bytes(void) {
-  char synced[FILE_MAX];
+  char synced[FILE_MAX] = "";
   char newest[FILE_MAX];
   char left[FILE_MAX];
   save("m.1", "");

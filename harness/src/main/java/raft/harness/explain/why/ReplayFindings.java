@@ -285,7 +285,9 @@ final class ReplayFindings {
                 .forEach(
                         one ->
                                 all.add(
-                                        one.hasFailed() ? "The same plan also fails in real time." : passInRealTime()));
+                                        one.hasFailed()
+                                                ? "The same plan also fails in real time."
+                                                : passInRealTime()));
         experiments(Experiment.Kind.REAL_TIME_UNFINISHED)
                 .forEach(
                         _ ->
