@@ -38,7 +38,7 @@ def _encoded(host: str, port: int, method: str, path: str, body: str | None, hea
         usual["Content-Length"] = str(len(data))
     if body is not None:
         usual["Content-Type"] = "application/json" if body[:1] in ("{", "[") else "application/x-www-form-urlencoded"
-    fields = {**{name: value for name, value in usual.items() if name.lower() not in named}, **given}
+    fields: dict[str, str | bytes] = {**{name: value for name, value in usual.items() if name.lower() not in named}, **given}
     if re.search("[^!-~]", method + path):
         raise ValueError(f"the request {method} {path!r} has a space or a character that needs %-encoding")
     lines = [f"{method} {path or '/'} HTTP/1.1"]
