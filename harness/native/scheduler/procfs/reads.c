@@ -102,8 +102,10 @@ void reads_print_fields(const struct reading *reading, const struct field *field
     if (!field->label && others < 0) {
       fwrite(line, 1, end + 1 - line, reading->text);
     } else {
-      const char *colon = line[strlen(label)] == ':' ? ":" : "";
-      fprintf(reading->text, "%s%s %ld%s\n", label, colon, field->label ? field->value : others, end > line && end[-1] == 'B' ? " kB" : "");
+      /* libnuma crashes if the tab after "Cpus_allowed:" is missing. */
+      const char *rest = line + strlen(label);
+      const char *gap = rest[0] != ':' ? " " : rest[1] == '\t' ? ":\t" : ": ";
+      fprintf(reading->text, "%s%s%ld%s\n", label, gap, field->label ? field->value : others, end > line && end[-1] == 'B' ? " kB" : "");
     }
   }
 }

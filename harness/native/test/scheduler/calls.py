@@ -163,6 +163,7 @@ class Machine(unittest.TestCase):
             fields = b"".join(iter(lambda: file.read(7), b"")).split()
         self.assertEqual([len(fields), int(fields[0]), fields[2]], [52, os.getpid(), b"R"])
         self.assertRegex(read("/proc/self/status"), rb"\nVmRSS:\s+[1-9]\d* kB\n")
+        self.assertRegex(read("/proc/self/status"), rb"\nCpus_allowed:\t[0-9a-f]")
         self.assertIn(b" / ", read("/proc/self/mounts"))
 
 

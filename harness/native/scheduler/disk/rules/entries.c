@@ -159,7 +159,7 @@ static bool copy_content(const struct open_file *removed, const struct place *pl
   int reader = files_reopen(removed->descriptor, O_RDONLY);
   int writer = openat(place->folder.descriptor, place->name, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0);
   bool works = reader >= 0 && ftruncate(writer, removed->status.st_size) == 0;
-  for (off_t offset = 0; works && offset < removed->status.st_size; offset += sizeof block) {
+  for (off_t offset = 0; works && (offset = lseek(reader, offset, SEEK_DATA)) >= 0; offset += sizeof block) {
     ssize_t count = pread(reader, block, sizeof block, offset);
     works = count > 0 && (is_zero(block, count) || pwrite(writer, block, count, offset) == count);
   }

@@ -68,14 +68,25 @@ void pagecache_before_write(struct file *file, off_t size, off_t offset, off_t l
   save(file, (struct edit){.call = call, .kind = kind, .offset = offset, .length = length, .old_size = size});
 }
 
+/* Logs are often preallocated, and need no copy of their empty end. */
+static off_t end_of_data(const struct file *file, off_t offset) {
+  int reader = files_reopen(file->handle, O_RDONLY);
+  for (off_t start; (start = lseek(reader, offset, SEEK_DATA)) >= 0;) {
+    offset = lseek(reader, start, SEEK_HOLE);
+  }
+  close(reader);
+  return offset;
+}
+
 void pagecache_before_resize(struct file *file, off_t size, off_t new_size, struct call_stamp call) {
   if (new_size == size || new_size < 0) {
     return;
   }
   mappings_collect(file);
   off_t kept = MIN(size, new_size);
-  if (make_room(file, size - kept)) {
-    save(file, (struct edit){.call = call, .kind = EDIT_RESIZE, .offset = kept, .length = size - kept, .old_size = size});
+  off_t length = kept < size ? end_of_data(file, kept) - kept : 0;
+  if (make_room(file, length)) {
+    save(file, (struct edit){.call = call, .kind = EDIT_RESIZE, .offset = kept, .length = length, .old_size = size});
     file->resized_at = file->changed_at;
   }
 }
