@@ -67,9 +67,9 @@
     <httpcore.version>5.5.1</httpcore.version>
     <autoservice.version>1.1.1</autoservice.version>
     <googlejavaformat.version>1.37.0</googlejavaformat.version>
-    <!-- How much the tests try: quick, full or nightly. Tests read it through raft.testing.Size. -->
     <!-- Runs in virtual time start on this date, so that the tests' seeds hold on any day. -->
     <test.date>2027-01-15T08:00:00Z</test.date>
+    <!-- How much the tests try: quick, full or nightly. Tests read it through raft.testing.Size. -->
     <test.size>full</test.size>
     <!-- JUnit tags of the tests to run. The profiles of the other two sizes choose other tags. -->
     <test.groups>!nightly</test.groups>
