@@ -1,6 +1,6 @@
 package raft.harness.cluster;
 
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
 
 /**
  * A change of a file that the end of a node has hit, in virtual time. It is a line of {@value
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *     mapped memory, which is no call
  * @param micros when the node made the call
  * @param endMicros when the node ended
- * @param loss how a power loss has left the file; null in older runs
+ * @param loss how a power loss has left the file
  */
 public record FileChange(
         String node,
@@ -22,9 +22,13 @@ public record FileChange(
         long number,
         long micros,
         long endMicros,
-        @Nullable LossSeverity loss) {
+        LossSeverity loss) {
     /** It lies beside the node's log. Its times count from 1970. */
     public static final String FILE = "files.jsonl";
+
+    /** In schema 1, each loss was whole. */
+    public static final Map<String, String> ADDED_FIELDS =
+            Map.of("loss", LossSeverity.WHOLE.name());
 
     /** What has become of a change. */
     public enum Fate {

@@ -62,7 +62,7 @@ record RawRecords(Path folder, long beginMicros) {
                 .flatMap(
                         file ->
                                 FileFormat.FILE_CHANGE_LINES
-                                        .readLines(file, FileChange.class)
+                                        .readLines(file, FileChange.class, FileChange.ADDED_FIELDS)
                                         .stream())
                 .map(change -> change.since(beginMicros))
                 .toList();

@@ -15,6 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -130,6 +131,13 @@ public enum FileFormat {
 
     /** Returns the lines of such a file, up to the first that cannot be read. */
     public <T> List<T> readLines(Path file, Class<T> type) {
+        return readLines(file, type, Map.of());
+    }
+
+    /**
+     * @param added the fields that older versions lack, with the value that they meant
+     */
+    public <T> List<T> readLines(Path file, Class<T> type, Map<String, String> added) {
         ObjectReader reader =
                 JsonMapper.shared()
                         .readerFor(type)
@@ -140,6 +148,7 @@ public enum FileFormat {
                 if (!(known(reader.readTree(line), file) instanceof ObjectNode fields)) {
                     break;
                 }
+                added.forEach((name, value) -> fields.putIfAbsent(name, fields.stringNode(value)));
                 all.add(reader.readValue(fields));
             }
         } catch (IOException | JacksonException | NewerFormatException e) {

@@ -8,6 +8,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import raft.harness.cluster.FileChange;
 import raft.harness.cluster.Gist.Kind;
+import raft.harness.cluster.LossSeverity;
 import raft.harness.judge.Rules;
 
 import java.util.stream.Stream;
@@ -32,7 +33,7 @@ final class RestartStepsTest {
                         7,
                         1_000,
                         run.now / 1_000 + 1_000,
-                        null));
+                        LossSeverity.WHOLE));
         run.cutPower("n1");
         run.send("n1", "n3", Kind.VOTE_REQUEST, "'term': 2, 'index': 4, 'indexTerm': 1");
         run.send("n3", "n1", Kind.APPEND, "'term': 3, 'index': 4, 'indexTerm': 1, 'terms': [3]");
