@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
+@Tag("grows")
 @Tag("sized")
 class ClientCodecTest {
     private static final Bytes KEY = Bytes.ofText("k");
@@ -234,7 +235,7 @@ class ClientCodecTest {
         long seed = 20261123;
         Random random = new Random(seed);
         int decoded = 0;
-        for (int i = 0; i < Size.of(20_000, 200_000); i++) {
+        for (int i = 0; i < Size.of(20_000, 60_000, 200_000); i++) {
             ByteBuffer frame = i % 2 == 0 ? noise(random) : mutated(random);
             decoded += returns(() -> ClientCodec.decodeClientHello(frame.duplicate()));
             decoded += returns(() -> ClientCodec.decodeServerHello(frame.duplicate()));

@@ -18,6 +18,7 @@ import java.util.Random;
  * Nodes that lost entries which they had acknowledged. {@link TestCluster} checks after every event
  * that no two nodes apply different entries.
  */
+@Tag("grows")
 @Tag("sized")
 final class RepairTest {
     private static final int WHOLE_LOG = 0;
@@ -276,7 +277,7 @@ final class RepairTest {
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
     void nothingConfirmedIsLostWhileAMajorityOfTheLogsIsWhole(int nodeCount) {
-        for (int seed = 1; seed <= Size.of(6, 40); seed++) {
+        for (int seed = 1; seed <= Size.of(6, 15, 40); seed++) {
             Random random = new Random(seed);
             cluster =
                     new TestCluster(

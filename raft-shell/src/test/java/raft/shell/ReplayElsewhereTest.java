@@ -113,6 +113,7 @@ final class ReplayElsewhereTest extends ThreadsProject {
     }
 
     @Test
+    @Tag("nightly")
     void aReplayInAFixedCopyTestsTheCopyAndNamesCodeOutside() throws Exception {
         run(1, TEST + " --env LOG=debug");
         Path first = moveToCopy();

@@ -52,6 +52,7 @@ final class ReplayResultsTest extends ThreadsProject {
     }
 
     @Test
+    @Tag("nightly")
     void theFailureOfATestInVirtualTimeComesBackUntilItIsFixed() throws Exception {
         check(Origin.SCHEDULED_TEST);
     }

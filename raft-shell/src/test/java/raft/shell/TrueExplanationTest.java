@@ -71,6 +71,7 @@ final class TrueExplanationTest extends ThreadsProject {
     }
 
     @Test
+    @Tag("nightly")
     void aClusterThatRefusesOnlyReadsIsNotSaidToRefuseWrites() throws Exception {
         edit(READ, READ + "        if self.last_index() > 40: return 'not leader'\n");
         Files.writeString(

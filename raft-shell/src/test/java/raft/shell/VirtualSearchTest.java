@@ -178,6 +178,7 @@ final class VirtualSearchTest extends ThreadsProject {
     }
 
     @Test
+    @Tag("nightly")
     void aBareMajorityMustServeReads() throws Exception {
         edit("confirmed >= self.majority", "confirmed > len(self.peers)");
         assertThat(

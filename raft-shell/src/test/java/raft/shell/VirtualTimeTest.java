@@ -82,6 +82,7 @@ final class VirtualTimeTest extends ThreadsProject {
     }
 
     @Test
+    @Tag("nightly")
     void aKillStrikesBetweenTwoChangesOfFiles() throws Exception {
         String method = "def write(self, record: dict[str, Any]) -> None:\n";
         edit(

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 @Tag("sized")
 class FuzzTest {
     private static final int COUNT =
-            Integer.getInteger("raft.fuzz.count", Size.of(500, 10_000, 1_000_000));
+            Integer.getInteger("raft.fuzz.count", Size.of(500, 4_000, 1_000_000));
 
     /**
      * A few histories have millions of orders. The nightly test leaves out those that need more

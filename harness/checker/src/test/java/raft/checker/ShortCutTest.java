@@ -25,6 +25,7 @@ import java.util.SplittableRandom;
  * Tests the shortcuts: algorithms that check a history without a search. They must reach a verdict
  * on many small histories, and also on highly concurrent ones.
  */
+@Tag("grows")
 @Tag("sized")
 class ShortCutTest {
     static List<Model> models() {
@@ -58,7 +59,7 @@ class ShortCutTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("models")
     void decideLongWideHistories(Model model) {
-        for (long seed = 1; seed <= Size.of(1, 10); seed++) {
+        for (long seed = 1; seed <= Size.of(1, 3, 10); seed++) {
             List<HistoryEvent> events =
                     Samples.valid(model, new SplittableRandom(seed), Size.of(500, 4_000), 17);
             assertThat(judge(events, model))
