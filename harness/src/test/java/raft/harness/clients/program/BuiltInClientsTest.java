@@ -163,8 +163,20 @@ final class BuiltInClientsTest {
     @Test
     void answerMayComeInChunksAndAfterAContinue() throws IOException {
         String chunked =
-                "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\ntransfer-encoding: Chunked\r\n\r\n"
-                        + "1;note\r\n4\r\n2\r\n27\r\n0\r\nTrailer: x\r\n\r\n";
+                """
+                HTTP/1.1 100 Continue\r
+                \r
+                HTTP/1.1 200 OK\r
+                transfer-encoding: Chunked\r
+                \r
+                1;note\r
+                4\r
+                2\r
+                27\r
+                0\r
+                Trailer: x\r
+                \r
+                """;
 
         assertThat(outcome(HTTP, "read", chunked)).isEqualTo("427");
         assertThat(outcome(HTTP, "read", "200 7\r\n\r\n")).isEqualTo("code 13");
