@@ -150,7 +150,7 @@ os.rename('new', self.file.name)
         run(
                 status,
                 TEST
-                        + "--time-limit 8s --rate 200 --fault-length 1s --faults"
+                        + "--time-limit 30s --rate 200 --fault-length 1s --faults"
                         + " disk-lost-writes-all");
     }
 }
