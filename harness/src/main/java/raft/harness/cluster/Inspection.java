@@ -37,6 +37,11 @@ public interface Inspection {
     CompletableFuture<List<Transition>> transitions(
             Map<String, Transition> after, long timeoutMillis);
 
+    /** Returns the timeline on which a thread must wait for the results. */
+    default Timeline timeline() {
+        return Timeline.real();
+    }
+
     /** Returns whether the transitions are derived from samples of the nodes' status. */
     default boolean isSampled() {
         return false;

@@ -2,6 +2,7 @@ package raft.harness.run;
 
 import raft.harness.cluster.Inspection;
 import raft.harness.cluster.LogWindow;
+import raft.harness.cluster.Timeline;
 import raft.harness.cluster.Transition;
 import raft.harness.faults.FaultAction;
 import raft.harness.judge.Judgment;
@@ -14,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -72,11 +72,14 @@ final class TransitionWatch implements AutoCloseable {
      * @param timeoutMillis for each question to the nodes
      */
     List<Judgment> finish(RunRecord record, long timeoutMillis) throws IOException {
-        var pending = asked.completeOnTimeout(List.of(), timeoutMillis, TimeUnit.MILLISECONDS);
-        take(pending.join(), record, record.totalNanos());
-        take(nodes.transitions(last, timeoutMillis).join(), record, record.totalNanos());
+        Timeline timeline = nodes.timeline();
+        take(
+                timeline.join(timeline.orElse(asked, List.of(), timeoutMillis)),
+                record,
+                record.totalNanos());
+        take(timeline.join(nodes.transitions(last, timeoutMillis)), record, record.totalNanos());
         long from = Math.max(1, newestCommitIndex - LOG_ENTRIES_MAX + 1);
-        for (LogWindow log : nodes.logs(from, LOG_ENTRIES_MAX, timeoutMillis).join()) {
+        for (LogWindow log : timeline.join(nodes.logs(from, LOG_ENTRIES_MAX, timeoutMillis))) {
             rules.see(log);
         }
         return rules.broken();

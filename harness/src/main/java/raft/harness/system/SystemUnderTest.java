@@ -3,6 +3,7 @@ package raft.harness.system;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.faults.FaultKind.Family;
+import raft.harness.system.network.ClientNetwork;
 
 import java.net.InetSocketAddress;
 import java.net.http.HttpClient;
@@ -91,6 +92,26 @@ public interface SystemUnderTest {
      */
     SystemClients clients(
             Map<String, InetSocketAddress> nodes, LongSupplier nowNanos, Consumer<Completion> sink);
+
+    /**
+     * Opens the clients of a run on a network that may be virtual. Only the lab's built-in drivers
+     * override this method; {@link ClientNetwork} may change in any release.
+     */
+    default SystemClients clients(
+            Map<String, InetSocketAddress> nodes,
+            LongSupplier nowNanos,
+            Consumer<Completion> sink,
+            ClientNetwork network) {
+        return clients(nodes, nowNanos, sink);
+    }
+
+    /**
+     * Returns "" if the clients and {@link #status} work in virtual time. Otherwise returns one
+     * sentence that says why not.
+     */
+    default String whyNoVirtualTime() {
+        return "the driver of " + name() + " opens its own sockets, which need real time";
+    }
 
     /**
      * Asks one node for its status. The node must answer for itself, without asking others, because

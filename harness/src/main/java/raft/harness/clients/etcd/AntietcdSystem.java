@@ -9,6 +9,7 @@ import raft.harness.system.Placement;
 import raft.harness.system.Start;
 import raft.harness.system.SystemClients;
 import raft.harness.system.SystemUnderTest;
+import raft.harness.system.network.ClientNetwork;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -115,8 +116,22 @@ public final class AntietcdSystem implements SystemUnderTest {
             Map<String, InetSocketAddress> nodes,
             LongSupplier nowNanos,
             Consumer<Completion> sink) {
+        return clients(nodes, nowNanos, sink, ClientNetwork.real());
+    }
+
+    @Override
+    public SystemClients clients(
+            Map<String, InetSocketAddress> nodes,
+            LongSupplier nowNanos,
+            Consumer<Completion> sink,
+            ClientNetwork network) {
         addresses = Map.copyOf(nodes);
-        return new EtcdClients(nodes, false, sink);
+        return new EtcdClients(nodes, Map.of(), false, sink, network);
+    }
+
+    @Override
+    public String whyNoVirtualTime() {
+        return "";
     }
 
     @Override

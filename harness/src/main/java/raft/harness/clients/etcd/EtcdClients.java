@@ -10,6 +10,7 @@ import raft.harness.cluster.Outcomes.Ending;
 import raft.harness.cluster.StoredText;
 import raft.harness.system.Operator;
 import raft.harness.system.SystemClients;
+import raft.harness.system.network.ClientNetwork;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -56,11 +57,8 @@ final class EtcdClients implements SystemClients {
     private final boolean serializableReads;
     private final Consumer<Completion> sink;
     private final Set<Long> busyProcesses = ConcurrentHashMap.newKeySet();
-    private final HttpClient http =
-            HttpClient.newBuilder()
-                    .version(HttpClient.Version.HTTP_1_1)
-                    .connectTimeout(Duration.ofSeconds(2))
-                    .build();
+    private final ClientNetwork network;
+    private final HttpClient http;
     private final Operator operator;
     private volatile boolean closed;
 
@@ -78,7 +76,7 @@ final class EtcdClients implements SystemClients {
             Map<String, InetSocketAddress> nodes,
             boolean serializableReads,
             Consumer<Completion> sink) {
-        this(nodes, Map.of(), serializableReads, sink);
+        this(nodes, Map.of(), serializableReads, sink, ClientNetwork.real());
     }
 
     /**
@@ -88,7 +86,10 @@ final class EtcdClients implements SystemClients {
             Map<String, InetSocketAddress> nodes,
             Map<String, String> peerUrls,
             boolean serializableReads,
-            Consumer<Completion> sink) {
+            Consumer<Completion> sink,
+            ClientNetwork network) {
+        this.network = network;
+        this.http = network.newHttpClient(Duration.ofSeconds(2), null);
         this.operator = new EtcdOperator(http, nodes, peerUrls);
         this.nodes = Map.copyOf(nodes);
         this.serializableReads = serializableReads;
@@ -118,12 +119,13 @@ final class EtcdClients implements SystemClients {
             return;
         }
         long timeoutMillis = TimeUnit.NANOSECONDS.toMillis(invocation.timeoutNanos());
-        var ending =
+        var response =
                 http.sendAsync(
-                                Gateway.request(address, call.path(), call.body(), timeoutMillis),
-                                HttpResponse.BodyHandlers.ofString())
-                        // The request's own timeout covers only the headers; the body may hang too.
-                        .orTimeout(timeoutMillis + 50, TimeUnit.MILLISECONDS)
+                        Gateway.request(address, call.path(), call.body(), timeoutMillis),
+                        HttpResponse.BodyHandlers.ofString());
+        // The request's own timeout covers only the headers; the body may hang too.
+        var ending =
+                network.orTimeout(response, timeoutMillis + 50)
                         .handle(
                                 (answer, failure) -> {
                                     String node = answer == null ? null : invocation.node();

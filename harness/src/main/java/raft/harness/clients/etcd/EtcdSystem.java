@@ -10,6 +10,7 @@ import raft.harness.system.Placement;
 import raft.harness.system.Start;
 import raft.harness.system.SystemClients;
 import raft.harness.system.SystemUnderTest;
+import raft.harness.system.network.ClientNetwork;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -144,7 +145,21 @@ public final class EtcdSystem implements SystemUnderTest {
             Map<String, InetSocketAddress> nodes,
             LongSupplier nowNanos,
             Consumer<Completion> sink) {
-        return new EtcdClients(nodes, peerUrls, serializableReads, sink);
+        return clients(nodes, nowNanos, sink, ClientNetwork.real());
+    }
+
+    @Override
+    public SystemClients clients(
+            Map<String, InetSocketAddress> nodes,
+            LongSupplier nowNanos,
+            Consumer<Completion> sink,
+            ClientNetwork network) {
+        return new EtcdClients(nodes, peerUrls, serializableReads, sink, network);
+    }
+
+    @Override
+    public String whyNoVirtualTime() {
+        return "";
     }
 
     @Override

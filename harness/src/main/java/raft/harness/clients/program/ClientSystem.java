@@ -69,6 +69,11 @@ public class ClientSystem implements SystemUnderTest {
     }
 
     @Override
+    public String whyNoVirtualTime() {
+        return "";
+    }
+
+    @Override
     public boolean serves(String function) {
         return Offer.ALL.has(function);
     }

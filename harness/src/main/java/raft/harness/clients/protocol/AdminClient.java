@@ -3,8 +3,6 @@ package raft.harness.clients.protocol;
 import org.jspecify.annotations.Nullable;
 
 import raft.base.Refusal;
-import raft.client.CallException;
-import raft.client.ClientConnection;
 import raft.client.Credentials;
 import raft.client.Reply;
 import raft.client.Request;
@@ -12,14 +10,15 @@ import raft.client.Result;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultOutcome.Status;
 import raft.harness.faults.Findings;
+import raft.harness.system.network.ClientNetwork;
 
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Locale;
 import java.util.Map;
 
 /** Sends the administrative requests of our client protocol, each on its own connection. */
 public final class AdminClient {
-    private static final long CALL_MILLIS = 5_000;
 
     /** A server's answer, or the reason why there is none. */
     record Answer(@Nullable Result result, @Nullable Refusal refusal, String words) {
@@ -35,11 +34,16 @@ public final class AdminClient {
 
     private final Map<String, InetSocketAddress> clients;
     private final @Nullable Credentials credentials;
+    private final ClientNetwork network;
 
     /**
      * @param credentials TLS credentials, or null to connect without TLS
      */
-    public AdminClient(Map<String, InetSocketAddress> clients, @Nullable Credentials credentials) {
+    public AdminClient(
+            Map<String, InetSocketAddress> clients,
+            @Nullable Credentials credentials,
+            ClientNetwork network) {
+        this.network = network;
         this.clients = Map.copyOf(clients);
         this.credentials = credentials;
     }
@@ -49,13 +53,8 @@ public final class AdminClient {
         if (address == null) {
             return new Answer(null, null, "there is no node " + node);
         }
-        try (ClientConnection connection =
-                ClientConnection.connect(
-                        address.getAddress().getHostAddress(),
-                        address.getPort(),
-                        credentials,
-                        CALL_MILLIS)) {
-            return switch (connection.call(request, CALL_MILLIS)) {
+        try {
+            return switch (SingleCall.reply(network, node, address, credentials, request)) {
                 case Reply.Ok(Result result, long _, long _) ->
                         new Answer(result, null, String.valueOf(result));
                 case Reply.Refused(Refusal reason, String _, String message) ->
@@ -70,7 +69,7 @@ public final class AdminClient {
                 case Reply.Unknown(String message) ->
                         new Answer(null, null, node + " does not know the outcome: " + message);
             };
-        } catch (CallException e) {
+        } catch (IOException e) {
             return new Answer(null, null, node + " did not answer: " + e.getMessage());
         }
     }

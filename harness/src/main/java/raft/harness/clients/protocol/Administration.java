@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.client.Request;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.cluster.Timeline;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultOutcome.Status;
 import raft.harness.faults.Findings;
@@ -114,7 +115,7 @@ public final class Administration {
     }
 
     private @Nullable NodeStatus leader() {
-        return ProtocolOperator.newestLeader(statuses.statuses(1_000).join());
+        return ProtocolOperator.newestLeader(statuses.askAllNow(1_000));
     }
 
     private NodeStatus status(String node) {
@@ -122,17 +123,18 @@ public final class Administration {
     }
 
     private long newestTerm() {
-        return statuses.statuses(1_000).join().stream().mapToLong(NodeStatus::term).max().orElse(0);
+        return statuses.askAllNow(1_000).stream().mapToLong(NodeStatus::term).max().orElse(0);
     }
 
-    private static boolean waitFor(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(EFFECT_MILLIS);
+    private boolean waitFor(BooleanSupplier condition) {
+        Timeline timeline = statuses.timeline();
+        long deadline = timeline.nanoTime() + TimeUnit.MILLISECONDS.toNanos(EFFECT_MILLIS);
         while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0) {
+            if (timeline.nanoTime() - deadline > 0) {
                 return false;
             }
             try {
-                Thread.sleep(PAUSE_MILLIS);
+                timeline.sleep(PAUSE_MILLIS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return false;

@@ -12,10 +12,10 @@ import raft.client.Result;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.Outcomes.Ending;
+import raft.harness.system.network.SocketGroup;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.channels.Selector;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -45,7 +45,7 @@ final class ClientLane implements NodeLink.Owner {
 
     private final Map<String, InetSocketAddress> nodes;
     private final @Nullable Credentials credentials;
-    private final Selector selector;
+    private final SocketGroup sockets;
     private final Consumer<Completion.Operation> ended;
     private final LongSupplier nowNanos;
     private final LongConsumer wakeAt;
@@ -106,13 +106,13 @@ final class ClientLane implements NodeLink.Owner {
     ClientLane(
             Map<String, InetSocketAddress> nodes,
             @Nullable Credentials credentials,
-            Selector selector,
+            SocketGroup sockets,
             LongSupplier nowNanos,
             LongConsumer wakeAt,
             Consumer<Completion.Operation> ended) {
         this.nodes = nodes;
         this.credentials = credentials;
-        this.selector = selector;
+        this.sockets = sockets;
         this.nowNanos = nowNanos;
         this.wakeAt = wakeAt;
         this.ended = ended;
@@ -219,12 +219,12 @@ final class ClientLane implements NodeLink.Owner {
             }
             if (link == null) {
                 link =
-                        NodeLink.open(
+                        new NodeLink(
                                 op.node,
                                 Objects.requireNonNull(nodes.get(op.node)),
                                 credentials,
                                 this,
-                                selector,
+                                sockets,
                                 nowNanos.getAsLong());
                 links.put(op.node, link);
             }

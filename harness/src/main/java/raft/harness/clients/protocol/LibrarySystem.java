@@ -8,6 +8,7 @@ import raft.harness.system.Placement;
 import raft.harness.system.Start;
 import raft.harness.system.SystemClients;
 import raft.harness.system.SystemUnderTest;
+import raft.harness.system.network.ClientNetwork;
 
 import java.net.InetSocketAddress;
 import java.net.http.HttpClient;
@@ -89,7 +90,21 @@ public final class LibrarySystem implements SystemUnderTest {
             Map<String, InetSocketAddress> nodes,
             LongSupplier nowNanos,
             Consumer<Completion> sink) {
-        return server.clients(nodes, nowNanos, sink);
+        return clients(nodes, nowNanos, sink, ClientNetwork.real());
+    }
+
+    @Override
+    public SystemClients clients(
+            Map<String, InetSocketAddress> nodes,
+            LongSupplier nowNanos,
+            Consumer<Completion> sink,
+            ClientNetwork network) {
+        return server.clients(nodes, nowNanos, sink, network);
+    }
+
+    @Override
+    public String whyNoVirtualTime() {
+        return "";
     }
 
     @Override

@@ -8,21 +8,18 @@ import raft.client.Credentials;
 import raft.client.FrameBuffer;
 import raft.client.Limits;
 import raft.client.ServerHello;
-import raft.client.Wire;
+import raft.harness.system.network.ClientSocket;
+import raft.harness.system.network.SocketGroup;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
-import java.nio.channels.SelectionKey;
-import java.nio.channels.Selector;
-import java.nio.channels.SocketChannel;
 
 import javax.net.ssl.SSLException;
 
 /**
  * One non-blocking connection of one client process to one node. It carries one request at a time.
- * Owned by the thread of {@link ProtocolClients}.
+ * Owned by the thread of its {@link SocketGroup}.
  */
 final class NodeLink {
     private enum State {
@@ -47,31 +44,10 @@ final class NodeLink {
     private final String node;
     private final long openedNanos;
     private final Owner owner;
-    private final SocketChannel channel;
-    private final SelectionKey key;
-    private final Wire wire;
+    private final ClientSocket socket;
     private final FrameBuffer in = new FrameBuffer();
-    private ByteBuffer out = ClientCodec.encodeClientHello();
-    private State state = State.CONNECTING;
 
-    private NodeLink(
-            String node,
-            Owner owner,
-            SocketChannel channel,
-            @Nullable Credentials credentials,
-            Selector selector,
-            long nowNanos)
-            throws IOException {
-        this.node = node;
-        openedNanos = nowNanos;
-        this.owner = owner;
-        this.channel = channel;
-        wire =
-                credentials == null
-                        ? new Wire.Plain(channel)
-                        : new Wire.Tls(channel, credentials.clientEngine());
-        key = channel.register(selector, SelectionKey.OP_CONNECT, this);
-    }
+    private State state = State.CONNECTING;
 
     /**
      * Starts connecting.
@@ -79,27 +55,18 @@ final class NodeLink {
      * @param credentials TLS credentials, or null to connect without TLS
      * @throws IOException if the connection is refused at once
      */
-    static NodeLink open(
+    NodeLink(
             String node,
             InetSocketAddress address,
             @Nullable Credentials credentials,
             Owner owner,
-            Selector selector,
+            SocketGroup sockets,
             long nowNanos)
             throws IOException {
-        SocketChannel channel = SocketChannel.open();
-        try {
-            channel.configureBlocking(false);
-            channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-            NodeLink link = new NodeLink(node, owner, channel, credentials, selector, nowNanos);
-            if (channel.connect(address)) {
-                link.shakeHands();
-            }
-            return link;
-        } catch (IOException e) {
-            channel.close();
-            throw e;
-        }
+        this.node = node;
+        openedNanos = nowNanos;
+        this.owner = owner;
+        socket = sockets.connect(address, credentials, this::selected);
     }
 
     String node() {
@@ -130,7 +97,7 @@ final class NodeLink {
      */
     boolean isUsable() {
         try {
-            return state != State.READY || wire.read(in.space()) == 0;
+            return state != State.READY || socket.read(in.space()) == 0;
         } catch (IOException e) {
             return false;
         }
@@ -142,22 +109,21 @@ final class NodeLink {
      * @throws IOException if the connection failed; the node then never gets the whole request
      */
     void send(ByteBuffer frame) throws IOException {
-        out = frame;
-        flush();
+        socket.send(frame);
     }
 
     /** Handles an event that the selector reported. */
-    void selected() {
+    private void selected() {
         try {
             switch (state) {
                 case CONNECTING -> {
-                    if (channel.finishConnect()) {
+                    if (socket.finishConnect()) {
                         shakeHands();
                     }
                 }
                 case SHAKING_HANDS -> shakeHands();
                 case GREETING, READY -> {
-                    flush();
+                    socket.flush();
                     read();
                 }
                 case CLOSED -> {
@@ -176,42 +142,25 @@ final class NodeLink {
     /** Closes the connection without telling the owner. Idempotent. */
     void close() {
         state = State.CLOSED;
-        try {
-            channel.close();
-        } catch (IOException ignored) {
-            // The socket is gone either way.
-        }
+        socket.close();
     }
 
     /** Performs the TLS handshake, if the link uses TLS. Then sends the client's hello. */
     private void shakeHands() throws IOException {
         state = State.SHAKING_HANDS;
-        if (!wire.shakeHands()) {
-            key.interestOps(wire.flush() ? SelectionKey.OP_READ : SelectionKey.OP_WRITE);
-            return;
+        if (socket.shakeHands(node)) {
+            state = State.GREETING;
+            socket.send(ClientCodec.encodeClientHello());
         }
-        if (wire instanceof Wire.Tls secured && !Credentials.isFor(secured.session(), node)) {
-            throw new IOException("its certificate does not name node " + node);
-        }
-        state = State.GREETING;
-        flush();
-    }
-
-    private void flush() throws IOException {
-        if (out.hasRemaining()) {
-            wire.write(out);
-        }
-        boolean sent = wire.flush() && !out.hasRemaining();
-        key.interestOps(SelectionKey.OP_READ | (sent ? 0 : SelectionKey.OP_WRITE));
     }
 
     private void read() throws IOException {
         do {
-            if (wire.read(in.space()) < 0) {
+            if (socket.read(in.space()) < 0) {
                 throw new IOException("the node closed the connection");
             }
             takeFrames();
-        } while (state != State.CLOSED && wire.hasInput());
+        } while (state != State.CLOSED && socket.hasInput());
     }
 
     private void takeFrames() throws IOException {

@@ -8,18 +8,21 @@ import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.Outcomes;
 import raft.harness.cluster.Outcomes.Ending;
+import raft.harness.cluster.Timeline;
+import raft.harness.cluster.VirtualTimeException;
 import raft.harness.system.SystemClients;
+import raft.harness.system.network.ClientNetwork;
+import raft.harness.system.network.SocketGroup;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.nio.channels.SelectionKey;
-import java.nio.channels.Selector;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -38,20 +41,21 @@ import java.util.function.LongSupplier;
  * neither block nor throw.
  */
 public final class ProtocolClients implements SystemClients {
-    private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final Map<String, InetSocketAddress> nodes;
     private final @Nullable Credentials credentials;
     private final LongSupplier nowNanos;
     private final Consumer<Completion> sink;
-    private final Selector selector;
-    private final Thread thread;
+    private final Timeline timeline;
+    private final SocketGroup sockets;
 
     // ---- Shared by callers and the thread
     private final Set<Long> busyProcesses = ConcurrentHashMap.newKeySet();
     private final Object gate = new Object();
     private List<Started> started = new ArrayList<>();
     private boolean closed;
+    private volatile @Nullable Thread thread;
+    private final CompletableFuture<Boolean> threadEnd = new CompletableFuture<>();
 
     // ---- Used only by the thread
     private final Map<Long, ClientLane> lanes = new HashMap<>();
@@ -66,7 +70,7 @@ public final class ProtocolClients implements SystemClients {
             Map<String, InetSocketAddress> nodes,
             LongSupplier nowNanos,
             Consumer<Completion> sink) {
-        this(nodes, null, nowNanos, sink);
+        this(nodes, null, nowNanos, sink, ClientNetwork.real());
     }
 
     /**
@@ -83,7 +87,8 @@ public final class ProtocolClients implements SystemClients {
             Map<String, InetSocketAddress> nodes,
             @Nullable Credentials credentials,
             LongSupplier nowNanos,
-            Consumer<Completion> sink) {
+            Consumer<Completion> sink,
+            ClientNetwork network) {
         nodes.forEach(
                 (node, address) -> {
                     if (address.isUnresolved()) {
@@ -95,13 +100,13 @@ public final class ProtocolClients implements SystemClients {
         this.credentials = credentials;
         this.nowNanos = nowNanos;
         this.sink = sink;
+        this.timeline = network.timeline();
         try {
-            selector = Selector.open();
+            sockets = network.newSockets();
         } catch (IOException e) {
             throw new UncheckedIOException("the clients could not open a selector", e);
         }
-        thread = Thread.ofPlatform().daemon().name("protocol-clients").unstarted(this::run);
-        thread.start();
+        timeline.startThread("protocol-clients", this::run);
     }
 
     /**
@@ -126,7 +131,7 @@ public final class ProtocolClients implements SystemClients {
             if (!closed) {
                 started.add(new Started(invocation, deadlineNanos));
                 if (started.size() == 1) {
-                    selector.wakeup();
+                    sockets.wakeUp();
                 }
                 return;
             }
@@ -143,27 +148,22 @@ public final class ProtocolClients implements SystemClients {
         synchronized (gate) {
             closed = true;
         }
-        selector.wakeup();
-        if (Thread.currentThread() == thread) {
+        sockets.wakeUp();
+        if (Thread.currentThread().equals(thread)) {
             return;
         }
-        boolean interrupted = false;
-        while (thread.isAlive()) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
+        try {
+            timeline.join(threadEnd);
+        } catch (VirtualTimeException e) {
+            // The thread ends with the virtual time.
         }
     }
 
     private void run() {
-        try (selector) {
+        thread = Thread.currentThread();
+        try (sockets) {
             while (!isClosed()) {
-                selector.select(this::selected, selectMillis());
+                sockets.select(nanosToDeadline());
                 takeStarted().forEach(this::start);
                 expire();
             }
@@ -171,7 +171,11 @@ public final class ProtocolClients implements SystemClients {
             throw new UncheckedIOException("the clients failed", e);
         } finally {
             // Complete all operations, even after an exception, so that no caller waits forever.
-            endAll();
+            try {
+                endAll();
+            } finally {
+                threadEnd.complete(true);
+            }
         }
     }
 
@@ -192,20 +196,10 @@ public final class ProtocolClients implements SystemClients {
         }
     }
 
-    private void selected(SelectionKey key) {
-        ((NodeLink) key.attachment()).selected();
-    }
-
-    /**
-     * Returns the time until the next deadline in whole milliseconds, at least 1. Returns 0 to wait
-     * without a limit.
-     */
-    private long selectMillis() {
-        if (nextDeadlineNanos == Long.MAX_VALUE) {
-            return 0;
-        }
-        long nanos = nextDeadlineNanos - nowNanos.getAsLong();
-        return Math.max(1, (nanos + NANOS_PER_MILLI - 1) / NANOS_PER_MILLI);
+    private long nanosToDeadline() {
+        return nextDeadlineNanos == Long.MAX_VALUE
+                ? Timeline.FOREVER
+                : nextDeadlineNanos - nowNanos.getAsLong();
     }
 
     private void start(Started op) {
@@ -215,7 +209,7 @@ public final class ProtocolClients implements SystemClients {
                                 new ClientLane(
                                         nodes,
                                         credentials,
-                                        selector,
+                                        sockets,
                                         nowNanos,
                                         this::wakeAt,
                                         this::complete))

@@ -47,7 +47,7 @@ public final class ProtocolOperator implements Operator {
     @Override
     public boolean changesMembers() {
         if (reportsVoters == null) {
-            statuses.statuses(STATUS_MILLIS).join().stream()
+            statuses.askAllNow(STATUS_MILLIS).stream()
                     .filter(NodeStatus::reachable)
                     .findFirst()
                     .ifPresent(node -> reportsVoters = hasConfiguration(node));
@@ -89,7 +89,7 @@ public final class ProtocolOperator implements Operator {
     /** Returns the committed voters. Only the leader knows them, so {@code via} does not matter. */
     @Override
     public List<String> members(String via) throws IOException {
-        List<NodeStatus> nodes = statuses.statuses(STATUS_MILLIS).join();
+        List<NodeStatus> nodes = statuses.askAllNow(STATUS_MILLIS);
         NodeStatus leader = newestLeader(nodes);
         if (leader == null) {
             throw new IOException("no node leads");

@@ -10,6 +10,7 @@ import raft.harness.system.Placement;
 import raft.harness.system.Start;
 import raft.harness.system.SystemClients;
 import raft.harness.system.SystemUnderTest;
+import raft.harness.system.network.ClientNetwork;
 
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -96,7 +97,21 @@ public final class ProtocolSystem implements SystemUnderTest {
             Map<String, InetSocketAddress> nodes,
             LongSupplier nowNanos,
             Consumer<Completion> sink) {
-        return new ProtocolClients(nodes, credentials, nowNanos, sink);
+        return clients(nodes, nowNanos, sink, ClientNetwork.real());
+    }
+
+    @Override
+    public SystemClients clients(
+            Map<String, InetSocketAddress> nodes,
+            LongSupplier nowNanos,
+            Consumer<Completion> sink,
+            ClientNetwork network) {
+        return new ProtocolClients(nodes, credentials, nowNanos, sink, network);
+    }
+
+    @Override
+    public String whyNoVirtualTime() {
+        return credentials == null ? "" : "the lab's clients speak TLS only in real time";
     }
 
     @Override

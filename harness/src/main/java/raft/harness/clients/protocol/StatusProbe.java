@@ -11,6 +11,7 @@ import raft.harness.cluster.ScaledClock;
 import raft.harness.cluster.Timeline;
 import raft.harness.cluster.Transition;
 import raft.harness.system.SystemUnderTest;
+import raft.harness.system.network.ClientNetwork;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -31,7 +32,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -43,6 +43,7 @@ public final class StatusProbe implements Inspection, AutoCloseable {
 
     private final SystemUnderTest system;
     private final Timeline timeline;
+    private final ClientNetwork network;
     private final SortedMap<String, InetSocketAddress> addresses;
 
     /** Built beside the nodes' start, because that takes a third of a second. */
@@ -65,7 +66,7 @@ public final class StatusProbe implements Inspection, AutoCloseable {
             SystemUnderTest system,
             Map<String, InetSocketAddress> addresses,
             @Nullable Credentials credentials) {
-        this(system, addresses, credentials, null, ScaledClock.TRUE);
+        this(system, addresses, credentials, null, ScaledClock.TRUE, ClientNetwork.real());
     }
 
     /**
@@ -79,23 +80,19 @@ public final class StatusProbe implements Inspection, AutoCloseable {
             Map<String, InetSocketAddress> addresses,
             @Nullable Credentials credentials,
             @Nullable Function<String, CompletableFuture<Boolean>> accepts,
-            ScaledClock clock) {
+            ScaledClock clock,
+            ClientNetwork network) {
         this.system = system;
+        this.network = network;
         this.clock = clock;
         this.timeline = clock.timeline();
         this.accepts = accepts;
         this.addresses = new TreeMap<>(addresses);
         this.sampled = new SampledStates(addresses.keySet(), timeline);
-        HttpClient.Builder builder =
-                HttpClient.newBuilder()
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .connectTimeout(Duration.ofSeconds(1));
-        if (credentials != null) {
-            builder.sslContext(credentials.context());
-        }
         this.http =
                 CompletableFuture.supplyAsync(
-                        builder::build, work -> Thread.ofPlatform().daemon().start(work));
+                        () -> network.newHttpClient(Duration.ofSeconds(1), credentials),
+                        work -> Thread.ofPlatform().daemon().start(work));
         this.scheme = credentials == null ? "http" : "https";
     }
 
@@ -147,21 +144,19 @@ public final class StatusProbe implements Inspection, AutoCloseable {
                                         : compareClock(status, askedMillis));
     }
 
-    /** The lead of fast clocks is no offset, because the run has it too. */
+    /** Measures the offset against the run's clock, which may be fast or virtual. */
     private NodeStatus compareClock(NodeStatus status, long askedMillis) {
         NodeStatus.Clock shown = status.clock();
         if (shown == null) {
             return status;
         }
-        if (clock.isAdjustable()) {
-            return status.with(
-                    new NodeStatus.Clock(
-                            shown.utcMillis(),
-                            shown.monotonicNanos(),
-                            shown.utcMillis() - clock.utcMillis()));
+        long nowMillis = clock.utcMillis();
+        if (!clock.isAdjustable()) {
+            times(status.node()).compare(shown.utcMillis(), askedMillis, nowMillis);
         }
-        times(status.node()).compare(shown.utcMillis(), askedMillis, clock.utcMillis());
-        return status;
+        return status.with(
+                new NodeStatus.Clock(
+                        shown.utcMillis(), shown.monotonicNanos(), shown.utcMillis() - nowMillis));
     }
 
     /** Takes the settings that a node's wall clock has from now on. */
@@ -206,9 +201,9 @@ public final class StatusProbe implements Inspection, AutoCloseable {
                                 + path);
         HttpRequest request =
                 HttpRequest.newBuilder(uri).timeout(Duration.ofMillis(timeoutMillis)).build();
-        return http.join()
-                .sendAsync(request, HttpResponse.BodyHandlers.ofString())
-                .orTimeout(timeoutMillis, TimeUnit.MILLISECONDS);
+        return network.orTimeout(
+                http.join().sendAsync(request, HttpResponse.BodyHandlers.ofString()),
+                timeoutMillis);
     }
 
     @Override
@@ -388,6 +383,12 @@ public final class StatusProbe implements Inspection, AutoCloseable {
         return timeline.join(ask(node, timeoutMillis));
     }
 
+    /** Asks all nodes and waits for their answers. */
+    List<NodeStatus> askAllNow(long timeoutMillis) {
+        return timeline.join(statuses(timeoutMillis));
+    }
+
+    @Override
     public Timeline timeline() {
         return timeline;
     }

@@ -118,7 +118,8 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
                                                     () -> listens(hosts.named(node), forwarding),
                                                     hosts.workers());
                         },
-                        settings.equipment.clock()));
+                        settings.equipment.clock(),
+                        hosts.network()));
     }
 
     private static boolean listens(NodeHost host, @Nullable Forwarding forwarding) {
@@ -149,7 +150,11 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
         this.system = settings.system;
         this.statuses = statuses;
         this.clients =
-                system.clients(hosts.addresses(NodeHost::client), this::nowNanos, this::complete);
+                system.clients(
+                        hosts.addresses(NodeHost::client),
+                        this::nowNanos,
+                        this::complete,
+                        hosts.network());
         List<String> all = hosts.all().stream().map(NodeHost::node).toList();
         this.names = all.stream().filter(node -> !hosts.isSpare(node)).toList();
         this.spares = all.stream().filter(hosts::isSpare).toList();

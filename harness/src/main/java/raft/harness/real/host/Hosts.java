@@ -3,6 +3,7 @@ package raft.harness.real.host;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.FaultAction;
+import raft.harness.system.network.ClientNetwork;
 
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -47,6 +48,11 @@ public interface Hosts extends AutoCloseable {
         return action instanceof FaultAction.HeldThreads
                 ? FaultAction.HeldThreads.ONLY_VIRTUAL_TIME
                 : "";
+    }
+
+    /** Returns how the lab's own clients reach the nodes. */
+    default ClientNetwork network() {
+        return ClientNetwork.real();
     }
 
     /** A network of the lab's own, in which the clients run. */

@@ -134,7 +134,9 @@ final class Injector implements AutoCloseable {
         this.timer = timeline.newTimer("faults-timer");
         this.controlled = hosts.stream().allMatch(host -> host.instruments().hasLibrary());
         this.smallVolumes = hosts.stream().allMatch(host -> host.instruments().hasSmallVolume());
-        AdminClient admin = new AdminClient(all.addresses(NodeHost::client), options.credentials());
+        AdminClient admin =
+                new AdminClient(
+                        all.addresses(NodeHost::client), options.credentials(), all.network());
         Map<String, String> peers = new TreeMap<>();
         hosts.forEach(host -> peers.put(host.node(), host.address() + ":" + Placement.PEER_PORT));
         this.operator =

@@ -10,6 +10,7 @@ import raft.harness.cluster.Inspection;
 import raft.harness.cluster.LogWindow;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.ScaledClock;
+import raft.harness.cluster.Timeline;
 import raft.harness.cluster.Transition;
 
 import java.util.List;
@@ -102,6 +103,11 @@ public abstract class ObservedCluster implements Cluster, Inspection {
     public CompletableFuture<List<Transition>> transitions(
             Map<String, Transition> after, long timeoutMillis) {
         return statuses.transitions(after, timeoutMillis);
+    }
+
+    @Override
+    public Timeline timeline() {
+        return clock.timeline();
     }
 
     @Override

@@ -4,6 +4,7 @@ import raft.harness.cluster.Inspection;
 import raft.harness.cluster.LogWindow;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.ScaledClock;
+import raft.harness.cluster.Timeline;
 import raft.harness.cluster.Transition;
 
 import java.util.List;
@@ -43,6 +44,11 @@ record OverheardNodes(Inspection asked, Eavesdropper eavesdropper, ScaledClock c
         return !asked.isSampled()
                 ? changes
                 : changes.stream().map(one -> one.at(clock.utcMillisAt(one.millis()))).toList();
+    }
+
+    @Override
+    public Timeline timeline() {
+        return clock.timeline();
     }
 
     @Override

@@ -15,7 +15,9 @@ import raft.harness.real.netns.LocalHost;
 import raft.harness.real.netns.LocalHosts;
 import raft.harness.support.files.ShellWords;
 import raft.harness.support.os.Signal;
+import raft.harness.system.network.ClientNetwork;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,6 +49,7 @@ public final class ScheduledHosts implements Hosts, ClientHost {
     private final List<ScheduledHost> hosts = new ArrayList<>();
     private final ExecutorService workers;
     private final int clientHost;
+    private final ClientNetwork network;
 
     /**
      * @param places with a host for the clients
@@ -97,6 +100,13 @@ public final class ScheduledHosts implements Hosts, ClientHost {
                         restored);
         this.workers = scheduler.timeline.newThreads("hosts");
         this.clientHost = scheduler.addClients(places.clientHost());
+        this.network =
+                new DialedNetwork(
+                        scheduler.timeline,
+                        () ->
+                                startBriefly(
+                                        new ProcessBuilder("/dev/shm/raftlab/tools/dialer")
+                                                .directory(new File("/"))));
         try {
             for (LocalHost place : places.nodeHosts()) {
                 hosts.add(new ScheduledHost(scheduler, place, mode));
@@ -135,6 +145,11 @@ public final class ScheduledHosts implements Hosts, ClientHost {
     @Override
     public Timeline timeline() {
         return scheduler.timeline;
+    }
+
+    @Override
+    public ClientNetwork network() {
+        return network;
     }
 
     @Override

@@ -13,6 +13,7 @@ import raft.client.Reply;
 import raft.client.Request;
 import raft.harness.clients.protocol.ScriptedNode.Step;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.system.network.ClientNetwork;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -129,7 +130,8 @@ final class ProtocolOperatorTest {
                                 null)) {
             var operator =
                     new ProtocolOperator(
-                            new AdminClient(Map.of("n2", spare.address()), null),
+                            new AdminClient(
+                                    Map.of("n2", spare.address()), null, ClientNetwork.real()),
                             Map.of("n3", "n3:1"),
                             List.of("n1"),
                             statuses);
