@@ -203,7 +203,9 @@ static const struct call calls[] = {
 /* Each program installs the filter before its first exec. */
 void calls_build_filter(void) {
   for (const struct call *call = calls; call < calls + COUNT_OF(calls); call++) {
-    filter_add(call->number, call->conditions);
+    if (call->number >= 0) {
+      filter_add(call->number, call->conditions);
+    }
   }
 }
 

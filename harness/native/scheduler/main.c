@@ -20,7 +20,7 @@
  *                   waiting       waits.c, futexes.c, polls.c, tokens.c, and transfers.c for reads and writes
  *                   time, chance  clocks.c, timers.c, posix_timers.c, countdowns.c, entropy.c, processors.c
  *                   faults        holds.c, breakpoints.c
- *                   tools         injection.c, watchdog.c, x86_64.c
+ *                   tools         injection.c, watchdog.c, stub.c, and x86_64.c or arm64.c for the processor
  *   disk/rules/     pagecache.c, mappings.c and entries.c keep what is unsynced in files.c; writeback.c makes it durable, and power.c
  *                   loses it; times.c has the times of files
  *   network/rules/  tcp.c, timeouts.c, windows.c and udp.c, which share socket.c; ports.c, addresses.c for routes,

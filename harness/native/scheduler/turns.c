@@ -21,9 +21,9 @@ static void resume(struct thread *thread, int signal) {
 }
 
 static void answer(struct thread *thread, long result) {
-  if (result == -ERESTARTSYS && thread->stop == AT_CALL_START) {
-    /* The kernel does not restart a call that it has skipped. */
-    INJECT(thread, SYS_getpid, 0);
+  if (result == -ERESTARTSYS) {
+    /* The kernel does not restart a call that it has skipped. On arm64, it restarts with the first argument of the last call that ran. */
+    INJECT(thread, SYS_getpid, argument(thread, 0));
   }
   if (thread->stop == AT_CALL_START) {
     machine_skip_call(thread->id, &thread->registers);

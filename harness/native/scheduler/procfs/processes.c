@@ -5,7 +5,7 @@
 
 #define SIZE_KILOBYTES (256L << 10)
 #define RESIDENT_KILOBYTES (32L << 10)
-#define PAGE_KILOBYTES 4
+#define PAGE_KILOBYTES (getpagesize() >> 10)
 
 /* The numbers of the fields of "stat" in proc(5). */
 enum stat_field {

@@ -88,7 +88,7 @@ long entropy_map_code(struct thread *thread) {
   uint64_t first = argument(thread, 5);
   long address = injection_pass(thread);
   if (address > 0 && place > first && place - first < argument(thread, 1)) {
-    machine_replace_function(thread, address + place - first, (uintptr_t)stub_random_word);
+    machine_replace_function(thread, address + place - first, stub_address(thread->process, (uintptr_t)stub_random_word));
   }
   return address;
 }

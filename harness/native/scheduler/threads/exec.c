@@ -1,4 +1,4 @@
-/* Prepares a process after exec. It gets a page with the stub (x86_64.c), a page with the time, and its first random bytes. */
+/* Prepares a process after exec. It gets a page with the stub (stub.c), a page with the time, and its first random bytes. */
 #include "threads.h"
 
 #include <elf.h>
@@ -27,17 +27,17 @@ static void replace_random_bytes(struct thread *thread) {
 static uint64_t share_pages(struct thread *thread, uint64_t empty_text) {
   long descriptor = INJECT(thread, SYS_memfd_create, empty_text);
   int copy = waits_borrow(thread, descriptor);
-  if (copy < 0 || ftruncate(copy, 2 * PAGE_SIZE) || write(copy, __start_stub, (uintptr_t)__stop_stub - (uintptr_t)__start_stub) < 0) {
+  if (copy < 0 || ftruncate(copy, 2 * LARGEST_PAGE) || write(copy, __start_stub, (uintptr_t)__stop_stub - (uintptr_t)__start_stub) < 0) {
     return 0;
   }
-  struct shared_page *page = mmap(NULL, PAGE_SIZE, PROT_READ | PROT_WRITE, MAP_SHARED, copy, PAGE_SIZE);
+  struct shared_page *page = mmap(NULL, LARGEST_PAGE, PROT_READ | PROT_WRITE, MAP_SHARED, copy, LARGEST_PAGE);
   close(copy);
-  long stub = INJECT(thread, SYS_mmap, 0, 2 * PAGE_SIZE, PROT_READ | PROT_WRITE | PROT_EXEC, MAP_SHARED, descriptor);
+  long stub = INJECT(thread, SYS_mmap, 0, 2 * LARGEST_PAGE, PROT_READ | PROT_WRITE | PROT_EXEC, MAP_SHARED, descriptor);
   INJECT(thread, SYS_close, descriptor);
   if (page == MAP_FAILED || stub < 0) {
     return 0;
   }
-  *page = (struct shared_page){.process_count = 1, .address = stub + PAGE_SIZE};
+  *page = (struct shared_page){.process_count = 1, .address = stub + LARGEST_PAGE};
   thread->process->page = page;
   return stub;
 }
@@ -70,6 +70,7 @@ void exec_prepare(struct thread *thread) {
   if (!install_stub(thread)) {
     fail("this kernel does not let the scheduler replace the clock of %s", host_of(thread)->name);
   }
+  machine_see_exec(thread);
   thread->registers = start;
   machine_store(thread->id, &thread->registers);
   replace_random_bytes(thread);
@@ -78,7 +79,7 @@ void exec_prepare(struct thread *thread) {
 /* Lets go of the memory that the process had. */
 void exec_release(struct process *process) {
   if (process->page && --process->page->process_count == 0) {
-    munmap(process->page, PAGE_SIZE);
+    munmap(process->page, LARGEST_PAGE);
   }
   process->page = NULL;
   close(process->memory);

@@ -52,7 +52,7 @@ static long wake_other_processes(struct thread *waker) {
   long count = 0;
   FOREACH (thread, thread, &all_threads) {
     const struct wait *wait = &thread->wait;
-    bool may_match = wait->futex && wait->is_futex_shared && (wait->futex - argument(waker, 0)) % PAGE_SIZE == 0;
+    bool may_match = wait->futex && wait->is_futex_shared && (wait->futex - argument(waker, 0)) % SMALLEST_PAGE == 0;
     if (may_match && thread->process != waker->process && host_of(thread) == host_of(waker)) {
       wake(thread);
       count++;

@@ -9,6 +9,22 @@
 
 #define ARGUMENT_COUNT 6
 
+/* The sizes that the kernel's pages may have. */
+#define SMALLEST_PAGE 4096L
+#if defined(__x86_64__)
+#define LARGEST_PAGE SMALLEST_PAGE
+#else
+#define LARGEST_PAGE 65536L
+
+/* The old calls that arm64 lacks. Their numbers are negative, so no thread stops at them. */
+/* clang-format off */
+enum {
+  SYS_alarm = INT_MIN, SYS_creat, SYS_epoll_wait, SYS_futimesat, SYS_link, SYS_lstat, SYS_mkdir, SYS_open, SYS_pause, SYS_poll, SYS_rename,
+  SYS_rmdir, SYS_select, SYS_signalfd, SYS_stat, SYS_symlink, SYS_time, SYS_unlink, SYS_utime, SYS_utimes
+};
+/* clang-format on */
+#endif
+
 /* A handler returns the result of its system call, or one of these. */
 #define PASS LONG_MIN /* The kernel runs the call, which will not block. */
 #define BLOCKED (LONG_MIN + 1) /* The thread waits. The handler runs again, from its start, when the thread wakes. */
@@ -348,6 +364,17 @@ void programs_after_turn(struct program *program);
 void programs_sweep(void);
 bool programs_is_log(const struct thread *thread);
 
+/* stub.c. The checks of a sanitizer would call its library. */
+#define IN_STUB __attribute__((section("stub"), noinline, used, no_sanitize_undefined))
+extern char __start_stub[];
+extern char __stop_stub[];
+long stub_clock_gettime(int clock, struct timespec *time);
+long stub_gettimeofday(struct timeval *time, struct timezone *zone);
+long stub_time(long *seconds);
+long stub_getcpu(unsigned *processor, unsigned *node);
+unsigned stub_random_word(void);
+uint64_t stub_address(const struct process *process, uintptr_t function);
+
 /* threads.c */
 TAILQ_HEAD(thread_list, thread);
 extern struct thread_list all_threads;
@@ -420,19 +447,15 @@ handler waits_sleep, waits_yield;
 void watchdog_start(bool watches_lab);
 void watchdog_watch(const struct thread *thread);
 
-/* x86_64.c */
-extern char __start_stub[];
-extern char __stop_stub[];
-long stub_clock_gettime(int clock, struct timespec *time);
-long stub_gettimeofday(struct timeval *time, struct timezone *zone);
-long stub_time(long *seconds);
-long stub_getcpu(unsigned *processor, unsigned *node);
-unsigned stub_random_word(void);
-void machine_replace_function(struct thread *thread, uint64_t address, uintptr_t of_stub);
+/* x86_64.c or arm64.c */
+long stub_call_kernel(long call, long first, void *second);
+struct shared_page *stub_find_page(void);
+void machine_replace_function(struct thread *thread, uint64_t address, uint64_t target);
 void machine_replace_call(struct thread *thread, long call);
 uint64_t machine_stack(const struct thread *thread);
 bool machine_move_behind_call(struct thread *thread, const void *code, size_t size, uint64_t address);
 void machine_trap_counter(void);
+void machine_see_exec(struct thread *thread);
 bool machine_emulate_counter(struct thread *thread);
 
 #endif

@@ -1,91 +1,32 @@
-/*
- * The processor's part of the scheduler.
- *
- * The stub replaces the functions of the vDSO. exec.c copies its section into each process, so its code must refer to nothing outside:
- * no library, no global variable, no table of constants. The page behind it has the time.
- */
+/* The processor's part of the scheduler on x86-64. arm64.c has the same functions. */
 #include "threads.h"
 
-#include <sys/prctl.h>
+#if defined(__x86_64__)
 
-/* The checks of a sanitizer would call its library. */
-#define IN_STUB __attribute__((section("stub"), noinline, used, no_sanitize_undefined))
-#define INTO_STUB __attribute__((always_inline, no_sanitize_undefined))
-/* A thread that reads the clock this often probably waits for the time to pass. */
-#define READS_PER_TURN 1000
+#include <sys/prctl.h>
 
 static const unsigned char call_instruction[] = {0x0f, 0x05};
 static const unsigned char rdtsc[] = {0x0f, 0x31};
 static const unsigned char rdtscp[] = {0x0f, 0x01, 0xf9};
 
-static inline INTO_STUB long call_kernel(long call, long first, void *second) {
+IN_STUB long stub_call_kernel(long call, long first, void *second) {
   __asm__ volatile("syscall" : "+a"(call) : "D"(first), "S"(second), "d"(0L) : "rcx", "r11", "memory");
   return call;
 }
 
-static inline INTO_STUB uint64_t read_clock(bool is_wall) {
+IN_STUB struct shared_page *stub_find_page(void) {
   uintptr_t here = 0;
   __asm__("lea 0(%%rip), %0" : "=r"(here));
-  volatile struct shared_page *page = (void *)((here & PAGE_MASK) + PAGE_SIZE);
-  if (page->read_count >= READS_PER_TURN) {
-    call_kernel(SYS_sched_yield, 0, NULL);
-  }
-  return read_page(page, is_wall);
+  return (void *)((here & PAGE_MASK) + LARGEST_PAGE);
 }
 
-IN_STUB long stub_clock_gettime(int clock, struct timespec *time) {
-  if (is_processor_clock(clock) || clock > CLOCK_TAI) {
-    return call_kernel(SYS_clock_gettime, clock, time);
-  }
-  uint64_t shown = read_clock(is_wall_clock(clock));
-  time->tv_sec = shown / SECOND;
-  time->tv_nsec = shown % SECOND;
-  return 0;
-}
-
-IN_STUB long stub_gettimeofday(struct timeval *time, struct timezone *zone) {
-  uint64_t shown = read_clock(true);
-  if (time) {
-    time->tv_sec = shown / SECOND;
-    time->tv_usec = shown % SECOND / MICROSECOND;
-  }
-  if (zone) {
-    *zone = (struct timezone){0};
-  }
-  return 0;
-}
-
-IN_STUB long stub_time(long *seconds) {
-  long shown = read_clock(true) / SECOND;
-  if (seconds) {
-    *seconds = shown;
-  }
-  return shown;
-}
-
-IN_STUB long stub_getcpu(unsigned *processor, unsigned *node) {
-  if (processor) {
-    *processor = 0;
-  }
-  if (node) {
-    *node = 0;
-  }
-  return 0;
-}
-
-IN_STUB unsigned stub_random_word(void) {
-  unsigned word = 0;
-  call_kernel(SYS_getrandom, (long)&word, (void *)sizeof word);
-  return word;
-}
-
-/* Makes the function at this address jump to a function of the stub. */
-void machine_replace_function(struct thread *thread, uint64_t address, uintptr_t of_stub) {
+/* Makes the function at this address jump to the target. */
+void machine_replace_function(struct thread *thread, uint64_t address, uint64_t target) {
   struct __attribute__((packed)) {
     unsigned char move_to_rax[2];
     uint64_t target;
     unsigned char jump_to_rax[2];
-  } code = {{0x48, 0xb8}, thread->process->page->address - PAGE_SIZE + of_stub - (uintptr_t)__start_stub, {0xff, 0xe0}};
+  } code = {{0x48, 0xb8}, target, {0xff, 0xe0}};
   STORE(thread, address, code);
 }
 
@@ -114,6 +55,11 @@ void machine_trap_counter(void) {
   prctl(PR_SET_TSC, PR_TSC_SIGSEGV);
 }
 
+/* May make calls in the new program. Here, the trap survives an exec. */
+void machine_see_exec(struct thread *thread) {
+  (void)thread;
+}
+
 /* Returns false if the thread's SIGSEGV has another cause. */
 bool machine_emulate_counter(struct thread *thread) {
   struct user_regs_struct *registers = &thread->registers;
@@ -132,3 +78,5 @@ bool machine_emulate_counter(struct thread *thread) {
   registers->rdx = cycles >> 32;
   return machine_store(thread->id, &thread->registers);
 }
+
+#endif

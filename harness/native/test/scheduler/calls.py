@@ -19,13 +19,19 @@ LONG = 60
 LIBC = ctypes.CDLL(None, use_errno=True)
 HOUR = 3600
 AT_FDCWD = -100
-# The numbers of x86-64, for calls that the C library avoids or answers itself.
-STAT, FSTAT, LSTAT, GETTIMEOFDAY, UTIME, TIME, CLOCK_GETTIME, UTIMES, GETCPU = 4, 5, 6, 96, 132, 201, 228, 235, 309
-IO_SETUP, IO_GETEVENTS, IO_SUBMIT = 206, 208, 209
+# The numbers of calls that the C library avoids or answers itself. arm64 lacks the old ones.
+HAS_OLD_CALLS = os.uname().machine == "x86_64"
+STAT, LSTAT, UTIME, TIME, UTIMES = 4, 6, 132, 201, 235
+FSTAT, GETTIMEOFDAY, CLOCK_GETTIME, GETCPU = (5, 96, 228, 309) if HAS_OLD_CALLS else (80, 169, 113, 168)
+IO_SETUP, IO_GETEVENTS, IO_SUBMIT = (206, 208, 209) if HAS_OLD_CALLS else (0, 4, 2)
 
 
 def call(number, *arguments):
     return LIBC.syscall(number, *(ctypes.c_long(one) if isinstance(one, int) else one for one in arguments))
+
+
+def old(*cases):
+    return cases if HAS_OLD_CALLS else ()
 
 
 def read(path):
@@ -69,6 +75,16 @@ class Waits(unittest.TestCase):
             signal.setitimer(signal.ITIMER_REAL, SHORT)
             time.sleep(LONG)
 
+    def test_a_call_restarts_with_its_own_arguments(self):
+        signal.signal(signal.SIGALRM, lambda *_: None)
+        signal.siginterrupt(signal.SIGALRM, False)
+        reader, writer = os.pipe()
+        with subprocess.Popen("sleep 0.04; echo x; sleep 0.04", shell=True, stdout=writer) as child:
+            signal.setitimer(signal.ITIMER_REAL, SHORT / 2, SHORT / 2)
+            results = [LIBC.read(reader, ctypes.create_string_buffer(9), 9), LIBC.waitpid(child.pid, None, 0)]
+            signal.setitimer(signal.ITIMER_REAL, 0)
+        self.assertEqual(results, [2, child.pid])
+
     def test_a_timer_counts_its_periods(self):
         timer = LIBC.timerfd_create(time.CLOCK_MONOTONIC, 0)
         LIBC.timerfd_settime(timer, 0, struct.pack("4q", 0, 1000000, 0, 1000000), None)
@@ -101,7 +117,7 @@ class Clocks(unittest.TestCase):
 
     def test_all_ways_to_read_the_date_agree(self):
         buffer = ctypes.create_string_buffer(16)
-        seconds = [call(TIME, 0)]
+        seconds = [call(number, 0) for number in old(TIME)]
         for arguments in ((GETTIMEOFDAY, buffer, 0), (CLOCK_GETTIME, time.CLOCK_REALTIME, buffer)):
             call(*arguments)
             seconds.append(struct.unpack("2q", buffer)[0])
@@ -182,7 +198,7 @@ class Files(unittest.TestCase):
     def test_each_change_stamps_the_file(self):
         for change in (lambda: os.write(self.file, b"x"), lambda: os.ftruncate(self.file, 9), lambda: os.truncate("file", 1),
                        lambda: os.close(os.open("file", os.O_WRONLY | os.O_TRUNC)), lambda: os.utime(self.file),
-                       lambda: call(UTIME, b"file", 0), lambda: call(UTIMES, b"file", 0)):
+                       *old(lambda: call(UTIME, b"file", 0), lambda: call(UTIMES, b"file", 0))):
             os.utime("file", (1, 2))
             self.assertEqual(os.stat("file")[7:9], (1, 2))
             change()
@@ -198,7 +214,7 @@ class Files(unittest.TestCase):
 
     def test_all_ways_to_read_a_time_agree(self):
         status = ctypes.create_string_buffer(256)
-        for arguments in ((STAT, b"file"), (LSTAT, b"file"), (FSTAT, self.file)):
+        for arguments in (*old((STAT, b"file"), (LSTAT, b"file")), (FSTAT, self.file)):
             call(*arguments, status)
             self.assert_is_new(struct.unpack_from("q", status, 88)[0])
         LIBC.statx(AT_FDCWD, b"file", 0, 0x40, status)

@@ -17,7 +17,7 @@ long calls_handle(struct thread *thread) {
 __attribute__((destructor)) static void check_handlers(void) {
   bool is_complete = true;
   for (size_t index = 0; index < COUNT_OF(calls); index++) {
-    if (calls[index].handle && !is_reached[index]) {
+    if (calls[index].handle && calls[index].number >= 0 && !is_reached[index]) {
       fprintf(stderr, "no test reaches the handler of system call %ld\n", calls[index].number);
       is_complete = false;
     }

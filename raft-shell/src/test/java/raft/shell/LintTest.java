@@ -83,7 +83,7 @@ final class LintTest {
 
     @Test
     void newCMustCompileWithoutWarnings() throws Exception {
-        assumeTrue(FaultTools.hasScheduler(), "the C code needs Linux on x86-64");
+        assumeTrue(FaultTools.hasScheduler(), "the C code needs Linux on x86-64 or arm64");
         write("tools/new.c", "int one(int unused) {\n  return 1;\n}\n");
         assertThat(run("bash .ci/lint c"))
                 .contains("tools/new.c", "-Werror=unused-parameter")

@@ -27,7 +27,7 @@ abstract class ThreadsProject {
 
     @BeforeEach
     void copyExample() throws IOException {
-        assumeTrue(FaultTools.hasScheduler(), "virtual time needs Linux on x86-64");
+        assumeTrue(FaultTools.hasScheduler(), "virtual time needs Linux on x86-64 or arm64");
         String problem = Namespaces.problem();
         assumeTrue(problem.isEmpty(), problem);
         Path bench = CommandRun.HOME.resolve("raft-shell/bench");

@@ -69,7 +69,7 @@ final class TimeChoice {
         } else if (subject.kind().isInContainers() && !options.demandsVirtualTime()) {
             obstacle = "the nodes run in containers";
         } else if (!FaultTools.hasScheduler()) {
-            obstacle = "virtual time needs Linux on x86-64";
+            obstacle = "virtual time needs Linux on x86-64 or arm64";
         }
         if (obstacle.isEmpty()) {
             return subject.inVirtualTime(listener::tell);

@@ -237,7 +237,8 @@ final class Command implements Subject {
     @Override
     public Subject inVirtualTime(Consumer<String> remarks) throws IOException {
         if (!FaultTools.hasScheduler()) {
-            remarks.accept("virtual time needs Linux on x86-64, so this run uses real time");
+            remarks.accept(
+                    "virtual time needs Linux on x86-64 or arm64, so this run uses real time");
             return this;
         }
         return isLocal

@@ -60,7 +60,7 @@ final class GoLibraryTest {
     @ValueSource(strings = {"net", "os"})
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void whatPassesOnLinuxPassesUnderTheScheduler(String library) throws Exception {
-        assumeTrue(FaultTools.hasScheduler(), "virtual time needs Linux on x86-64");
+        assumeTrue(FaultTools.hasScheduler(), "virtual time needs Linux on x86-64 or arm64");
         Tool<Path> tools = FaultTools.find(_ -> {});
         assumeTrue(tools.value() != null, tools.whyNot());
         Ran probe = run("unshare -rnpf --mount-proc true");

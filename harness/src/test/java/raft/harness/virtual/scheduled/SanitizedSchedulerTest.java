@@ -27,7 +27,7 @@ final class SanitizedSchedulerTest {
 
     @BeforeEach
     void machineCanRunTheTests() throws Exception {
-        assumeTrue(FaultTools.hasScheduler(), "virtual time needs Linux on x86-64");
+        assumeTrue(FaultTools.hasScheduler(), "virtual time needs Linux on x86-64 or arm64");
         Ran compiled = run("echo 'int main(void) {}' | " + GCC + "-x c -o \"$OUT/empty\" -");
         assumeTrue(compiled.status == 0, "this test needs libubsan");
     }

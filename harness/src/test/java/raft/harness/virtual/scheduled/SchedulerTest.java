@@ -48,7 +48,7 @@ final class SchedulerTest {
 
     @BeforeEach
     void findScheduler() throws Exception {
-        assumeTrue(FaultTools.hasScheduler(), "virtual time needs Linux on x86-64");
+        assumeTrue(FaultTools.hasScheduler(), "virtual time needs Linux on x86-64 or arm64");
         Tool<Path> tools = FaultTools.find(_ -> {});
         assumeTrue(tools.value() != null, tools.whyNot());
         Ran probe = run("unshare", "-rnpf", "--mount-proc", "true");

@@ -41,7 +41,7 @@ public final class FaultTools {
     /** Returns whether the scheduler exists for this kind of machine. */
     public static boolean hasScheduler() {
         return System.getProperty("os.name").equals("Linux")
-                && System.getProperty("os.arch").equals("amd64");
+                && List.of("amd64", "aarch64").contains(System.getProperty("os.arch"));
     }
 
     private static Tool<Path> look(Consumer<String> progress) {
