@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  */
 public final class FaultTools {
     private static final List<String> PROGRAMS =
-            List.of("launcher", "packets", "powercut", "relay", "tap");
+            List.of("dialer", "launcher", "packets", "powercut", "relay", "tap");
     private static final long BUILD_SECONDS = 120;
 
     private static @Nullable Tool<Path> found;
