@@ -7,15 +7,14 @@ import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.Outcomes.Ending;
 import raft.harness.cluster.StoredText;
+import raft.harness.system.network.ClientNetwork;
 
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -124,6 +123,7 @@ public final class BlockingClients implements SystemClients {
     private final Map<String, InetSocketAddress> nodes;
     private final Opener opener;
     private final Consumer<Completion> sink;
+    private final ClientNetwork network;
 
     /** Operations in progress, by process. */
     private final Map<Long, Request> requests = new ConcurrentHashMap<>();
@@ -132,9 +132,7 @@ public final class BlockingClients implements SystemClients {
     private final Map<Long, Connection> idle = new ConcurrentHashMap<>();
 
     /** Unused threads end automatically. A thread that hangs does not keep the program alive. */
-    private final Executor threads =
-            Executors.newCachedThreadPool(
-                    Thread.ofPlatform().name("blocking-client-", 0).daemon().factory());
+    private final Executor threads;
 
     private volatile boolean closed;
 
@@ -144,6 +142,17 @@ public final class BlockingClients implements SystemClients {
      */
     public BlockingClients(
             Map<String, InetSocketAddress> nodes, Opener opener, Consumer<Completion> sink) {
+        this(nodes, opener, sink, ClientNetwork.real());
+    }
+
+    /** For the lab's built-in drivers, whose sessions use a network that may be virtual. */
+    public BlockingClients(
+            Map<String, InetSocketAddress> nodes,
+            Opener opener,
+            Consumer<Completion> sink,
+            ClientNetwork network) {
+        this.network = network;
+        this.threads = network.timeline().newThreads("blocking-client");
         this.nodes = Map.copyOf(nodes);
         this.opener = opener;
         this.sink = sink;
@@ -166,8 +175,11 @@ public final class BlockingClients implements SystemClients {
             return;
         }
         threads.execute(request.task);
-        CompletableFuture.delayedExecutor(invocation.timeoutNanos(), TimeUnit.NANOSECONDS, threads)
-                .execute(() -> request.abort(Ending.TIMED_OUT_UNSENT, Ending.TIMED_OUT));
+        long timeoutMillis = Math.ceilDiv(invocation.timeoutNanos(), 1_000_000);
+        var _ =
+                network.orTimeout(request.ended, timeoutMillis)
+                        .whenComplete(
+                                (_, _) -> request.abort(Ending.TIMED_OUT_UNSENT, Ending.TIMED_OUT));
     }
 
     /** One operation. It ends once: by its own thread, by its timeout or by {@link #close}. */
@@ -176,6 +188,7 @@ public final class BlockingClients implements SystemClients {
         private final InetSocketAddress address;
         private final FutureTask<?> task = new FutureTask<>(this::run, null);
         private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.OPENING);
+        private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
         private volatile @Nullable Connection connection;
 
         Request(Invocation invocation, InetSocketAddress address) {
@@ -239,6 +252,7 @@ public final class BlockingClients implements SystemClients {
             if (!stage.compareAndSet(expected, Stage.ENDED)) {
                 return false;
             }
+            ended.complete(true);
             Connection used = expected == Stage.SENT ? connection : null;
             if (used != null && learnt.isAnswer()) {
                 idle.put(invocation.process(), used);
@@ -307,7 +321,7 @@ public final class BlockingClients implements SystemClients {
     }
 
     private void discardIdle() {
-        for (Long process : Set.copyOf(idle.keySet())) {
+        for (Long process : List.copyOf(idle.keySet())) {
             Connection connection = idle.remove(process);
             if (connection != null) {
                 discard(connection);

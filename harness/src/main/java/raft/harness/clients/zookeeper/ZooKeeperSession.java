@@ -1,18 +1,10 @@
 package raft.harness.clients.zookeeper;
 
-import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.BadVersionException;
 import org.apache.zookeeper.KeeperException.ConnectionLossException;
 import org.apache.zookeeper.KeeperException.NoNodeException;
 import org.apache.zookeeper.KeeperException.NodeExistsException;
-import org.apache.zookeeper.Op;
-import org.apache.zookeeper.Watcher.Event.KeeperState;
-import org.apache.zookeeper.ZooDefs;
-import org.apache.zookeeper.ZooKeeper;
-import org.apache.zookeeper.client.ZKClientConfig;
-import org.apache.zookeeper.data.ACL;
-import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
@@ -20,66 +12,16 @@ import raft.harness.cluster.Outcomes.Ending;
 import raft.harness.system.BlockingClients;
 import raft.harness.system.BlockingClients.RequestException;
 
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.util.Collections;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
-/**
- * One client's session with one node. A key is a znode below the root.
- *
- * <p>ZooKeeper's client library never repeats a request. If the connection breaks, the library
- * fails all requests in progress, and only then connects again.
- */
+/** One client's session with one node. A key is a znode below the root. */
 final class ZooKeeperSession implements BlockingClients.Session {
-    private static final int SESSION_TIMEOUT_MILLIS = 10_000;
-
-    /** Version number that matches every version of a znode. */
-    private static final int ANY_VERSION = -1;
-
-    /** Not {@code List.of}: the library calls {@code contains(null)}, which would throw. */
-    private static final List<ACL> FOR_EVERYONE =
-            Collections.singletonList(new ACL(ZooDefs.Perms.ALL, new Id("world", "anyone")));
-
-    private final ZooKeeper client;
+    private final Znodes client;
     private final Reads reads;
 
-    ZooKeeperSession(ZooKeeper client, Reads reads) {
+    ZooKeeperSession(Znodes client, Reads reads) {
         this.client = client;
         this.reads = reads;
-    }
-
-    static ZooKeeperSession open(InetSocketAddress address, long timeoutMillis, Reads reads)
-            throws Exception {
-        CountDownLatch connected = new CountDownLatch(1);
-        // With SASL, the library looks up the host name of each address, which can take seconds.
-        ZKClientConfig config = new ZKClientConfig();
-        config.setProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, "false");
-        ZooKeeper client =
-                new ZooKeeper(
-                        address.getAddress().getHostAddress() + ":" + address.getPort(),
-                        SESSION_TIMEOUT_MILLIS,
-                        event -> {
-                            if (event.getState() == KeeperState.SyncConnected) {
-                                connected.countDown();
-                            }
-                        },
-                        config);
-        boolean opened = false;
-        try {
-            opened = connected.await(timeoutMillis, TimeUnit.MILLISECONDS);
-            if (!opened) {
-                throw new RequestException(Ending.NOT_CONNECTED, "no session");
-            }
-            return new ZooKeeperSession(client, reads);
-        } finally {
-            if (!opened) {
-                client.close();
-            }
-        }
     }
 
     private static String path(String key) {
@@ -99,7 +41,7 @@ final class ZooKeeperSession implements BlockingClients.Session {
         checkConnected();
         try {
             catchUp(reads, path(key));
-            return text(client.getData(path(key), false, null));
+            return text(client.get(path(key), new Stat()));
         } catch (NoNodeException e) {
             return null;
         } catch (KeeperException e) {
@@ -110,18 +52,9 @@ final class ZooKeeperSession implements BlockingClients.Session {
     /** Lets the client's node catch up before it answers a read. */
     private void catchUp(Reads how, String path) throws Exception {
         switch (how) {
-            case LINEARIZABLE -> client.multi(List.of(Op.check("/", ANY_VERSION)));
-            case SYNC -> sync(path);
+            case LINEARIZABLE -> client.commitNothing();
+            case SYNC -> client.sync(path);
             case LOCAL -> {}
-        }
-    }
-
-    private void sync(String path) throws Exception {
-        CompletableFuture<Integer> answer = new CompletableFuture<>();
-        client.sync(path, (code, ignored, context) -> answer.complete(code), null);
-        KeeperException.Code code = KeeperException.Code.get(answer.get());
-        if (code != KeeperException.Code.OK) {
-            throw KeeperException.create(code);
         }
     }
 
@@ -132,7 +65,7 @@ final class ZooKeeperSession implements BlockingClients.Session {
             while (true) {
                 // NoNode and NodeExists both prove that nothing changed, so it is safe to retry.
                 try {
-                    client.setData(path(key), bytes(value), ANY_VERSION);
+                    client.set(path(key), bytes(value), Znodes.ANY_VERSION);
                     return;
                 } catch (NoNodeException e) {
                     if (create(key, value)) {
@@ -148,7 +81,7 @@ final class ZooKeeperSession implements BlockingClients.Session {
     /** Creates a znode, and returns false if it exists. */
     private boolean create(String key, String value) throws Exception {
         try {
-            client.create(path(key), bytes(value), FOR_EVERYONE, CreateMode.PERSISTENT);
+            client.create(path(key), bytes(value));
             return true;
         } catch (NodeExistsException e) {
             return false;
@@ -173,10 +106,10 @@ final class ZooKeeperSession implements BlockingClients.Session {
             }
             catchUp(Reads.LINEARIZABLE, path(key));
             Stat stat = new Stat();
-            if (!text(client.getData(path(key), false, stat)).equals(expected)) {
+            if (!text(client.get(path(key), stat)).equals(expected)) {
                 return false;
             }
-            client.setData(path(key), bytes(next), stat.getVersion());
+            client.set(path(key), bytes(next), stat.getVersion());
             return true;
         } catch (NoNodeException e) {
             return false;
@@ -187,9 +120,8 @@ final class ZooKeeperSession implements BlockingClients.Session {
         }
     }
 
-    /** Fails if not connected. Otherwise the library would queue the request and send it later. */
-    private void checkConnected() throws RequestException {
-        if (!client.getState().isConnected()) {
+    private void checkConnected() throws RequestException, InterruptedException {
+        if (!client.isReady()) {
             throw new RequestException(Ending.NOT_CONNECTED, "connection lost earlier");
         }
     }

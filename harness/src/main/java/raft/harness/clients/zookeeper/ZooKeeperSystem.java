@@ -1,5 +1,7 @@
 package raft.harness.clients.zookeeper;
 
+import com.google.common.collect.ImmutableMap;
+
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Completion;
@@ -10,6 +12,7 @@ import raft.harness.system.Placement;
 import raft.harness.system.Start;
 import raft.harness.system.SystemClients;
 import raft.harness.system.SystemUnderTest;
+import raft.harness.system.network.ClientNetwork;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -99,7 +102,7 @@ public final class ZooKeeperSystem implements SystemUnderTest {
     @Override
     public Start start(Placement placement) {
         StringBuilder config = new StringBuilder();
-        Map.of(
+        ImmutableMap.of(
                         "tickTime",
                         TICK_MILLIS,
                         "initLimit",
@@ -132,10 +135,28 @@ public final class ZooKeeperSystem implements SystemUnderTest {
             Map<String, InetSocketAddress> nodes,
             LongSupplier nowNanos,
             Consumer<Completion> sink) {
-        return new BlockingClients(
-                nodes,
-                (address, timeoutMillis) -> ZooKeeperSession.open(address, timeoutMillis, reads),
-                sink);
+        return clients(nodes, nowNanos, sink, ClientNetwork.real());
+    }
+
+    @Override
+    public SystemClients clients(
+            Map<String, InetSocketAddress> nodes,
+            LongSupplier nowNanos,
+            Consumer<Completion> sink,
+            ClientNetwork network) {
+        BlockingClients.Opener opener =
+                (address, timeoutMillis) ->
+                        new ZooKeeperSession(
+                                network.equals(ClientNetwork.real())
+                                        ? LibraryZnodes.open(address, timeoutMillis)
+                                        : new JuteZnodes(network, address),
+                                reads);
+        return new BlockingClients(nodes, opener, sink, network);
+    }
+
+    @Override
+    public String whyNoVirtualTime() {
+        return "";
     }
 
     @Override

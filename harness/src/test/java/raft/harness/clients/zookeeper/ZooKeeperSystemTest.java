@@ -122,7 +122,8 @@ final class ZooKeeperSystemTest {
                 new BlockingClients(
                         Map.of("n1", new InetSocketAddress(1)),
                         (address, timeoutMillis) ->
-                                new ZooKeeperSession(library, Reads.LINEARIZABLE),
+                                new ZooKeeperSession(
+                                        new LibraryZnodes(library), Reads.LINEARIZABLE),
                         completions::add);
     }
 
