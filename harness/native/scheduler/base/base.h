@@ -38,6 +38,8 @@ struct host {
   uint16_t port;
   /* Only nodes have faults. */
   bool is_node;
+  /* Whether its 127.0.0.1 also leads to the ports of other hosts. */
+  bool forwards;
   /* Whether all connections seem to come from 127.0.0.1. */
   bool hides_callers;
   /* From the loss of its power until its next start. */

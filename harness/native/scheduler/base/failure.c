@@ -12,6 +12,10 @@ void fail(const char *format, ...) {
   vsnprintf(sentence, sizeof sentence, format, arguments);
   va_end(arguments);
   fprintf(stderr, "%s\n", sentence);
+  /* The lab must get the last lines of the logs. A child has only a copy of them. */
+  if (getpid() == 1) {
+    fflush(stdout);
+  }
   _exit(STATUS_FAILED);
 }
 

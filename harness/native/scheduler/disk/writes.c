@@ -40,9 +40,9 @@ static long write_directly(struct thread *thread) {
 /* The mode has the flags of open. A write with O_DSYNC happens first, and then waits like a sync. */
 static long write_file(struct thread *thread, int mode, off_t offset, size_t size) {
   struct wait *wait = &thread->wait;
+  /* Such a call copies or has flags. The program then uses a plain write, which programs_log takes. */
   if (programs_is_log(thread)) {
-    thread->process->program->has_logged = true;
-    return PASS;
+    return call_of(thread) == SYS_pwritev2 ? -EOPNOTSUPP : -EINVAL;
   }
   if ((mode & O_ACCMODE) == O_RDONLY) {
     return PASS;

@@ -5,8 +5,8 @@
  *   request   subject  number            bytes
  *   RUN                until when
  *   PACKET                               a frame that may go on (frames.c)
- *   HOST               its namespaces    text: ADDRESS IS_NODE HIDES_CALLERS PORT NAME
- *   START     program  host              texts, each with a null byte: log, folder, variables, "", words
+ *   HOST               its namespaces    text: ADDRESS IS_NODE FORWARDS HIDES_CALLERS PORT NAME
+ *   START     program  host              texts, each with a null byte: folder, variables, "", words
  *   INPUT     program                    for its standard input
  *   SIGNAL    program  signal            text: the least depth of the processes that get it
  *   PAUSE     program  1 or 0
@@ -21,7 +21,7 @@
  *   IDLE      processor
  *   PACKET                               a frame from one node to another
  *   OUTPUT    program                    of its standard output
- *   LOGGED    program  size of its log
+ *   LOGGED    program                    for its log
  *   ENDED     program  exit status
  *   PORT      host     port              negative if it was closed
  *   COUNTS    host                       text, like the launcher's file "seen"
@@ -96,8 +96,8 @@ static void tell_output(const struct program *program, const char *bytes, size_t
   tell(EVENT_OUTPUT, program->number, 0, bytes, size);
 }
 
-static void tell_log_size(const struct program *program, off_t size) {
-  tell(EVENT_LOGGED, program->number, size, NULL, 0);
+static void tell_log(const struct program *program, const char *bytes, size_t size) {
+  tell(EVENT_LOGGED, program->number, 0, bytes, size);
 }
 
 static void tell_end(const struct program *program) {
@@ -143,7 +143,7 @@ void lab_tell_notice(const struct host *host, const char *text) {
   tell(EVENT_NOTICE, host - hosts, 0, sentence, strlen(sentence));
 }
 
-const struct program_observer lab_program_observer = {.printed = tell_output, .logged = tell_log_size, .ended = tell_end};
+const struct program_observer lab_program_observer = {.printed = tell_output, .logged = tell_log, .ended = tell_end};
 const struct network_observer lab_network_observer = {.sent = tell_packet, .port_changed = tell_port};
 const struct disk_observer lab_disk_observer = {.sync_failed = tell_counts, .change_hit = tell_change, .power_cut = tell_cut};
 
@@ -158,14 +158,16 @@ static void describe_host(pid_t namespaces, const char *text) {
   char name[NAME_SIZE] = "";
   char address[INET_ADDRSTRLEN] = "";
   int is_node = 0;
+  int forwards = 0;
   int hides_callers = 0;
   uint16_t port = 0;
-  sscanf(text, "%15s %d %d %hu %63[^\n]", address, &is_node, &hides_callers, &port, name);
+  sscanf(text, "%15s %d %d %d %hu %63[^\n]", address, &is_node, &forwards, &hides_callers, &port, name);
   struct host *host = add_host(name);
   host->namespaces = namespaces;
   host->address = ntohl(inet_addr(address));
   host->port = port;
   host->is_node = is_node;
+  host->forwards = forwards;
   host->hides_callers = hides_callers;
   disks_add(host);
 }
@@ -179,7 +181,7 @@ static void start(const struct header *request, char *bytes) {
     texts[count++] = ends_variables ? NULL : text;
     words = ends_variables ? texts + count : words;
   }
-  struct command command = {.log = texts[0], .folder = texts[1], .environment = texts + 2, .words = words};
+  struct command command = {.is_of_lab = true, .folder = texts[0], .environment = texts + 1, .words = words};
   hosts[request->number].is_off = false;
   programs_start(request->subject, &hosts[request->number], &command);
   disks_see_start(&hosts[request->number]);

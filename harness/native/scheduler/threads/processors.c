@@ -12,12 +12,25 @@ static bool lock(int holder, int processor) {
   return bind(holder, (struct sockaddr *)&name, sizeof name) == 0;
 }
 
+/* Schedulers in containers cannot see each other's locks, so the lab numbers them. */
+static int preferred(const cpu_set_t *allowed) {
+  const char *slot = getenv("SCHEDULER_SLOT");
+  if (!slot) {
+    return sched_getcpu();
+  }
+  int processor = 0;
+  for (int skipped = abs(atoi(slot)) % CPU_COUNT(allowed); !CPU_ISSET(processor, allowed) || skipped-- > 0;) {
+    processor++;
+  }
+  return processor;
+}
+
 /* Prefers a processor that no other scheduler has. */
 void processors_claim(void) {
   static int holder;
   cpu_set_t allowed;
-  int chosen = sched_getcpu();
-  if (chosen < 0 || sched_getaffinity(0, sizeof allowed, &allowed)) {
+  int chosen = sched_getaffinity(0, sizeof allowed, &allowed) ? -1 : preferred(&allowed);
+  if (chosen < 0) {
     return;
   }
   holder = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);

@@ -2,6 +2,7 @@
 #include "threads.h"
 
 #include <dirent.h>
+#include <sys/mman.h>
 #include <sys/personality.h>
 #include <sys/wait.h>
 
@@ -74,10 +75,11 @@ static int open_pipe(int *own, bool is_input) {
   return ends[!is_input];
 }
 
-static void open_streams(struct program *program, const char *log, int streams[3]) {
-  program->log = open(log, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0666);
-  if (program->log < 0 || fstat(program->log, &program->log_status)) {
-    fail("the scheduler cannot write %s (%s)", log, strerror(errno));
+/* The log is a file that stays empty, because the lab gets what is written there. */
+static void open_streams(struct program *program, int streams[3]) {
+  program->log = memfd_create("log", MFD_CLOEXEC);
+  if (fcntl(program->log, F_SETFL, O_APPEND) || fstat(program->log, &program->log_status)) {
+    fail("the scheduler cannot create a log (%s)", strerror(errno));
   }
   streams[STDIN_FILENO] = open_pipe(&program->input, true);
   streams[STDOUT_FILENO] = program->host->is_node ? dup(program->log) : open_pipe(&program->output, false);
@@ -100,14 +102,14 @@ void programs_start(int number, struct host *host, const struct command *command
   program->random = random_between(0, INT64_MAX);
   TAILQ_INSERT_TAIL(&all_programs, program, link);
   int streams[] = {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO};
-  if (command->log) {
-    open_streams(program, command->log, streams);
+  if (command->is_of_lab) {
+    open_streams(program, streams);
   }
   pid_t id = fork();
   if (id == 0) {
     become(host, command, streams);
   }
-  if (command->log) {
+  if (command->is_of_lab) {
     close(streams[STDIN_FILENO]);
     close(streams[STDOUT_FILENO]);
   }
@@ -141,10 +143,19 @@ static void report_output(struct program *program) {
       observer->printed(program, bytes, count);
     }
   }
-  if (program->has_logged) {
-    program->has_logged = false;
-    observer->logged(program, lseek(program->log, 0, SEEK_END));
+}
+
+/* Takes a write to the program's log. */
+long programs_log(const struct thread *thread, const struct transfer *transfer) {
+  static char bytes[1 << 16];
+  for (size_t offset = 0; offset < transfer->size; offset += sizeof bytes) {
+    size_t size = MIN(sizeof bytes, transfer->size - offset);
+    if (!transfers_load(thread, transfer, offset, bytes, size)) {
+      return offset > 0 ? (long)offset : -EFAULT;
+    }
+    observer->logged(thread->process->program, bytes, size);
   }
+  return transfer->size;
 }
 
 /* SIGQUIT asks for the stacks of the threads. A process without a handler would dump its core. */

@@ -75,7 +75,6 @@ struct program {
   size_t unsent_size;
   int log;
   struct stat log_status;
-  bool has_logged;
 };
 
 /* The memory that a process shares with the scheduler. */
@@ -339,8 +338,8 @@ handler processors_get_affinity, processors_get_current;
 
 /* programs.c */
 struct command {
-  /* Null to keep the scheduler's input and output. */
-  const char *log;
+  /* False to keep the scheduler's input and output. */
+  bool is_of_lab;
   const char *folder;
   char **environment;
   char **words;
@@ -349,7 +348,7 @@ struct command {
 /* Is told what programs do. */
 struct program_observer {
   void (*printed)(const struct program *, const char *bytes, size_t size);
-  void (*logged)(const struct program *, off_t log_size);
+  void (*logged)(const struct program *, const char *bytes, size_t size);
   void (*ended)(const struct program *);
 };
 
@@ -358,6 +357,7 @@ extern struct program_list all_programs;
 extern int last_exit_status;
 void programs_begin(const struct program_observer *observer);
 void programs_start(int number, struct host *host, const struct command *command);
+long programs_log(const struct thread *thread, const struct transfer *transfer);
 void programs_feed(struct program *program, const char *bytes, size_t size);
 void programs_signal(struct program *program, int signal, int least_depth);
 void programs_after_turn(struct program *program);

@@ -177,7 +177,8 @@ long transfers_write(struct thread *thread, file_writer *write_file) {
   }
   bool has_offset = call_of(thread) == SYS_pwrite64 || call_of(thread) == SYS_pwritev;
   if (is_file(thread)) {
-    return write_file(thread, has_offset ? (off_t)argument(thread, 3) : -1, transfer.size);
+    off_t offset = has_offset ? (off_t)argument(thread, 3) : -1;
+    return programs_is_log(thread) ? programs_log(thread, &transfer) : write_file(thread, offset, transfer.size);
   }
   if (has_offset) {
     return PASS;

@@ -387,6 +387,7 @@ static struct host *add_node(const char *name, uint32_t address) {
   struct host *host = add_host(name);
   host->address = address;
   host->is_node = true;
+  host->forwards = true;
   return host;
 }
 

@@ -1,5 +1,5 @@
 /*
- * Routes. As with --run in real time (Forwarding.java), 127.0.0.1 also leads to the ports of other hosts, unless several have the same port.
+ * Routes. As with --run in real time (Forwarding.java), 127.0.0.1 may also lead to the ports of other hosts, unless several have one port.
  *
  * A port that only one node has may still be a local service, which the other nodes are about to start too. So a node that is behind in its
  * start waits for a while, before its 127.0.0.1 leads there.
@@ -108,7 +108,7 @@ static struct service *find_foreign(const struct host *host, int type, struct en
       found = service;
     }
   }
-  return addresses_is_loopback(to.address) && to.port != host->port ? found : NULL;
+  return host->forwards && addresses_is_loopback(to.address) && to.port != host->port ? found : NULL;
 }
 
 static bool may_become_own(const struct host *host, const struct service *service) {

@@ -1,5 +1,6 @@
 package raft.harness.plan;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
@@ -21,6 +22,7 @@ import java.util.Objects;
  * @param values of the few variables that name the user, the locale and the search path
  * @param interpreters the paths of those that the commands name
  * @param date what their wall clocks showed at the start, in ISO 8601
+ * @param images the digest of each image in which they ran, by its name
  */
 public record NodeEnvironment(
         String folder,
@@ -28,7 +30,8 @@ public record NodeEnvironment(
         Map<String, Long> lengths,
         Map<String, String> values,
         List<String> interpreters,
-        String date) {
+        String date,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> images) {
 
     /** The date of all runs whose plans name none. */
     public static final String OLD_DATE = "2027-01-15T08:00:00Z";
@@ -40,10 +43,26 @@ public record NodeEnvironment(
         date = Objects.requireNonNullElse(date, OLD_DATE);
         lengths = present(lengths);
         values = present(values);
+        images = present(images);
         interpreters =
                 interpreters == null
                         ? List.of()
                         : interpreters.stream().filter(Objects::nonNull).toList();
+    }
+
+    /** Returns the environment of nodes in containers, which inherit nothing. */
+    public static NodeEnvironment ofImages(String date, Map<String, String> images) {
+        return new NodeEnvironment("", "", Map.of(), Map.of(), List.of(), date, images);
+    }
+
+    /** Returns it as far as a replay can restore it. */
+    public NodeEnvironment withoutImages() {
+        return new NodeEnvironment(folder, ids, lengths, values, interpreters, date, Map.of());
+    }
+
+    /** Returns the names of the images that have another digest today. */
+    public List<String> otherImages(NodeEnvironment today) {
+        return List.copyOf(Maps.difference(images, today.images).entriesDiffering().keySet());
     }
 
     private static <V> Map<String, V> present(@Nullable Map<String, V> all) {

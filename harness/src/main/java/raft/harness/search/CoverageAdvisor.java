@@ -1,6 +1,5 @@
 package raft.harness.search;
 
-import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.ExecutionMode;
 import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
@@ -78,7 +77,7 @@ public record CoverageAdvisor(
         if (mode.repeatsExactly()) {
             return "";
         }
-        return subject.kind() == ClusterKind.LOCAL
+        return subject.kind().hasPorts()
                 ? "virtual time (docs/virtual-time.md)"
                 : ofProgram("virtual time (docs/programs.md)");
     }

@@ -99,7 +99,7 @@ public record ProgramChange(State state, List<String> parts) {
         if (!part.isEmpty()) {
             return new ProgramChange(State.CHANGED, List.of(part));
         }
-        return subject.kind().isInContainers() ? UNKNOWN : NONE;
+        return subject.needsEngine() ? UNKNOWN : NONE;
     }
 
     public boolean isCertain() {

@@ -2,6 +2,7 @@ package raft.harness.search;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.checker.history.Value;
 import raft.harness.explain.report.RunDifference;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.judge.FindingSignature;
@@ -12,6 +13,7 @@ import raft.harness.subject.Subject;
 import raft.harness.virtual.sim.Showed;
 
 import java.io.IOException;
+import java.util.List;
 
 /**
  * What the runs of a replay are compared with.
@@ -59,7 +61,26 @@ record ReplayBaseline(
 
     /** Returns whether the original had other paths or variables, which a run can restore. */
     boolean hasOtherEnvironment() {
-        return then() != null && today != null && !today.equals(then());
+        return then() != null
+                && today != null
+                && !today.withoutImages().equals(then().withoutImages());
+    }
+
+    /** Returns a sentence for each image that is not the original's. */
+    List<String> otherImages() {
+        NodeEnvironment then = then();
+        if (then == null || today == null) {
+            return List.of();
+        }
+        return then.otherImages(today).stream()
+                .map(
+                        name ->
+                                "the image %s is not that of the saved run: it was %.19s, and is %.19s"
+                                        .formatted(
+                                                Value.shortened(name),
+                                                then.images().get(name),
+                                                today.images().get(name)))
+                .toList();
     }
 
     /** Returns what the nodes of the original inherited, or null. */

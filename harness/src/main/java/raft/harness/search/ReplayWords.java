@@ -136,6 +136,9 @@ public record ReplayWords(ReplayResult result) {
         if (result.baseline.change().isCertain()) {
             return result.baseline.change().words() + ".";
         }
+        if (!result.baseline.otherImages().isEmpty()) {
+            return "an image differs, so load the one of that run, or test again.";
+        }
         String variables = otherVariables();
         String version =
                 Stream.of(otherInterpreter(), otherVersion())

@@ -87,6 +87,7 @@ public final class Replays {
             listener.tell(baseline.change().words());
         }
 
+        baseline.otherImages().forEach(listener::tell);
         Deadline end = options.budget() == null ? null : Deadline.after(options.budget());
         try (RunPool pool = new RunPool(listener);
                 PlanPlayer player = player(subject, members, end)) {

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.clients.program.ProgramFiles;
 import raft.harness.cluster.Cluster;
+import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.ScaledClock;
 import raft.harness.explain.report.Parameters;
 import raft.harness.explain.report.Results;
@@ -245,7 +246,9 @@ public final class SubjectRun {
                         choice.binArguments(),
                         context.optionsFile,
                         context.fromSearch,
-                        subject.mode().usesScheduler() ? Variables.lengths() : Map.of(),
+                        subject.mode().usesScheduler() && !subject.needsEngine()
+                                ? Variables.lengths()
+                                : Map.of(),
                         context.commit));
     }
 
@@ -256,7 +259,11 @@ public final class SubjectRun {
         if (program == null) {
             before.addAll(subject.originWords());
             ShellWords.add(
-                    before, "--cluster", subject.originWords().isEmpty() ? subject.kind() : null);
+                    before,
+                    "--cluster",
+                    !subject.originWords().isEmpty()
+                            ? null
+                            : subject.needsEngine() ? ClusterKind.DOCKER : subject.kind());
             ShellWords.add(before, "--nodes", subject.nodes().isEmpty() ? nodeCount : null);
         } else {
             before.addAll(program.words);

@@ -60,16 +60,16 @@ final class TimeChoice {
      */
     static @Nullable Subject scheduled(
             Subject subject, SearchOptions options, SearchListener listener) throws IOException {
-        if (subject.choice().run() == null && !options.demandsVirtualTime()) {
+        if (subject.choice().run() == null
+                && !subject.needsEngine()
+                && !options.demandsVirtualTime()) {
             return null;
         }
         String obstacle = "";
         if (options.mode() == ExecutionMode.REAL) {
             obstacle = "of --no-virtual-time";
-        } else if (subject.kind().isInContainers() && !options.demandsVirtualTime()) {
-            obstacle = "the nodes run in containers";
-        } else if (!FaultTools.hasScheduler()) {
-            obstacle = "virtual time needs Linux on x86-64 or arm64";
+        } else if (!options.demandsVirtualTime() || !subject.needsEngine()) {
+            obstacle = subject.whyNotScheduled();
         }
         if (obstacle.isEmpty()) {
             return subject.inVirtualTime(listener::tell);

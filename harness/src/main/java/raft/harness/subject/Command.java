@@ -37,6 +37,7 @@ import raft.harness.support.files.ShellWords;
 import raft.harness.support.os.OperatingSystem;
 import raft.harness.system.ImageSource;
 import raft.harness.traffic.messages.Names;
+import raft.harness.virtual.scheduled.LocalPlaces;
 import raft.harness.virtual.scheduled.RestoredEnvironment;
 import raft.harness.virtual.scheduled.ScheduledCluster;
 import raft.harness.virtual.scheduled.ScheduledHosts;
@@ -63,7 +64,7 @@ final class Command implements Subject {
     /** A Raft of a course may need most of a minute for its first election. */
     private static final long STARTUP_MILLIS = 120_000;
 
-    private static final String DATA_IN_CONTAINERS = "/raftlab-data";
+    static final String DATA_IN_CONTAINERS = "/raftlab-data";
     private static final String FILES_IN_CONTAINERS = "/raftlab-files";
 
     private static final Pattern WAY_UP = Pattern.compile("(\\.\\./)+");
@@ -155,7 +156,7 @@ final class Command implements Subject {
         return new MitBuild(solution, lab.kits().resolve("mit"), isForContainers);
     }
 
-    private String image(Consumer<String> progress) throws IOException {
+    String image(Consumer<String> progress) throws IOException {
         return choice.image() == null ? Images.base(progress) : choice.image();
     }
 
@@ -174,11 +175,11 @@ final class Command implements Subject {
         return Stream.concat(options(), files.texts());
     }
 
-    private UserClient client(Program program) throws IOException {
+    UserClient client(Program program) throws IOException {
         return new UserClient(program, choice.client().leader(), true);
     }
 
-    private synchronized Program compiledClient() throws IOException {
+    synchronized Program compiledClient() throws IOException {
         if (compiledClient == null) {
             compiledClient = ClientCompiler.compiled(findClient(), lab.kits());
         }
@@ -236,15 +237,27 @@ final class Command implements Subject {
 
     @Override
     public Subject inVirtualTime(Consumer<String> remarks) throws IOException {
+        if (!isLocal) {
+            return Sandboxed.of(this, imageNodes(), remarks);
+        }
         if (!FaultTools.hasScheduler()) {
             remarks.accept(
                     "virtual time needs Linux on x86-64 or arm64, so this run uses real time");
             return this;
         }
-        return isLocal
-                ? new Command(
-                        choice, written(), lab, isScheduled ? restored : RestoredEnvironment.none())
-                : Subject.super.inVirtualTime(remarks);
+        return new Command(
+                choice, written(), lab, isScheduled ? restored : RestoredEnvironment.none());
+    }
+
+    private ImageNodes imageNodes() {
+        return new CommandNodes(this, workingFolder, build, lab.kits());
+    }
+
+    @Override
+    public String whyNotScheduled() throws IOException {
+        return !isLocal
+                ? imageNodes().obstacle()
+                : FaultTools.hasScheduler() ? "" : "virtual time needs Linux on x86-64 or arm64";
     }
 
     @Override
@@ -321,26 +334,36 @@ final class Command implements Subject {
         }
     }
 
-    @Override
-    public Cluster start(Setup setup) throws IOException {
+    /** Returns the nodes of a cluster, whose programs have been built. */
+    List<LocalNode> nodesFor(Setup setup) throws IOException {
         if (build != null) {
             build.run();
         }
+        List<LocalNode> nodes = localNodes(setup.members());
+        nodes.forEach(node -> setup.secrets().addVariables(node.environment()));
+        return nodes;
+    }
+
+    Forwarding.Mode forwarding() {
+        return templates().anyMatch(text -> text.contains("{host}"))
+                ? Forwarding.Mode.HOSTS
+                : Forwarding.Mode.LOOPBACK;
+    }
+
+    long startupMillis() {
+        return choice.nodes().startup() != null
+                ? choice.nodes().startupMillis()
+                : build == null ? STARTUP_MILLIS : build.startupMillis();
+    }
+
+    @Override
+    public Cluster start(Setup setup) throws IOException {
+        List<LocalNode> nodes = nodesFor(setup);
         UserClient user = client(compiledClient());
         user.record(setup.folder(), setup.functions(), setup.progress());
         user.shareSecrets(setup.secrets());
-        List<LocalNode> nodes = localNodes(setup.members());
-        nodes.forEach(node -> setup.secrets().addVariables(node.environment()));
-        Forwarding.Mode mode =
-                templates().anyMatch(text -> text.contains("{host}"))
-                        ? Forwarding.Mode.HOSTS
-                        : Forwarding.Mode.LOOPBACK;
-        long startupMillis =
-                Math.min(
-                        setup.startupMillisMax(),
-                        choice.nodes().startup() != null
-                                ? choice.nodes().startupMillis()
-                                : build == null ? STARTUP_MILLIS : build.startupMillis());
+        Forwarding.Mode mode = forwarding();
+        long startupMillis = Math.min(setup.startupMillisMax(), startupMillis());
         if (!isLocal) {
             ComposedSystem services =
                     new ComposedSystem(
@@ -421,14 +444,13 @@ final class Command implements Subject {
                     ScaledClock.TRUE,
                     setup.progress());
             Path built = build == null ? ClientCompiler.folderOf(compiledClient()) : build.folder();
+            RestoredEnvironment environment = Objects.requireNonNull(restored);
             var hosts =
                     new ScheduledHosts(
-                            places,
-                            tools.get(),
-                            built,
+                            new LocalPlaces(places, tools.get(), built, environment),
                             mode,
                             setup.simulation().seed(),
-                            Objects.requireNonNull(restored));
+                            environment.date);
             opened = hosts;
             // The client's decoder belongs to the lab, so it stays outside the simulation.
             user.runInside(places.launcher(), ClientHost.MACHINE);

@@ -106,6 +106,11 @@ final class Composed extends InContainers {
     }
 
     @Override
+    ImageNodes imageNodes() {
+        return new ComposedNodes(this, services, kits);
+    }
+
+    @Override
     public Cluster start(Setup setup) throws IOException {
         UserClient user = user();
         ComposedSystem cluster = new ComposedSystem(services, user, drafts);
@@ -121,17 +126,17 @@ final class Composed extends InContainers {
     }
 
     /** A Compose file often lies in a subfolder. Then the working directory above it counts too. */
-    private List<Path> projects() {
+    List<Path> projects() {
         Path folder = Objects.requireNonNull(file.toAbsolutePath().normalize().getParent());
         Path working = Path.of("").toAbsolutePath();
         return working.equals(folder.getParent()) ? List.of(folder, working) : List.of(folder);
     }
 
-    private UserClient user() throws IOException {
+    UserClient user() throws IOException {
         return new UserClient(compiledClient(), choice().client().leader(), false);
     }
 
-    private synchronized Program compiledClient() throws IOException {
+    synchronized Program compiledClient() throws IOException {
         if (compiledClient == null) {
             compiledClient = ClientCompiler.compiled(client, kits);
         }

@@ -40,6 +40,11 @@ final class Image extends InContainers {
     }
 
     @Override
+    ImageNodes imageNodes() {
+        return new DriverNodes(choice(), "", _ -> ProtocolSystem.ofImage(image));
+    }
+
+    @Override
     public Cluster start(Setup setup) throws IOException {
         return start(ProtocolSystem.ofImage(image), setup);
     }

@@ -8,6 +8,7 @@ import raft.harness.system.SystemUnderTest;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** A subject whose nodes run in containers. */
 abstract sealed class InContainers implements Subject permits OwnNode, Image, Store, Composed {
@@ -30,6 +31,19 @@ abstract sealed class InContainers implements Subject permits OwnNode, Image, St
     @Override
     public String words(List<String> members) {
         return members.size() + (members.size() == 1 ? " node" : " nodes") + " in Docker";
+    }
+
+    /** Returns its nodes for the scheduler. */
+    abstract ImageNodes imageNodes();
+
+    @Override
+    public final String whyNotScheduled() throws IOException {
+        return imageNodes().obstacle();
+    }
+
+    @Override
+    public final Subject inVirtualTime(Consumer<String> remarks) throws IOException {
+        return Sandboxed.of(this, imageNodes(), remarks);
     }
 
     /** Returns the options of a cluster of this system, with the user's settings. */

@@ -56,6 +56,11 @@ final class OwnNode extends InContainers {
     }
 
     @Override
+    ImageNodes imageNodes() {
+        return new DriverNodes(choice(), "", this::system);
+    }
+
+    @Override
     public Cluster start(Setup setup) throws IOException {
         ProtocolSystem system = system(setup.progress());
         if (!choice().tls()) {

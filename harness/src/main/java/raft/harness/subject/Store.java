@@ -70,6 +70,11 @@ final class Store extends InContainers {
     }
 
     @Override
+    ImageNodes imageNodes() {
+        return new DriverNodes(choice(), driver.whyNoVirtualTime(), _ -> lab.system(name));
+    }
+
+    @Override
     public Cluster start(Setup setup) throws IOException {
         return start(lab.system(name), setup);
     }

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** What is under test. It starts its cluster, and says how a run must treat it. */
-public sealed interface Subject permits InContainers, Simulated, Programs, Command {
+public sealed interface Subject permits InContainers, Simulated, Programs, Command, Sandboxed {
     /** The options that it was made from. */
     Choice choice();
 
@@ -125,7 +125,20 @@ public sealed interface Subject permits InContainers, Simulated, Programs, Comma
             return this;
         }
         throw new IOException(
-                "--virtual-time needs --run COMMAND without containers; leave it out");
+                "--virtual-time does not work with this program of --bin; leave it out");
+    }
+
+    /**
+     * Returns what its nodes need that the scheduler cannot simulate, or "". Only for nodes with
+     * sockets.
+     */
+    default String whyNotScheduled() throws IOException {
+        return "";
+    }
+
+    /** Returns whether its nodes need a Docker engine, in any kind of time. */
+    default boolean needsEngine() {
+        return kind().isInContainers();
     }
 
     /**
@@ -155,7 +168,7 @@ public sealed interface Subject permits InContainers, Simulated, Programs, Comma
 
     /** Removes what runs and searches with these IDs have left outside their folders. */
     default void cleanUp(Collection<String> ids) {
-        if (kind().isInContainers()) {
+        if (needsEngine()) {
             Cleaner.removeRuns(ids);
         }
     }

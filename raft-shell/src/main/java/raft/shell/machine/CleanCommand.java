@@ -9,6 +9,7 @@ import raft.harness.real.docker.engine.Cleaner;
 import raft.harness.real.docker.engine.Engine;
 import raft.harness.real.docker.engine.EngineException;
 import raft.harness.real.docker.engine.ProjectFolder;
+import raft.harness.real.docker.engine.UnpackedImages;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.OutputForm;
 
@@ -27,7 +28,8 @@ import java.util.concurrent.Callable;
         mixinStandardHelpOptions = true,
         header = "Remove leftover containers, networks and volumes",
         description = {
-            "Remove the containers, networks and volumes that killed runs left behind.",
+            "Remove the containers, networks and volumes that killed runs left behind,",
+            "and the images that were unpacked for virtual time.",
             "This does not touch recorded runs or anything from other software."
         },
         footer = {"Examples:", "  ./raft clean", "  ./raft clean --images"})
@@ -56,6 +58,7 @@ public final class CleanCommand implements Callable<Integer> {
         List<Cleaner.Report> said = new ArrayList<>();
         try (Engine engine = Engine.connect()) {
             said.addAll(all ? Cleaner.removeAll(engine) : Cleaner.cleanStale(engine));
+            said.addAll(UnpackedImages.removeAll(engine));
             if (images) {
                 said.addAll(Cleaner.removeImages(engine));
             }

@@ -200,7 +200,7 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
             if (choice.bin() == null && !shards.isMerge()) {
                 Subject elsewhere = SubjectOptions.subject(choice);
                 shards.needsOwnImage = elsewhere.needsUserFiles();
-                shards.withEngine = elsewhere.kind().isInContainers();
+                shards.withEngine = elsewhere.needsEngine();
             }
             return shards.collect(root, List.of(), parts -> merge(root, parts));
         }

@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 
 import raft.harness.cluster.ExecutionMode;
 
-/** The options that choose between virtual and real time for {@code --run}. */
+/** The options that choose between virtual and real time for nodes with sockets. */
 final class TimeOptions {
     /**
      * Null unless the user has chosen. The command line comes after the project's file, so it wins.
@@ -16,8 +16,7 @@ final class TimeOptions {
     @Option(
             names = "--virtual-time",
             description =
-                    "with --run: simulate time, so that the seed repeats the run"
-                            + " (docs/virtual-time.md)")
+                    "simulate time, so that the seed repeats the run" + " (docs/virtual-time.md)")
     void setVirtual(boolean isGiven) {
         if (isGiven) {
             mode = ExecutionMode.SCHEDULED;
@@ -26,7 +25,7 @@ final class TimeOptions {
 
     @Option(
             names = "--no-virtual-time",
-            description = "with --run: use real time (default for a test; a search chooses)")
+            description = "use real time (default for a test; a search chooses)")
     void setReal(boolean isGiven) {
         if (isGiven) {
             mode = ExecutionMode.REAL;

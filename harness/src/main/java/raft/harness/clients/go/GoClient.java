@@ -1,5 +1,7 @@
 package raft.harness.clients.go;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.support.os.UserHome;
 
 import java.io.File;
@@ -35,9 +37,11 @@ public final class GoClient {
     /**
      * @param place where Go sees the client, which decides its module and its version of Go
      * @param kits the folder kit of the lab
+     * @param processor Go's name for the processor of a Linux machine, or null for this machine
      * @throws IOException for the user, with the compiler's own words
      */
-    public static void compile(Path client, Path place, Path kits, Path scratch)
+    public static void compile(
+            Path client, Path place, Path kits, @Nullable String processor, Path scratch)
             throws IOException {
         Path source = place.resolveSibling("").toRealPath().resolve(place.getFileName());
         Path folder = source.resolveSibling("");
@@ -60,7 +64,7 @@ public final class GoClient {
                             folder,
                             scratch,
                             module == null ? goPath(kits) : null);
-            go.build(overlay, source.toString(), null, program(scratch));
+            go.build(overlay, source.toString(), processor, program(scratch));
         } catch (GoTool.FailedException e) {
             throw new IOException(
                     "Go cannot build the client:\n"

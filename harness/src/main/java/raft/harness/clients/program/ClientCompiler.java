@@ -44,10 +44,23 @@ public final class ClientCompiler {
                             + " into a package, and import that");
         }
         Path source = Path.of(words.get(at));
-        GoClient.compile(source, source, kits, scratch);
+        GoClient.compile(source, source, kits, null, scratch);
         List<String> command = new ArrayList<>(words.subList(at, words.size()));
         command.set(0, GoClient.program(scratch).toString());
         return new Program(words, client.launcher(), command);
+    }
+
+    /** Returns whether {@link #compiled} has made this client from Go. */
+    public static boolean isGo(Program client) throws IOException {
+        return !client.compiled().isEmpty() && indexOfGoSource(client.command()) >= 0;
+    }
+
+    /** Compiles such a client for Linux on a processor, and returns the program's path. */
+    public static Path compiledFor(Program client, Path kits, String processor, Path scratch)
+            throws IOException {
+        Path source = Path.of(client.command().get(indexOfGoSource(client.command())));
+        GoClient.compile(source, source, kits, processor, scratch);
+        return GoClient.program(scratch);
     }
 
     /**

@@ -47,7 +47,7 @@ public record Program(List<String> command, List<String> launcher, List<String> 
     }
 
     /** Returns the whole command that starts the program. */
-    List<String> launched() {
+    public List<String> launched() {
         return Stream.concat(launcher.stream(), (compiled.isEmpty() ? command : compiled).stream())
                 .toList();
     }

@@ -492,6 +492,29 @@ public final class ComposeFile {
         return file;
     }
 
+    /** Returns what a started service needs that virtual time cannot simulate, or "". */
+    public String whyNotSimulated() {
+        return Stream.concat(hosts.keySet().stream(), helpers.stream())
+                .map(name -> ServiceSettings.obstacle(name, tree))
+                .filter(words -> !words.isEmpty())
+                .findFirst()
+                .orElse("");
+    }
+
+    /** Returns the files and folders of this machine that the started services mount. */
+    public List<Path> mounted() {
+        return started().stream().flatMap(service -> Mounts.sources(service).stream()).toList();
+    }
+
+    /** Returns the network settings of a started service. One that is not tested has no port. */
+    public Deployment.Host network(String name) {
+        return hosts.containsKey(name) ? hosts.get(name) : host(name, 0);
+    }
+
+    public SortedMap<String, ServiceSettings.Condition> dependencies(String name) {
+        return ServiceSettings.dependencies(service(name));
+    }
+
     /** Returns the whole file as Compose has resolved it. It may hold secrets. */
     public String settings() {
         return tree.toString();

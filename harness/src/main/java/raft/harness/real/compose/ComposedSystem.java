@@ -39,6 +39,9 @@ public final class ComposedSystem extends ClientSystem implements Deployment {
 
     private Consumer<String> remarks = _ -> {};
 
+    /** Null if a draft's copies of writable mounts are deleted at once. */
+    private @Nullable Path copies;
+
     /**
      * Reads the Compose file.
      *
@@ -80,6 +83,12 @@ public final class ComposedSystem extends ClientSystem implements Deployment {
         user.record(runFolder, functions, progress);
         folder = runFolder;
         remarks = progress;
+    }
+
+    /** From now on, the sources of a draft's mounts stay in this folder. */
+    public void draftsIn(Path scratch) {
+        folder = scratch;
+        copies = scratch.resolve("mounts");
     }
 
     public ComposeFile file() {
@@ -131,7 +140,9 @@ public final class ComposedSystem extends ClientSystem implements Deployment {
         try {
             compose(
                     site,
-                    Files.writeString(draft.resolve("compose.json"), file.draft(site, draft)),
+                    Files.writeString(
+                            draft.resolve("compose.json"),
+                            file.draft(site, copies == null ? draft : copies)),
                     "--no-start");
         } finally {
             FileTools.deleteTree(draft);

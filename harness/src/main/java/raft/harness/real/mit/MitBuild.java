@@ -172,12 +172,24 @@ public final class MitBuild {
                             + overlay.withOriginalPaths(String.valueOf(e.getMessage())),
                     e);
         }
+        compileClient(null, scratch);
+        isBuilt = true;
+    }
+
+    /** Builds the client for the engine's Linux, and returns its path. */
+    public synchronized Path clientForContainers() throws IOException {
+        Path folder = Files.createDirectories(scratch.resolve("linux"));
+        compileClient(processor(), folder);
+        return GoClient.program(folder);
+    }
+
+    private void compileClient(@Nullable String processor, Path folder) throws IOException {
         GoClient.compile(
                 kit.resolve("client/main.go"),
                 solution.folder().resolve("raftlab_client.go"),
                 kit.resolveSibling(""),
-                scratch);
-        isBuilt = true;
+                processor,
+                folder);
     }
 
     /** Returns the processor of the containers, or null for nodes on this machine. */

@@ -1,5 +1,7 @@
 package raft.harness.real.netns;
 
+import raft.harness.clients.program.NodeProcess;
+import raft.harness.cluster.ClusterReport;
 import raft.harness.cluster.Exit;
 
 import java.io.IOException;
@@ -10,37 +12,86 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Finds out whether one node has met a limit that the lab set for its files. */
-final class Hindrances {
+public final class Hindrances {
+    /** With less free space than this, a write has probably failed. */
+    public static final long FULL_BYTES = 64L << 10;
+
     /** Enough for a long stack trace below the line with the cause. */
     private static final int TAIL_BYTES = 8_192;
 
     private final String node;
-    private final LocalDisk disk;
+    private final BooleanSupplier isFull;
+    private final Function<Limit, String> reasons;
     private final Path log;
     private volatile boolean wasFull;
 
-    Hindrances(String node, LocalDisk disk, Path log) {
+    /** The C library's words for ENOSPC, EOVERFLOW and EROFS. Most languages use them. */
+    public enum Limit {
+        FULL("no space left on device"),
+        FOREIGN_OWNER("value too large for defined data type"),
+        READ_ONLY("read-only file system");
+
+        private final String words;
+
+        Limit(String words) {
+            this.words = words;
+        }
+    }
+
+    /**
+     * @param reasons says why the node has a limit, and the remedy; "" if that limit is not the
+     *     lab's
+     */
+    public Hindrances(
+            String node, BooleanSupplier isFull, Function<Limit, String> reasons, Path log) {
         this.node = node;
-        this.disk = disk;
+        this.isFull = isFull;
+        this.reasons = reasons;
         this.log = log;
+    }
+
+    /** Adds the limits of the lab that nodes have met. */
+    public static ClusterReport addTo(
+            ClusterReport report, List<Hindrances> nodes, List<Exit> exits) {
+        return report.plus(
+                nodes.stream().flatMap(node -> node.fatal(exits)),
+                nodes.stream().flatMap(node -> node.warning(exits)));
+    }
+
+    /** See {@link raft.harness.real.host.Hosts#whatItSaid}. */
+    public String lastWords() {
+        List<String> lines =
+                NodeProcess.tail(log, 0, log.toFile().length())
+                        .lines()
+                        .filter(line -> !line.isBlank())
+                        .toList();
+        String last = lines.isEmpty() ? "" : NodeProcess.cause(lines).strip();
+        String hindrance = inLog();
+        return (last.isEmpty() ? "; it printed nothing" : "; its last log line: " + last)
+                + " (log: "
+                + log
+                + ")"
+                + (hindrance.isEmpty() ? "" : "; " + hindrance);
     }
 
     /** Call this often, because a disk may be full for only a moment. */
     void lookAtDisk() {
-        if (disk.isFull()) {
+        if (isFull.getAsBoolean()) {
             wasFull = true;
         }
     }
 
     /** Returns a sentence if the node has filled its disk, or has ended at a limit. */
-    Stream<String> fatal(List<Exit> exits) {
+    private Stream<String> fatal(List<Exit> exits) {
         lookAtDisk();
         return sentence(
                 wasFull
-                        ? Stream.of(full())
+                        ? Stream.of(reasons.apply(Limit.FULL))
                         : exits.stream()
                                 .filter(exit -> exit.node().equals(node) && !exit.provoked())
                                 .map(exit -> inLastWords(exit)));
@@ -50,24 +101,18 @@ final class Hindrances {
      * Returns a sentence if the node has only complained. That is no excuse, because many start
      * scripts try to write in /sys and do not need to.
      */
-    Stream<String> warning(List<Exit> exits) {
+    private Stream<String> warning(List<Exit> exits) {
         return fatal(exits).findAny().isPresent() ? Stream.empty() : sentence(Stream.of(inLog()));
     }
 
-    private Stream<String> sentence(Stream<String> reasons) {
-        return reasons.filter(reason -> !reason.isEmpty())
+    private Stream<String> sentence(Stream<String> found) {
+        return found.filter(reason -> !reason.isEmpty())
                 .limit(1)
                 .map(reason -> node + " met a limit of the lab, because " + reason);
     }
 
-    private String full() {
-        return "it has no room for more files: each node may write "
-                + (disk.limitBytes() >> 20)
-                + " MB; raise that with --disk-size";
-    }
-
     /** Returns the first limit that the node's output names, and the remedy; or "". */
-    String inLog() {
+    private String inLog() {
         try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
             return lines.map(this::inText)
                     .filter(reason -> !reason.isEmpty())
@@ -92,17 +137,10 @@ final class Hindrances {
 
     private String inText(String output) {
         String text = output.toLowerCase(Locale.ROOT);
-        // These are the C library's words for ENOSPC, EOVERFLOW and EROFS. Most languages use them.
-        if (text.contains("no space left on device")) {
-            return full();
-        }
-        if (text.contains("value too large for defined data type")) {
-            return "without root, a node cannot change a file or folder of another user or group;"
-                    + " change its owner, or use sudo";
-        }
-        return text.contains("read-only file system")
-                ? "it tried to write in a folder that is read-only for nodes; name that folder"
-                        + " with --data"
-                : "";
+        return Stream.of(Limit.values())
+                .filter(limit -> text.contains(limit.words))
+                .map(reasons)
+                .findFirst()
+                .orElse("");
     }
 }

@@ -37,9 +37,6 @@ final class LocalDisk implements NodeFiles, PowerSwitch, AutoCloseable {
     private static final long KEPT_BYTES_MAX = 4L << 20;
     private static final long TOOL_BYTES = 16L << 20;
 
-    /** With less free space than this, a write has probably failed. */
-    private static final long FULL_BYTES = 64L << 10;
-
     /**
      * Among the originals, the machine's /dev/shm is uncovered again. The tools are copied, because
      * a running program would hold the layer from which it was started.
@@ -123,14 +120,28 @@ chmod -R a+rX $RAFT_SCRATCH/{tools,hosts} && chmod a+rx $RAFT_SCRATCH\
         return mounts.readOnly();
     }
 
-    long limitBytes() {
-        return layout.limitBytes();
+    String reasonFor(Hindrances.Limit limit) {
+        return switch (limit) {
+            case FULL ->
+                    "it has no room for more files: each node may write "
+                            + (layout.limitBytes() >> 20)
+                            + " MB; raise that with --disk-size";
+            case FOREIGN_OWNER ->
+                    "without root, a node cannot change a file or folder of another user or group;"
+                            + " change its owner, or use sudo";
+            case READ_ONLY ->
+                    "it tried to write in a folder that is read-only for nodes; name that folder"
+                            + " with --data";
+        };
     }
 
     boolean isFull() {
         return Stream.of(DISK, SHARED_MEMORY)
                 .map(folder -> outside(folder).toFile())
-                .anyMatch(disk -> disk.getUsableSpace() < FULL_BYTES && disk.getTotalSpace() > 0);
+                .anyMatch(
+                        disk ->
+                                disk.getUsableSpace() < Hindrances.FULL_BYTES
+                                        && disk.getTotalSpace() > 0);
     }
 
     @Override

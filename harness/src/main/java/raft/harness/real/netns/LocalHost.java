@@ -65,7 +65,7 @@ public final class LocalHost implements NodeHost {
                                 .toList(),
                         variables);
         this.disk = new LocalDisk(shell, layout, tools, needs.power());
-        this.hindrances = new Hindrances(node.name(), disk, log);
+        this.hindrances = new Hindrances(node.name(), disk::isFull, disk::reasonFor, log);
         shell.check(
                 LocalHosts.settings()
                         + " && echo 0 >/proc/sys/net/ipv4/ip_unprivileged_port_start && ip -batch -"
@@ -203,12 +203,6 @@ public final class LocalHost implements NodeHost {
             }
         }
         return ports;
-    }
-
-    /** See {@link raft.harness.real.host.Hosts#whatItSaid}. */
-    String lastWords() {
-        String hindrance = hindrances.inLog();
-        return process.lastWords() + (hindrance.isEmpty() ? "" : "; " + hindrance);
     }
 
     Hindrances hindrances() {

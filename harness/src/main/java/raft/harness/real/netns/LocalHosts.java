@@ -43,8 +43,14 @@ public final class LocalHosts implements Hosts {
     /** In virtual time, the fixed name of the folder with programs that the lab has compiled. */
     public static final String BUILT_FOLDER = LocalDisk.SCRATCH + "/built";
 
+    /** The folder with the programs of harness/native. */
+    public static final String TOOLS_FOLDER = LocalDisk.TOOLS;
+
     /** These addresses exist only inside the lab's namespaces. */
     static final String SUBNET = "10.9.0.";
+
+    /** In virtual time, the address of the clients' host. */
+    public static final String CLIENT_ADDRESS = SUBNET + 2;
 
     private static final long COMMAND_MILLIS = 20_000;
     private static final long WATCH_NANOS = 100_000_000;
@@ -94,7 +100,7 @@ public final class LocalHosts implements Hosts {
 
     /** Lets {@link #create} add a host for the clients, with layers like a node's. */
     public void addClientHost() {
-        guests.add(new LocalNode("clients", SUBNET + 2, 0, "", Map.of(), Map.of()));
+        guests.add(new LocalNode("clients", CLIENT_ADDRESS, 0, "", Map.of(), Map.of()));
     }
 
     public LocalHost clientHost() {
@@ -117,9 +123,7 @@ public final class LocalHosts implements Hosts {
 
     /** Adds the limits of the lab that nodes have met. */
     public ClusterReport withHindrances(ClusterReport report, List<Exit> exits) {
-        return report.plus(
-                hindrances().flatMap(node -> node.fatal(exits)),
-                hindrances().flatMap(node -> node.warning(exits)));
+        return Hindrances.addTo(report, hindrances().toList(), exits);
     }
 
     private Path log(LocalNode node) {
@@ -307,7 +311,7 @@ public final class LocalHosts implements Hosts {
     public String whatItSaid(String node) {
         return all.stream()
                 .filter(host -> host.node().equals(node))
-                .map(LocalHost::lastWords)
+                .map(host -> host.hindrances().lastWords())
                 .collect(Collectors.joining());
     }
 

@@ -2,7 +2,6 @@ package raft.harness.real.netns;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.clients.program.NodeProcess;
 import raft.harness.clients.program.Signals;
 import raft.harness.cluster.ScaledClock;
 import raft.harness.real.host.Limits;
@@ -240,22 +239,5 @@ final class LocalProcess implements NodeControl {
     @Override
     public @Nullable Limits limits() {
         return null;
-    }
-
-    /**
-     * Returns the last line of the node's output, or the exception of a stack trace there, and the
-     * path of its log, to append to an error message.
-     */
-    String lastWords() {
-        List<String> lines =
-                NodeProcess.tail(log, 0, log.toFile().length())
-                        .lines()
-                        .filter(line -> !line.isBlank())
-                        .toList();
-        String last = lines.isEmpty() ? "" : NodeProcess.cause(lines).strip();
-        return (last.isEmpty() ? "; it printed nothing" : "; its last log line: " + last)
-                + " (log: "
-                + log
-                + ")";
     }
 }

@@ -3,9 +3,12 @@ package raft.harness.support.files;
 import org.jspecify.annotations.Nullable;
 
 import java.math.BigDecimal;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Writes command lines that mean the same when the user pastes them into a shell. */
@@ -130,5 +133,12 @@ public final class ShellWords {
 
     public static String line(List<String> words) {
         return words.stream().map(ShellWords::quoted).collect(Collectors.joining(" "));
+    }
+
+    /** Returns a command in which the paths in one folder lead to another one. */
+    public static String withMoved(String command, Path from, Path to) {
+        return command.replaceAll(
+                "(?<![\\w./-])" + Pattern.quote(from.toString()) + "(?![\\w.-])",
+                Matcher.quoteReplacement(to.toString()));
     }
 }

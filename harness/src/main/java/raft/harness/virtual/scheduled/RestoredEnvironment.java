@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -68,9 +67,7 @@ public final class RestoredEnvironment {
     /** A folder of today, and its path in the saved run. */
     private record Move(Path today, Path then) {
         String apply(String text) {
-            return text.replaceAll(
-                    "(?<![\\w./-])" + Pattern.quote(today.toString()) + "(?![\\w.-])",
-                    Matcher.quoteReplacement(then.toString()));
+            return ShellWords.withMoved(text, today, then);
         }
     }
 
@@ -79,7 +76,7 @@ public final class RestoredEnvironment {
     private final Map<String, String> inherited;
 
     /** What the wall clocks show at the start. */
-    final Instant date;
+    public final Instant date;
 
     private RestoredEnvironment(
             List<Move> moves,
@@ -112,12 +109,19 @@ public final class RestoredEnvironment {
         List<Move> moves = new ArrayList<>();
         add(moves, folder.toRealPath().toString(), saved.folder(), levelsUp);
         add(moves, inherited.getOrDefault("HOME", ""), saved.values().getOrDefault("HOME", ""), 0);
+        return new RestoredEnvironment(moves, saved, inherited, dateOf(saved));
+    }
+
+    /**
+     * @throws IOException with one sentence for the user
+     */
+    public static Instant dateOf(NodeEnvironment saved) throws IOException {
         Instant date = StartDate.parse(saved.date());
         if (date == null) {
             throw new IOException(
                     "the plan's \"date\" is invalid; undo your edit, or remove that field");
         }
-        return new RestoredEnvironment(moves, saved, inherited, date);
+        return date;
     }
 
     private static void add(List<Move> moves, String today, String then, int levelsUp) {

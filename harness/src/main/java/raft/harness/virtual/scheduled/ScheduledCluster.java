@@ -1,5 +1,6 @@
 package raft.harness.virtual.scheduled;
 
+import raft.harness.clients.program.ClientSystem;
 import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.ClusterReport;
 import raft.harness.cluster.Completion;
@@ -9,6 +10,7 @@ import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.Findings;
 import raft.harness.faults.GoalCounts;
+import raft.harness.plan.Settings;
 import raft.harness.real.host.Equipment;
 import raft.harness.real.host.HostCluster;
 import raft.harness.system.SystemUnderTest;
@@ -46,8 +48,15 @@ public final class ScheduledCluster extends HostCluster {
                 new ScheduledCluster(
                         hosts,
                         new Settings(
-                                system, null, startupMillis, Presence.LISTENS, null, equipment));
-        hosts.startNodes(equipment.eavesdropper());
+                                system,
+                                null,
+                                startupMillis,
+                                system instanceof ClientSystem
+                                        ? Presence.LISTENS
+                                        : Presence.STATUS_PORT,
+                                null,
+                                equipment));
+        hosts.startNodes(equipment.eavesdropper(), startupMillis);
         cluster.awaitStart(progress);
         return cluster;
     }

@@ -3,6 +3,8 @@ package raft.harness.virtual.scheduled;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.cluster.FileChange;
 import raft.harness.cluster.LossSeverity;
 import raft.harness.cluster.Timeline;
@@ -17,14 +19,13 @@ import raft.harness.real.host.OpenPort;
 import raft.harness.real.host.Shell;
 import raft.harness.real.host.Tool;
 import raft.harness.real.launcher.Launcher;
-import raft.harness.real.netns.LocalHost;
 import raft.harness.real.netns.LocalHosts;
-import raft.harness.real.netns.NodeCommand;
 import raft.harness.support.files.FileFormat;
 import raft.harness.virtual.scheduled.SchedulerPipes.Event;
 import raft.harness.virtual.scheduled.SchedulerPipes.Request;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
@@ -33,8 +34,8 @@ import java.util.stream.Collectors;
 /** One node's namespaces. Its sockets, clocks, syncs and power are the scheduler's. */
 final class ScheduledHost implements NodeHost {
     private final Scheduler scheduler;
-    private final LocalHost place;
-    private final int number;
+    private final Place place;
+    final int number;
     private final ScheduledNode process;
     private final Instruments instruments;
     private final Multiset<Integer> ports = HashMultiset.create();
@@ -46,11 +47,12 @@ final class ScheduledHost implements NodeHost {
 
     final GoalCounts goals = new GoalCounts();
 
-    ScheduledHost(Scheduler scheduler, LocalHost place, Forwarding.Mode mode) throws IOException {
+    ScheduledHost(Scheduler scheduler, Place place, Forwarding.@Nullable Mode mode)
+            throws IOException {
         this.scheduler = scheduler;
         this.place = place;
-        this.number = scheduler.addNode(place, mode, this::hear);
-        this.process = new ScheduledNode(scheduler, number, place.command());
+        this.number = scheduler.add(place, mode, this::hear);
+        this.process = new ScheduledNode(scheduler, number, place);
         this.power = new ScheduledPower(scheduler, number);
         this.instruments =
                 new Instruments(
@@ -59,7 +61,7 @@ final class ScheduledHost implements NodeHost {
                         "",
                         false,
                         Tool.of(new Launcher(new Adjustments(), Needs.ALL)),
-                        flushingFirst(place.instruments().files()),
+                        flushingFirst(place.files()),
                         Tool.of(power));
     }
 
@@ -72,6 +74,10 @@ final class ScheduledHost implements NodeHost {
                             power.flush();
                             return files.get().change(arguments);
                         });
+    }
+
+    boolean isSpare() {
+        return place.role() == HostRole.SPARE;
     }
 
     private void hear(Event event) {
@@ -106,7 +112,7 @@ final class ScheduledHost implements NodeHost {
         }
         try {
             FileFormat.FILE_CHANGE_LINES.append(
-                    place.command().log().resolveSibling(FileChange.FILE), change);
+                    place.log().resolveSibling(FileChange.FILE), change);
         } catch (IOException e) {
             // A full disk must not stop the run; the writer of the history reports it.
         }
@@ -117,11 +123,11 @@ final class ScheduledHost implements NodeHost {
                 Request.BREAK,
                 number,
                 utcNanos - scheduler.timeline.startNanos,
-                peer.number + " " + NodeCommand.DEPTH);
+                peer.number + " " + place.depth());
     }
 
     void breakAtChange(long change) {
-        scheduler.send(Request.BREAK, number, change, "-1 " + NodeCommand.DEPTH);
+        scheduler.send(Request.BREAK, number, change, "-1 " + place.depth());
     }
 
     /** The scheduler takes the same requests as a launcher. */
@@ -145,7 +151,7 @@ final class ScheduledHost implements NodeHost {
 
     @Override
     public String node() {
-        return place.node();
+        return place.name();
     }
 
     @Override
@@ -155,7 +161,7 @@ final class ScheduledHost implements NodeHost {
 
     @Override
     public String address6() {
-        return place.address6();
+        return "";
     }
 
     @Override
@@ -165,12 +171,12 @@ final class ScheduledHost implements NodeHost {
 
     @Override
     public InetSocketAddress client() {
-        return place.client();
+        return new InetSocketAddress(InetAddress.ofLiteral(address()), port());
     }
 
     @Override
     public InetSocketAddress http() {
-        return place.http();
+        return new InetSocketAddress(InetAddress.ofLiteral(address()), place.statusPort());
     }
 
     @Override
@@ -180,7 +186,7 @@ final class ScheduledHost implements NodeHost {
 
     @Override
     public Shell openShell() throws IOException {
-        return place.openShell();
+        throw new IOException("a host of the scheduler has only one shell");
     }
 
     /** The scheduler forwards the ports itself, so only their numbers are known. */

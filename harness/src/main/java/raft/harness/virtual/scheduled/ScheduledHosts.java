@@ -1,7 +1,5 @@
 package raft.harness.virtual.scheduled;
 
-import com.google.common.collect.Iterables;
-
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.clients.program.ClientHost;
@@ -11,105 +9,59 @@ import raft.harness.real.host.Eavesdropper;
 import raft.harness.real.host.Forwarding;
 import raft.harness.real.host.Hosts;
 import raft.harness.real.host.NodeHost;
-import raft.harness.real.netns.LocalHost;
-import raft.harness.real.netns.LocalHosts;
-import raft.harness.support.files.ShellWords;
 import raft.harness.support.os.Signal;
 import raft.harness.system.network.ClientNetwork;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The hosts of a cluster in virtual time: one for each node, and one for the clients. */
+/**
+ * The hosts of a cluster in virtual time: one for each node and helper, and one for the clients.
+ */
 public final class ScheduledHosts implements Hosts, ClientHost {
-    private static final long COMMAND_MILLIS = 20_000;
-
-    /**
-     * Hides what differs in each run: the addresses that the kernel draws, the figures of control
-     * groups, and the files of other JVMs.
-     */
-    private static final String LEVEL =
-            """
-            echo 1 >/proc/sys/net/ipv6/conf/eth0/disable_ipv6
-            mount -n -t tmpfs -o ro none /sys/fs/cgroup
-            for folder in /tmp/hsperfdata_*; do
-              mount -n -t tmpfs -o "mode=755,size=8m,uid=$(stat -c %u "$folder")" none "$folder"
-            done
-            """;
-
-    private final LocalHosts places;
+    private final Places places;
     private final Scheduler scheduler;
     private final List<ScheduledHost> hosts = new ArrayList<>();
+
+    /** The scheduler's number of each host. */
+    private final Map<String, Integer> numbers = new HashMap<>();
+
     private final ExecutorService workers;
     private final int clientHost;
     private final ClientNetwork network;
 
     /**
-     * @param places with a host for the clients
-     * @param tools the folder with the scheduler
-     * @param built a temporary folder with programs that the lab has compiled, or null
+     * @param mode null if a node's 127.0.0.1 leads only to itself
+     * @param date what the wall clocks show at the start
      */
-    public ScheduledHosts(
-            LocalHosts places,
-            Path tools,
-            @Nullable Path built,
-            Forwarding.Mode mode,
-            long seed,
-            RestoredEnvironment restored)
+    public ScheduledHosts(Places places, Forwarding.@Nullable Mode mode, long seed, Instant date)
             throws IOException {
         this.places = places;
-        int count = 0;
-        for (LocalHost place : Iterables.concat(places.nodeHosts(), List.of(places.clientHost()))) {
-            place.shell()
-                    .check(
-                            LEVEL
-                                    + "ip link set eth0 address 02:00:00:00:00:%02x"
-                                            .formatted(++count),
-                            COMMAND_MILLIS);
-            if (built != null) {
-                place.shell()
-                        .check(
-                                "mkdir %2$s && mount -n --bind %1$s %2$s"
-                                        .formatted(
-                                                ShellWords.quoted(built.toString()),
-                                                LocalHosts.BUILT_FOLDER),
-                                COMMAND_MILLIS);
-            }
-            if (!restored.mounts().isEmpty()) {
-                place.shell().check(restored.mounts(), COMMAND_MILLIS);
-            }
-        }
-        this.scheduler =
-                new Scheduler(
-                        Stream.concat(
-                                        places.asRoot().stream(),
-                                        Stream.of(tools.resolve("scheduler").toString()))
-                                .toList(),
-                        seed,
-                        word ->
-                                built == null
-                                        ? word
-                                        : word.replace(built.toString(), LocalHosts.BUILT_FOLDER),
-                        restored);
+        this.scheduler = new Scheduler(places, seed, date);
         this.workers = scheduler.timeline.newThreads("hosts");
-        this.clientHost = scheduler.addClients(places.clientHost());
+        List<Place> all = places.all();
+        this.clientHost = scheduler.add(all.getFirst(), mode, _ -> {});
         this.network =
                 new DialedNetwork(
                         scheduler.timeline,
-                        () ->
-                                startBriefly(
-                                        new ProcessBuilder("/dev/shm/raftlab/tools/dialer")
-                                                .directory(new File("/"))));
+                        () -> scheduler.start(clientHost, places.ofTool("dialer"), null));
         try {
-            for (LocalHost place : places.nodeHosts()) {
-                hosts.add(new ScheduledHost(scheduler, place, mode));
+            for (Place place : all.subList(1, all.size())) {
+                if (place.role().isNode()) {
+                    hosts.add(new ScheduledHost(scheduler, place, mode));
+                    numbers.put(place.name(), hosts.getLast().number);
+                } else {
+                    numbers.put(place.name(), scheduler.add(place, mode, _ -> {}));
+                }
             }
         } catch (IOException e) {
             scheduler.close();
@@ -117,12 +69,43 @@ public final class ScheduledHosts implements Hosts, ClientHost {
         }
     }
 
-    void startNodes(Eavesdropper eavesdropper) {
+    void startNodes(Eavesdropper eavesdropper, long startupMillis) throws IOException {
         eavesdropper.carry(
                 hosts.stream().collect(Collectors.toMap(NodeHost::node, NodeHost::address)),
                 scheduler.sent,
                 scheduler.carried);
-        hosts.forEach(host -> host.process().start());
+        places.startAll(
+                new StartOrder.Starter() {
+                    @Override
+                    public ScheduledProcess start(String name) {
+                        Place place =
+                                places.all().stream()
+                                        .filter(one -> one.name().equals(name))
+                                        .findFirst()
+                                        .orElseThrow();
+                        if (!place.role().isNode()) {
+                            return run(name, Objects.requireNonNull(place.start()));
+                        }
+                        host(name).process().start();
+                        return host(name).process().last();
+                    }
+
+                    @Override
+                    public ScheduledProcess run(String name, Launch launch) {
+                        return scheduler.start(
+                                Objects.requireNonNull(numbers.get(name)), launch, null);
+                    }
+
+                    @Override
+                    public Timeline timeline() {
+                        return scheduler.timeline;
+                    }
+
+                    @Override
+                    public long startupMillis() {
+                        return startupMillis;
+                    }
+                });
     }
 
     ScheduledHost host(String node) {
@@ -133,7 +116,7 @@ public final class ScheduledHosts implements Hosts, ClientHost {
         return scheduler.notices.stream();
     }
 
-    LocalHosts places() {
+    Places places() {
         return places;
     }
 
@@ -159,7 +142,7 @@ public final class ScheduledHosts implements Hosts, ClientHost {
 
     @Override
     public Process startBriefly(ProcessBuilder command) {
-        return scheduler.start(clientHost, command, Set.of(), _ -> {});
+        return scheduler.start(clientHost, places.ofClient(command), null);
     }
 
     @Override
@@ -175,7 +158,7 @@ public final class ScheduledHosts implements Hosts, ClientHost {
 
     @Override
     public boolean isSpare(String node) {
-        return false;
+        return host(node).isSpare();
     }
 
     @Override

@@ -5,12 +5,10 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.cluster.Timeline;
 import raft.harness.real.host.Limits;
 import raft.harness.real.host.NodeControl;
-import raft.harness.real.netns.NodeCommand;
 import raft.harness.support.files.OutputTimes;
 import raft.harness.support.os.Signal;
 import raft.harness.virtual.scheduled.SchedulerPipes.Request;
 
-import java.io.File;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -30,21 +28,21 @@ final class ScheduledNode implements NodeControl, AutoCloseable {
 
     private final Scheduler scheduler;
     private final int host;
-    private final NodeCommand command;
+    private final Place place;
     private final OutputTimes times;
     private final SplittableRandom random;
     private @Nullable ScheduledProcess process;
     private boolean isPaused;
 
-    ScheduledNode(Scheduler scheduler, int host, NodeCommand command) throws IOException {
+    ScheduledNode(Scheduler scheduler, int host, Place place) throws IOException {
         this.scheduler = scheduler;
         this.host = host;
-        this.command = command;
-        this.times = new OutputTimes(command.log());
+        this.place = place;
+        this.times = new OutputTimes(place.log());
         this.random = scheduler.timeline.newRandom();
     }
 
-    private ScheduledProcess last() {
+    ScheduledProcess last() {
         return Objects.requireNonNull(process);
     }
 
@@ -65,15 +63,7 @@ final class ScheduledNode implements NodeControl, AutoCloseable {
     @Override
     public void start() {
         isPaused = false;
-        process =
-                scheduler.start(
-                        host,
-                        command.builder(words -> words).directory(new File("/")),
-                        command.environment().keySet(),
-                        grown ->
-                                times.note(
-                                        grown.number(),
-                                        scheduler.timeline.startNanos + grown.nanos()));
+        process = scheduler.start(host, Objects.requireNonNull(place.start()), times);
     }
 
     @Override
@@ -92,7 +82,7 @@ final class ScheduledNode implements NodeControl, AutoCloseable {
 
     @Override
     public void stop(int seconds) {
-        last().signal(Signal.TERM, NodeCommand.DEPTH);
+        last().signal(Signal.TERM, place.depth());
         if (!last().endsWithin(TimeUnit.SECONDS.toNanos(seconds))) {
             killAtOnce();
         }
@@ -113,7 +103,7 @@ final class ScheduledNode implements NodeControl, AutoCloseable {
     @Override
     public boolean askForStacks() {
         long before = outputBytes(false);
-        last().signal(Signal.QUIT, NodeCommand.DEPTH);
+        last().signal(Signal.QUIT, place.depth());
         scheduler.timeline.pause(STACKS_MILLIS);
         return outputBytes(false) > before;
     }
@@ -125,7 +115,7 @@ final class ScheduledNode implements NodeControl, AutoCloseable {
 
     @Override
     public long outputBytes(boolean complete) {
-        return command.log().toFile().length();
+        return place.log().toFile().length();
     }
 
     @Override

@@ -5,30 +5,28 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.cluster.Timeline;
 import raft.harness.support.os.OperatingSystem;
 import raft.harness.support.os.Signal;
-import raft.harness.virtual.scheduled.SchedulerPipes.Event;
 import raft.harness.virtual.scheduled.SchedulerPipes.Request;
 
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** A program under the scheduler, with all its children. It has no process ID on this machine. */
 final class ScheduledProcess extends Process {
     final int number;
     final Inflow output;
-    final Consumer<Event> logged;
+    final ProgramLog log;
 
     private final Scheduler scheduler;
     private final Outflow input;
     private volatile @Nullable Integer exitStatus;
 
-    ScheduledProcess(Scheduler scheduler, int number, Consumer<Event> logged) {
+    ScheduledProcess(Scheduler scheduler, int number, ProgramLog log) {
         this.scheduler = scheduler;
         this.number = number;
-        this.logged = logged;
+        this.log = log;
         this.output = new Inflow(scheduler.timeline);
         this.input = new Outflow(bytes -> scheduler.feed(number, bytes));
     }
@@ -36,6 +34,7 @@ final class ScheduledProcess extends Process {
     void ended(int status) {
         exitStatus = status;
         output.end();
+        log.close();
     }
 
     /**

@@ -2,25 +2,26 @@ package raft.harness.virtual.scheduled;
 
 import com.google.common.primitives.Ints;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.cluster.VirtualTimeException;
 import raft.harness.real.host.Forwarding;
-import raft.harness.real.netns.LocalHost;
+import raft.harness.support.files.OutputTimes;
 import raft.harness.virtual.scheduled.SchedulerPipes.Event;
 import raft.harness.virtual.scheduled.SchedulerPipes.Request;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Runs programs in virtual time, and passes each event to the host or process that it is about. */
@@ -36,31 +37,16 @@ final class Scheduler implements AutoCloseable {
     /** What the simulation does otherwise than Linux, as sentences for the user. */
     final List<String> notices = new CopyOnWriteArrayList<>();
 
+    private final SchedulerProcess process;
     private final SchedulerPipes pipes;
     private final List<Consumer<Event>> hosts = new ArrayList<>();
-    private final Map<Integer, ScheduledProcess> programs = new HashMap<>();
-    private final UnaryOperator<String> fixedNames;
-    private final RestoredEnvironment restored;
+    private final Map<Integer, ScheduledProcess> programs = new ConcurrentHashMap<>();
     private int programCount;
 
-    /**
-     * @param command starts the scheduler as root of the hosts' namespaces
-     * @param fixedNames takes the random names of folders out of a program's arguments
-     */
-    Scheduler(
-            List<String> command,
-            long seed,
-            UnaryOperator<String> fixedNames,
-            RestoredEnvironment restored)
-            throws IOException {
-        this.restored = restored;
-        this.fixedNames = fixedNames;
-        this.pipes =
-                new SchedulerPipes(
-                        Stream.concat(command.stream(), Stream.of(Long.toUnsignedString(seed)))
-                                .toList(),
-                        restored.date);
-        this.timeline = new VirtualTimeline(seed, restored.date, this::advance);
+    Scheduler(Places places, long seed, Instant date) throws IOException {
+        this.process = places.startScheduler(seed, date);
+        this.pipes = new SchedulerPipes(process);
+        this.timeline = new VirtualTimeline(seed, date, this::advance);
         this.sent = new Inflow(timeline);
     }
 
@@ -76,46 +62,39 @@ final class Scheduler implements AutoCloseable {
         pipes.send(Request.INPUT, program, 0, bytes);
     }
 
-    /** Returns the number of the new host. */
-    int addNode(LocalHost host, Forwarding.Mode mode, Consumer<Event> listener) {
-        int hidesCallers = mode == Forwarding.Mode.LOOPBACK ? 1 : 0;
-        return add(host, "1 " + hidesCallers + " " + host.port() + " " + host.node(), listener);
-    }
-
-    int addClients(LocalHost host) {
-        return add(host, "0 0 0 the client", _ -> {});
-    }
-
-    private int add(LocalHost host, String traits, Consumer<Event> listener) {
-        send(Request.HOST, 0, host.namespaces(), host.address() + " " + traits);
+    /**
+     * Returns the number of the new host.
+     *
+     * @param mode null if its 127.0.0.1 leads only to itself
+     */
+    int add(Place place, Forwarding.@Nullable Mode mode, Consumer<Event> listener) {
+        boolean isNode = place.role().isNode();
+        String traits =
+                Stream.of(isNode, mode != null, isNode && mode == Forwarding.Mode.LOOPBACK)
+                        .map(has -> has ? "1" : "0")
+                        .collect(Collectors.joining(" "));
+        send(
+                Request.HOST,
+                0,
+                place.namespaces(),
+                place.address() + " " + traits + " " + place.port() + " " + place.name());
         hosts.add(listener);
         return hosts.size() - 1;
     }
 
     /**
-     * @param ownVariables those that it does not inherit
-     * @param logged learns when the program's log has grown
+     * @param times learns when the program's log has grown, or null
      */
-    ScheduledProcess start(
-            int host, ProcessBuilder command, Set<String> ownVariables, Consumer<Event> logged) {
-        File log =
-                (command.redirectErrorStream() ? command.redirectOutput() : command.redirectError())
-                        .file();
-        List<String> texts = new ArrayList<>();
-        texts.add(log == null ? "/dev/null" : log.getAbsolutePath());
-        texts.add(
-                restored.moved(
-                        Objects.requireNonNullElse(command.directory(), new File(""))
-                                .getAbsolutePath()));
-        restored.variables(Variables.steady(command.environment()), ownVariables)
-                .forEach((name, value) -> texts.add(name + "=" + value));
+    ScheduledProcess start(int host, Launch launch, @Nullable OutputTimes times) {
+        List<String> texts = new ArrayList<>(List.of(launch.folder()));
+        launch.variables().forEach((name, value) -> texts.add(name + "=" + value));
         texts.add("");
-        command.command().stream().map(fixedNames).map(restored::moved).forEach(texts::add);
+        texts.addAll(launch.words());
         int number = ++programCount;
         send(Request.START, number, host, String.join("\0", texts) + "\0");
-        ScheduledProcess process = new ScheduledProcess(this, number, logged);
-        programs.put(number, process);
-        return process;
+        var started = new ScheduledProcess(this, number, new ProgramLog(launch.log(), times));
+        programs.put(number, started);
+        return started;
     }
 
     private void carry(byte[] records) {
@@ -137,7 +116,9 @@ final class Scheduler implements AutoCloseable {
             Event event = pipes.read();
             switch (event.kind()) {
                 case IDLE -> {
-                    Affinity.bind(event.subject());
+                    if (process.isOnThisKernel()) {
+                        Affinity.bind(event.subject());
+                    }
                     return event.nanos();
                 }
                 case PACKET -> {
@@ -145,7 +126,10 @@ final class Scheduler implements AutoCloseable {
                     sent.add(event.bytes());
                 }
                 case OUTPUT -> program(event).output.add(event.bytes());
-                case LOGGED -> program(event).logged.accept(event);
+                case LOGGED ->
+                        program(event)
+                                .log
+                                .append(event.bytes(), timeline.startNanos + event.nanos());
                 case ENDED -> {
                     program(event).ended((int) event.number());
                     programs.remove(event.subject());
@@ -164,7 +148,10 @@ final class Scheduler implements AutoCloseable {
     @Override
     public void close() {
         timeline.end(new VirtualTimeException("the run has ended", null));
-        pipes.close();
-        Affinity.release();
+        process.close();
+        programs.values().forEach(program -> program.log.close());
+        if (process.isOnThisKernel()) {
+            Affinity.release();
+        }
     }
 }

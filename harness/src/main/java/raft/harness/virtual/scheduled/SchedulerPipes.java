@@ -1,26 +1,18 @@
 package raft.harness.virtual.scheduled;
 
 import raft.harness.cluster.VirtualTimeException;
-import raft.harness.support.os.OperatingSystem;
 
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 
-/**
- * The process of the scheduler, and its protocol. harness/native/scheduler/lab/lab.c describes
- * that.
- */
+/** The protocol of the scheduler. harness/native/scheduler/lab/lab.c describes that. */
 @SuppressWarnings("EnumOrdinal") // The enums repeat those of the protocol.
-final class SchedulerPipes implements AutoCloseable {
+final class SchedulerPipes {
     private static final int HEADER_BYTES = 32;
-    private static final long END_SECONDS = 10;
 
     enum Request {
         RUN,
@@ -59,14 +51,12 @@ final class SchedulerPipes implements AutoCloseable {
 
     private static final List<Kind> KINDS = List.of(Kind.values());
 
-    private final Process process;
+    private final SchedulerProcess process;
     private final DataInputStream events;
 
-    SchedulerPipes(List<String> command, Instant start) throws IOException {
-        var builder = new ProcessBuilder(OperatingSystem.current().inOwnSession(command));
-        builder.environment().put("SCHEDULER_START", Long.toString(start.getEpochSecond()));
-        this.process = builder.start();
-        this.events = new DataInputStream(process.getInputStream());
+    SchedulerPipes(SchedulerProcess process) {
+        this.process = process;
+        this.events = new DataInputStream(process.events());
     }
 
     private static ByteBuffer fieldsOf(byte[] header) {
@@ -82,7 +72,7 @@ final class SchedulerPipes implements AutoCloseable {
                 .putLong(0)
                 .putLong(bytes.length);
         try {
-            OutputStream requests = process.getOutputStream();
+            OutputStream requests = process.requests();
             requests.write(header);
             requests.write(bytes);
             if (request == Request.RUN) {
@@ -121,26 +111,10 @@ final class SchedulerPipes implements AutoCloseable {
 
     private String lastWords() {
         try {
-            return Objects.requireNonNullElse(
-                    process.errorReader().readLine(), "the scheduler has ended");
+            String words = process.lastWords();
+            return words.isEmpty() ? "the scheduler has ended" : words;
         } catch (IOException e) {
             return "the scheduler has ended";
         }
-    }
-
-    /** Waits until all programs are gone. Their parent ends only after them. */
-    @Override
-    public void close() {
-        process.children().forEach(ProcessHandle::destroyForcibly);
-        try {
-            process.getOutputStream().close();
-        } catch (IOException e) {
-            // It has ended already.
-        }
-        var _ =
-                process.onExit()
-                        .completeOnTimeout(process, END_SECONDS, TimeUnit.SECONDS)
-                        .join()
-                        .destroyForcibly();
     }
 }

@@ -82,6 +82,7 @@ public final class Variables {
                 lengths(all),
                 Maps.filterKeys(all, SAVED.asMatchPredicate()::test),
                 interpreters.stream().map(Path::toString).toList(),
-                date.toString());
+                date.toString(),
+                Map.of());
     }
 }

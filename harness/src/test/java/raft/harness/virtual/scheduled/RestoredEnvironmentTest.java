@@ -28,7 +28,7 @@ final class RestoredEnvironmentTest {
         Map<String, Long> lengths = Maps.transformValues(then, Variables::length);
         return RestoredEnvironment.of(
                 new NodeEnvironment(
-                        folder, "0:0", lengths, then, List.of(), "2030-01-02T00:00:00Z"),
+                        folder, "0:0", lengths, then, List.of(), "2030-01-02T00:00:00Z", Map.of()),
                 project,
                 0);
     }

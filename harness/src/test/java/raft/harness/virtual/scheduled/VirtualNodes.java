@@ -48,14 +48,13 @@ record VirtualNodes(ScheduledHosts hosts, ScheduledCluster cluster) implements A
                     Needs.NONE,
                     ScaledClock.TRUE,
                     _ -> {});
+            RestoredEnvironment restored = RestoredEnvironment.none();
             var hosts =
                     new ScheduledHosts(
-                            places,
-                            tools.get(),
-                            null,
+                            new LocalPlaces(places, tools.get(), null, restored),
                             Forwarding.Mode.LOOPBACK,
                             seed,
-                            RestoredEnvironment.none());
+                            restored.date);
             opened = hosts;
             Equipment equipment =
                     Equipment.NONE.with(Eavesdropper.NONE, ScaledClock.of(hosts.timeline()));

@@ -50,7 +50,7 @@ public final class Cleaner {
      * Name of an image that Compose built for one run. Labels alone are not enough, because a
      * user's {@code docker commit} copies them.
      */
-    private static final Pattern BUILT_FOR_RUN = Pattern.compile("(.*/)?raftlab[a-z0-9]+[-_].*");
+    static final Pattern BUILT_FOR_RUN = Pattern.compile("(.*/)?raftlab[a-z0-9]+[-_].*");
 
     private static final int DELETE_TRIES = 50;
     private static final long DELETE_PAUSE_MILLIS = 200;

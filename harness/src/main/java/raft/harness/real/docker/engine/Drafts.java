@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -25,18 +26,55 @@ public final class Drafts {
     /** Returns the draft of each service. The images that this builds belong to the given run. */
     public static Map<String, Deployment.Draft> of(
             Engine engine, Deployment deployment, String runId) throws IOException {
-        return inspect(
-                engine,
-                deployment,
-                new Deployment.Site(
-                        engine.host(),
-                        Containers.prefix(runId),
-                        Owner.here(runId).labels(),
-                        Map.of(),
-                        !engine.isPodman()));
+        return inspect(engine, deployment, site(engine, runId));
     }
 
-    private static Map<String, Deployment.Draft> inspect(
+    private static Deployment.Site site(Engine engine, String runId) {
+        return new Deployment.Site(
+                engine.host(),
+                Containers.prefix(runId),
+                Owner.here(runId).labels(),
+                Map.of(),
+                !engine.isPodman());
+    }
+
+    /**
+     * Returns each service as a {@link Sandbox} needs it. Only the unpacked images stay in the
+     * engine.
+     */
+    public static Map<String, ContainerSpec> specs(
+            Deployment deployment, String id, Consumer<String> progress) throws IOException {
+        try (Engine engine = Engine.connect()) {
+            Map<String, InspectContainerResponse> containers =
+                    create(engine, deployment, site(engine, id));
+            List<String> used = usedVolumes(containers);
+            var images = new UnpackedImages(engine, progress);
+            Map<String, ContainerSpec> specs = new TreeMap<>();
+            for (Map.Entry<String, InspectContainerResponse> service : containers.entrySet()) {
+                InspectContainerResponse container = service.getValue();
+                String tag = String.valueOf(container.getConfig().getImage());
+                UnpackedImage image =
+                        images.ensure(
+                                Cleaner.BUILT_FOR_RUN.matcher(tag).matches()
+                                        ? "of " + service.getKey()
+                                        : tag,
+                                container.getImageId());
+                specs.put(
+                        service.getKey(),
+                        ContainerSpec.of(
+                                image,
+                                container,
+                                volume -> Collections.frequency(used, volume) > 1));
+            }
+            return specs;
+        } catch (RuntimeException e) {
+            throw new EngineException("the Docker engine failed: " + Engine.rootMessage(e), e);
+        } finally {
+            Cleaner.removeRuns(List.of(id));
+        }
+    }
+
+    private static Map<String, InspectContainerResponse> create(
             Engine engine, Deployment deployment, Deployment.Site site) throws IOException {
         Map<String, InspectContainerResponse> containers = new TreeMap<>();
         for (String service : deployment.draft(site)) {
@@ -50,8 +88,17 @@ public final class Drafts {
                                         .removeContainerCmd(one.getId())
                                         .withRemoveVolumes(true)
                                         .exec());
-        List<String> used =
-                containers.values().stream().flatMap(Drafts::volumes).map(Mount::getName).toList();
+        return containers;
+    }
+
+    private static List<String> usedVolumes(Map<String, InspectContainerResponse> containers) {
+        return containers.values().stream().flatMap(Drafts::volumes).map(Mount::getName).toList();
+    }
+
+    private static Map<String, Deployment.Draft> inspect(
+            Engine engine, Deployment deployment, Deployment.Site site) throws IOException {
+        Map<String, InspectContainerResponse> containers = create(engine, deployment, site);
+        List<String> used = usedVolumes(containers);
         Map<String, Deployment.Draft> drafts = new TreeMap<>();
         containers.forEach((service, container) -> drafts.put(service, draft(container, used)));
         return drafts;

@@ -199,7 +199,7 @@ public final class Engine implements AutoCloseable {
     }
 
     /** Whether containers run programs that are built for this machine. */
-    boolean runsProgramsOfThisMachine() {
+    public boolean runsProgramsOfThisMachine() {
         String own = System.getProperty("os.arch", "").replace("aarch64", "arm64");
         return OperatingSystem.current().isLinux() && own.equals(architecture());
     }

@@ -1,14 +1,17 @@
 package raft.harness.real.docker.engine;
 
 import com.github.dockerjava.api.async.ResultCallback;
+import com.github.dockerjava.api.command.AsyncDockerCmd;
 import com.github.dockerjava.api.model.Frame;
 
 import raft.harness.real.host.Shell;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Function;
 
 /**
  * One long-lived shell in a pod's network container. A command costs about 3 ms this way. A new
@@ -21,20 +24,18 @@ public final class PodShell extends Shell {
     private final ResultCallback.Adapter<Frame> session;
 
     public PodShell(Engine engine, String container) {
+        this(
+                container,
+                input ->
+                        engine.streams()
+                                .execStartCmd(createExec(engine, container))
+                                .withStdIn(input));
+    }
+
+    private PodShell(String container, Function<InputStream, AsyncDockerCmd<?, Frame>> command) {
         super(container);
-        String exec =
-                engine.commands()
-                        .execCreateCmd(container)
-                        .withAttachStdin(true)
-                        .withAttachStdout(true)
-                        .withAttachStderr(true)
-                        .withCmd("bash", "--norc", "--noprofile")
-                        .exec()
-                        .getId();
         this.session =
-                engine.streams()
-                        .execStartCmd(exec)
-                        .withStdIn(input)
+                command.apply(input)
                         .exec(
                                 new ResultCallback.Adapter<Frame>() {
                                     @Override
@@ -55,6 +56,47 @@ public final class PodShell extends Shell {
                                         super.onComplete();
                                     }
                                 });
+    }
+
+    private static String createExec(Engine engine, String container) {
+        return engine.commands()
+                .execCreateCmd(container)
+                .withAttachStdin(true)
+                .withAttachStdout(true)
+                .withAttachStderr(true)
+                .withCmd("bash", "--norc", "--noprofile")
+                .exec()
+                .getId();
+    }
+
+    /**
+     * Starts a container whose command is a shell. It attaches first, so the shell's input cannot
+     * stay open without the lab.
+     */
+    static PodShell ofFirstProcess(Engine engine, String container) throws IOException {
+        var shell =
+                new PodShell(
+                        "the sandbox",
+                        input ->
+                                engine.streams()
+                                        .attachContainerCmd(container)
+                                        .withStdOut(true)
+                                        .withStdErr(true)
+                                        .withFollowStream(true)
+                                        .withStdIn(input));
+        try {
+            shell.session.awaitStarted();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted before the cluster was up", e);
+        }
+        engine.commands().startContainerCmd(container).exec();
+        return shell;
+    }
+
+    /** Goes on in another shell, which this command starts. */
+    void replaceBy(String command) {
+        send("exec " + command + "\n");
     }
 
     @Override
