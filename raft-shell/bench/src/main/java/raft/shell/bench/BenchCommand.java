@@ -26,6 +26,7 @@ import java.util.concurrent.Callable;
             BenchCommand.Harness.class,
             CaptureBench.class,
             CheckerBench.class,
+            EpisodesBench.class,
             HistoryBench.class,
             InvariantBench.class,
             LauncherBench.class,
@@ -51,8 +52,8 @@ final class BenchCommand implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "choose what to measure: capture, checker, harness, history, invariants, launcher,"
-                        + " mistakes, node, program, shell, sim, start, stores, storms or"
+                "choose what to measure: capture, checker, episodes, harness, history, invariants,"
+                        + " launcher, mistakes, node, program, shell, sim, start, stores, storms or"
                         + " transactions");
     }
 
