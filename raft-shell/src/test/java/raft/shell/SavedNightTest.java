@@ -79,11 +79,12 @@ final class SavedNightTest {
     }
 
     @Test
-    void virtualTimeIsRefusedForContainersBeforeTheNightBegins() {
+    void impossibleVirtualTimeIsRefusedBeforeTheNightBegins() {
         Commands.Ended ended =
-                new Commands(folder).run("nightly", "--cluster", "sim,docker", "--virtual-time");
+                new Commands(folder)
+                        .run("nightly", "--system", "etcd", "--disk-size", "64M", "--virtual-time");
 
         assertThat(ended.status()).isEqualTo(254);
-        assertThat(ended.err()).contains("--virtual-time needs --run");
+        assertThat(ended.err()).contains("--virtual-time does not work here", "--disk-size");
     }
 }

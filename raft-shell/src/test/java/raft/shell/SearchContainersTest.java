@@ -19,7 +19,7 @@ import tools.jackson.databind.json.JsonMapper;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The search on nodes in containers, and their messages. */
+/** The search on real containers, and their messages. */
 @Tag("containers")
 final class SearchContainersTest {
     private static final Path EXAMPLES = CommandRun.HOME.resolve("docker/examples");
@@ -33,7 +33,7 @@ final class SearchContainersTest {
 
     private Commands.Ended search(String options) {
         return new Commands(folder.resolve("runs"))
-                .run(("search --jobs 1 --no-shrink " + options).split(" "));
+                .run(("search --no-virtual-time --jobs 1 --no-shrink " + options).split(" "));
     }
 
     /**

@@ -231,7 +231,7 @@ final class DrafterTest {
     }
 
     @Test
-    void aComposeFileComesFirstAndOffersVirtualTime() throws IOException {
+    void aComposeFileComesFirstAndOffersACommand() throws IOException {
         writeGo("deploy/compose.yaml", COMPOSE);
         assertThat(options())
                 .containsExactly(
