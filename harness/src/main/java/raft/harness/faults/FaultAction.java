@@ -328,7 +328,7 @@ public sealed interface FaultAction {
      */
     record HeldThreads(List<String> nodes, int holdMillis) implements FaultAction {
         public static final String ONLY_VIRTUAL_TIME =
-                "the lab holds single threads back only for --run with --virtual-time";
+                "the lab holds single threads back only with --virtual-time";
 
         public HeldThreads {
             nodes = List.copyOf(nodes);

@@ -61,7 +61,31 @@ record Playback(
 
     /** Returns the exact repetition of a run in virtual time. */
     static Playback of(RunResult run) throws IOException {
-        return Objects.requireNonNull(read(run.planFile()));
+        return Objects.requireNonNull(read(run.planFile()))
+                .on(Scenario.members(run.scenario().options()));
+    }
+
+    /**
+     * Returns it for nodes that have their own names, as those of a Compose file do.
+     *
+     * @param names empty for n1, n2, …
+     * @throws IOException with one sentence for the user
+     */
+    Playback on(List<String> names) throws IOException {
+        int size = scenarios.getFirst().options().nodeCount();
+        if (names.isEmpty()) {
+            return this;
+        }
+        if (names.size() != size) {
+            throw new IOException(
+                    "the saved plan is for %d nodes, but there are %d; search again"
+                            .formatted(size, names.size()));
+        }
+        return new Playback(
+                scenarios.stream().map(one -> one.with(one.options().withNames(names))).toList(),
+                testsClient,
+                endsEarly,
+                intervention);
     }
 
     /** Plays the episodes of a scenario one by one. */

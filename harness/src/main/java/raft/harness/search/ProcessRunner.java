@@ -222,6 +222,10 @@ final class ProcessRunner implements Runner {
                 null);
     }
 
+    boolean needsEngine() {
+        return subject.needsEngine();
+    }
+
     void buildImages() throws IOException {
         try {
             subject.buildImages(searchId, root.toAbsolutePath(), notices);

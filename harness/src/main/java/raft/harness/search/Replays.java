@@ -164,7 +164,7 @@ public final class Replays {
         if (plan != null && subject.mode().usesScheduler() && source.hasEpisodes()) {
             return new EpisodePlayer(
                     runner(subject),
-                    Objects.requireNonNull(Playback.read(plan)),
+                    Objects.requireNonNull(Playback.read(plan)).on(subject.nodes()),
                     source.finding(),
                     subject.policy().waived(waived),
                     source.environment());

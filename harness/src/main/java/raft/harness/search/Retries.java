@@ -63,7 +63,9 @@ final class Retries {
                         ? new EpisodePlayer(
                                 pool.scheduled(),
                                 Objects.requireNonNull(
-                                        Playback.read(Objects.requireNonNull(saved.planFile()))),
+                                                Playback.read(
+                                                        Objects.requireNonNull(saved.planFile())))
+                                        .on(options.names()),
                                 saved.finding(),
                                 options.waived(),
                                 source.environment())

@@ -44,6 +44,14 @@ sealed class RunPool implements AutoCloseable permits ClusterPool {
         private Job(Receiver receiver) {
             this.receiver = receiver;
         }
+
+        /** Returns the first line of the reason why it has left no result, or "". */
+        String refusal() {
+            Throwable cause = failure;
+            return cause == null
+                    ? ""
+                    : String.valueOf(cause.getMessage()).lines().findFirst().orElse("");
+        }
     }
 
     /** Takes the result of a run, on the pool's thread. */

@@ -71,6 +71,7 @@ final class TimeChoice {
         } else if (!options.demandsVirtualTime() || !subject.needsEngine()) {
             obstacle = subject.whyNotScheduled();
         }
+
         if (obstacle.isEmpty()) {
             return subject.inVirtualTime(listener::tell);
         }
@@ -161,7 +162,8 @@ final class TimeChoice {
             return failure(trial.run());
         }
         if (!trial.wasCutShort()) {
-            return "the nodes did not start in virtual time";
+            return "the nodes did not start in virtual time"
+                    + (trial.refusal().isEmpty() ? "" : ": " + trial.refusal());
         }
         if (options.isOfNight() && !trial.cost().seemsEndless()) {
             return "its budget is too short for a trial of virtual time" + HINT;

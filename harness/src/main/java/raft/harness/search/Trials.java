@@ -21,8 +21,9 @@ final class Trials {
 
     /**
      * @param run null if the nodes did not start, or if the run was cut short
+     * @param refusal why the nodes did not start, or ""
      */
-    record Trial(@Nullable RunResult run, TrialCost cost, boolean wasCutShort) {}
+    record Trial(@Nullable RunResult run, TrialCost cost, boolean wasCutShort, String refusal) {}
 
     private final SearchOptions options;
     private final ClusterPool pool;
@@ -55,17 +56,20 @@ final class Trials {
             RunPool.Job job, Deadline end, Predicate<TrialCost> isTooCostly, String progress)
             throws IOException, InterruptedException {
         job.mayFail = true;
-        var timer = new ProcessorTimer();
         var cost = new TrialCost();
-        RunResult run =
-                pool.await(
-                        job,
-                        () -> {
-                            cost.add(timer.lapSeconds(), job.handle.position());
-                            return isTooCostly.test(cost) || cost.seemsEndless() || end.hasPassed();
-                        },
-                        progress);
-        return new Trial(run, cost, job.handle.isAborted());
+        try (var timer = new ProcessorTimer(pool.scheduled().needsEngine())) {
+            RunResult run =
+                    pool.await(
+                            job,
+                            () -> {
+                                cost.add(timer.lapSeconds(), job.handle.position());
+                                return isTooCostly.test(cost)
+                                        || cost.seemsEndless()
+                                        || end.hasPassed();
+                            },
+                            progress);
+            return new Trial(run, cost, job.handle.isAborted(), job.refusal());
+        }
     }
 
     private Runner.EpisodeSource oneRestart() {

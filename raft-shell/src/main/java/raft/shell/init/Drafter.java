@@ -61,7 +61,7 @@ public final class Drafter {
                                 new Draft(
                                         settings,
                                         "",
-                                        "Containers run in real time. For virtual time, replace the"
+                                        "For a test without Docker, replace the"
                                                 + " options above by the guesses below."
                                                 + (run.build().isEmpty()
                                                         ? ""

@@ -205,7 +205,7 @@ public final class TestCommand
             Path file = programs.replay;
             boolean simulates = file != null && choice.bug() != null && choice.leavesClusterOpen();
             Subject subject = subject(simulates ? choice.withCluster(ClusterKind.SIM) : choice);
-            subject = time.demandsVirtual() ? subject.inVirtualTime(this::tell) : subject;
+            subject = inChosenTime(subject);
             ProgramTest program =
                     subject instanceof Programs bin ? new ProgramTest(bin, programs) : null;
             List<String> members = members(subject);
@@ -232,6 +232,12 @@ public final class TestCommand
         } catch (IllegalArgumentException | IOException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }
+    }
+
+    /** After its search, a night tests real containers in any case. */
+    private Subject inChosenTime(Subject subject) throws IOException {
+        boolean staysReal = programs.isOfNight && subject.needsEngine();
+        return time.demandsVirtual() && !staysReal ? subject.inVirtualTime(this::tell) : subject;
     }
 
     private List<String> members(Subject subject) {
@@ -442,7 +448,7 @@ public final class TestCommand
         Choice choice = test.request.subject().choice();
         TestRequest again =
                 test.request
-                        .with(SubjectOptions.subject(choice.against(other)))
+                        .with(inChosenTime(SubjectOptions.subject(choice.against(other))))
                         .withPlanFile(Path.of(first.run()).resolve(SavedRun.PLAN));
         Results second = run(plan(again, test.settings.seed()), stop);
         status = ExitStatus.of(Comparison.worse(first, second).verdict());

@@ -178,9 +178,15 @@ public final class ScheduledHosts implements Hosts, ClientHost {
 
     /** Returns why the scheduler cannot inject an action that works in real time, or "". */
     public static String obstacle(FaultAction action) {
-        return action instanceof FaultAction.LogDamage
-                ? "damaged files need real time; leave --virtual-time out"
-                : "";
+        return switch (action) {
+            case FaultAction.LogDamage _ ->
+                    "damaged files need real time; leave --virtual-time out";
+            case FaultAction.CpuQuota _, FaultAction.MemoryLimit _, FaultAction.FullDisk _ ->
+                    "this fault needs containers in real time";
+            case FaultAction.LostWrites lost when lost.keptPercent() > 0 ->
+                    "in virtual time, disk-lost-writes tears writes too; use that";
+            default -> "";
+        };
     }
 
     @Override
