@@ -73,7 +73,10 @@ public final class LocalHost implements NodeHost {
                         + "link set lo up\n"
                         + "link add eth0 type veth peer name "
                         + link
-                        + " netns 1\naddress add "
+                        // With a number, versions of ip disagree on whose process it means.
+                        + " netns /proc/"
+                        + outer
+                        + "/ns/net\naddress add "
                         + node.address()
                         + "/24 dev eth0\nlink set eth0 up\nLINKS",
                 COMMAND_MILLIS);
