@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.ExecutionMode;
 import raft.harness.judge.Outcome;
-import raft.harness.real.docker.engine.FaultTools;
 import raft.harness.subject.Subject;
 
 import java.io.IOException;
@@ -89,12 +88,21 @@ final class TimeChoice {
             return null;
         }
         pool.setMode(ExecutionMode.SCHEDULED);
+        try {
+            // What is built only once must not count as the cost of a start.
+            pool.scheduled().buildImages();
+        } catch (IOException e) {
+            if (options.demandsVirtualTime()) {
+                throw e;
+            }
+            leave(String.valueOf(e.getMessage()));
+            return null;
+        }
         if (options.demandsVirtualTime()) {
             listener.tell("the search uses virtual time, because of --virtual-time");
             return null;
         }
-        // The first search on a machine builds the scheduler, which says nothing about the nodes.
-        var _ = FaultTools.find(listener::tell);
+
         var trials = new Trials(options, pool, rota);
         Trials.Trial virtual = trials.play(trialEnd(budget, 2), TrialCost::isVeryHigh);
         if (virtual.cost().isVeryHigh() && !listener.isStopped()) {

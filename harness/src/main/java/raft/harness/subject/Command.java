@@ -331,6 +331,8 @@ final class Command implements Subject {
             throws IOException {
         if (!isLocal) {
             Images.ensure(new ImageSource.Named(image(progress)), progress);
+        } else if (isScheduled) {
+            var _ = FaultTools.find(progress);
         }
     }
 
