@@ -170,6 +170,16 @@ final class SandboxContainersTest {
                 .contains("uses real time, because store has the setting 'devices'");
     }
 
+    @Test
+    @Tag("nightly")
+    void cleanLeavesTheImagesOfALivingLab() throws Exception {
+        var _ = loseData("--virtual-time");
+        CommandRun clean = CommandRun.start(folder.resolve("clean"), List.of(), List.of("clean"));
+
+        assertThat(clean.awaitEnd()).as(clean.err()).isZero();
+        assertThat(clean.out()).containsPattern("left volume raftlab-image-\\w+ alone");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"--cluster docker", "--system etcd"})
     @Tag("nightly")

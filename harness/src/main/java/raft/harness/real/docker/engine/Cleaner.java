@@ -43,8 +43,8 @@ public final class Cleaner {
      */
     private static final Pattern HALF_MADE = Pattern.compile("(context|bootstrap|link)\\.(?!log$)");
 
-    /** Never deleted: the lock file, and the downloaded Java and Maven, which may be in use. */
-    private static final Set<String> KEPT = Set.of("lock", "jdk", "maven");
+    /** Never deleted: the lock files, and the downloaded Java and Maven, which may be in use. */
+    private static final Set<String> KEPT = Set.of("lock", "leases", "jdk", "maven");
 
     /**
      * Name of an image that Compose built for one run. Labels alone are not enough, because a

@@ -19,7 +19,6 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -56,9 +55,7 @@ public final class UnpackedImages {
 
     private final Engine engine;
     private final Consumer<String> progress;
-    private final Set<String> wanted = new HashSet<>();
 
-    /** No image that this object unpacks gives way to another one. */
     UnpackedImages(Engine engine, Consumer<String> progress) {
         this.engine = engine;
         this.progress = progress;
@@ -103,7 +100,7 @@ public final class UnpackedImages {
                             .formatted(name, facts.getArch(), engine.architecture()));
         }
         String tools = Images.tools(engine, progress);
-        wanted.add(volume(key));
+        VolumeLeases.take(volume(key));
         var store = new ImageStore(engine, ProjectFolder.find(), ProjectFolder.cache(), progress);
         try (var _ = store.lock(volume(key))) {
             if (!exists(engine, key)) {
@@ -131,7 +128,7 @@ public final class UnpackedImages {
         }
     }
 
-    private void create(String key, long bytes) {
+    private void create(String key, long bytes) throws IOException {
         engine.commands()
                 .createVolumeCmd()
                 .withName(volume(key))
@@ -142,7 +139,7 @@ public final class UnpackedImages {
                                 CREATED,
                                 Long.toString(System.currentTimeMillis())))
                 .exec();
-        for (String volume : surplus(cached(engine), wanted)) {
+        for (String volume : surplus(cached(engine), VolumeLeases.own())) {
             var _ = remove(engine, volume);
         }
     }
@@ -237,18 +234,30 @@ public final class UnpackedImages {
         return Objects.requireNonNullElse(Longs.tryParse(labels.getOrDefault(name, "")), 0L);
     }
 
-    /** Removes all that no run uses at the moment. */
-    public static List<Cleaner.Report> removeAll(Engine engine) {
-        return cached(engine).stream().map(one -> remove(engine, one.volume)).toList();
+    /** Removes all that no living lab has used. */
+    public static List<Cleaner.Report> removeAll(Engine engine) throws IOException {
+        List<Cleaner.Report> reports = new ArrayList<>();
+        for (Cached one : cached(engine)) {
+            reports.add(remove(engine, one.volume));
+        }
+        return reports;
     }
 
-    private static Cleaner.Report remove(Engine engine, String volume) {
+    private static Cleaner.Report remove(Engine engine, String volume) throws IOException {
+        return Objects.requireNonNullElse(
+                VolumeLeases.ifUnused(volume, () -> removeNow(engine, volume)), leftAlone(volume));
+    }
+
+    private static Cleaner.Report leftAlone(String volume) {
+        return new Cleaner.Report("left volume " + volume + " alone: another run has it", false);
+    }
+
+    private static Cleaner.Report removeNow(Engine engine, String volume) {
         try {
             engine.commands().removeVolumeCmd(volume).exec();
             return new Cleaner.Report("removed volume " + volume, false);
         } catch (ConflictException | NotFoundException e) {
-            return new Cleaner.Report(
-                    "left volume " + volume + " alone: another run has it", false);
+            return leftAlone(volume);
         } catch (DockerException e) {
             return new Cleaner.Report(
                     "could not remove volume " + volume + ": " + Engine.rootMessage(e), true);
