@@ -154,13 +154,15 @@ static gid_t find_group(const char *name) {
     return strtoul(name, NULL, 10);
   }
   FILE *all = fopen("/etc/group", "re");
-  const struct group *one = NULL;
-  while (all && (one = fgetgrent(all)) && strcmp(one->gr_name, name) != 0) {
+  require(all, "find the group", name);
+  gid_t found = -1;
+  for (const struct group *one; found == (gid_t)-1 && (one = fgetgrent(all));) {
+    found = strcmp(one->gr_name, name) == 0 ? one->gr_gid : found;
   }
-  errno = ENOENT;
-  require(one, "find the group", name);
   fclose(all);
-  return one->gr_gid;
+  errno = ENOENT;
+  require(found != (gid_t)-1, "find the group", name);
+  return found;
 }
 
 static void add_group(struct identity *identity, gid_t group) {

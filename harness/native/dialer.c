@@ -58,7 +58,8 @@ struct connection {
   struct buffer unsent;
 };
 
-static LIST_HEAD(, connection) connections;
+LIST_HEAD(connection_list, connection);
+static struct connection_list connections;
 static struct buffer requests;
 static struct buffer events;
 static char received[READ_BYTES];

@@ -73,7 +73,8 @@ public final class SandboxPlaces extends Places {
                                 .toList(),
                         progress);
         try {
-            this.diskBytes = sandbox.memoryBytes() / MEMORY_SHARE / services.size() >> 20 << 20;
+            long megabytes = (sandbox.memoryBytes() >> 20) / MEMORY_SHARE / services.size();
+            this.diskBytes = megabytes << 20;
             all.add(
                     new Place(
                             "the client",
