@@ -122,7 +122,7 @@ final class DialedSockets implements SocketGroup {
                 return error == null ? 0 : -1;
             }
             int count = Math.min(first.remaining(), into.remaining());
-            into.put(first.array(), first.position(), count);
+            into.put(first.slice(first.position(), count));
             if (!first.position(first.position() + count).hasRemaining()) {
                 input.remove();
             }

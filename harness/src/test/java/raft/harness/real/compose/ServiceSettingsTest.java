@@ -27,11 +27,10 @@ final class ServiceSettingsTest {
                 """
                 {"services": {"a": {%s}},
                  "secrets": {"onDisk": {"file": "token"}, "variable": {"environment": "TOKEN"}}}
-                """;
+                """
+                        .formatted(settings);
 
-        assertThat(
-                        ServiceSettings.obstacle(
-                                "a", JsonMapper.shared().readTree(file.formatted(settings))))
+        assertThat(ServiceSettings.obstacle("a", JsonMapper.shared().readTree(file)))
                 .isEqualTo(obstacle);
     }
 }
