@@ -45,6 +45,12 @@ static const struct call_verb *find_verb(const struct thread *thread) {
   return NULL;
 }
 
+/* An open with O_CREAT counts even if the file is there. */
+bool changes_is_of_name(const struct thread *thread) {
+  const struct call_verb *found = find_verb(thread);
+  return found && found->name >= 0;
+}
+
 /* The verb stays null for a call that names no single file. */
 struct call_stamp changes_stamp(const struct thread *thread) {
   const struct call_verb *found = find_verb(thread);

@@ -14,6 +14,7 @@ struct disk {
   int64_t sync_delay;
   bool fails_all;
   bool fails_next;
+  bool fails_writes;
   int64_t failure;
   int64_t slowed_count;
   int64_t failed_count;
@@ -23,6 +24,8 @@ struct disk {
   int64_t cut;
   /* Unless this is 0, that many-th change of a file hangs, and so do all later ones. */
   int64_t first_hanging;
+  /* Whether that count waits for a change of a name: a file is created, renamed or deleted. */
+  bool awaits_name;
   int64_t change_count;
   int64_t hung_count;
   /* A true time. A file that is younger was made for this run. */
@@ -39,6 +42,7 @@ struct disk_observer {
 /* changes.c */
 struct call_stamp changes_stamp(const struct thread *thread);
 struct change changes_describe(const struct thread *thread);
+bool changes_is_of_name(const struct thread *thread);
 
 /* disks.c */
 void disks_begin(const struct disk_observer *observer);
@@ -48,6 +52,7 @@ void disks_see_start(const struct host *host);
 void disks_see_kill(const struct host *host);
 int disks_lose_power(const struct host *host, enum severity severity, uint64_t seed);
 bool disks_stop_change(struct thread *thread);
+bool disks_fail_write(const struct thread *thread);
 long disks_await(struct thread *thread);
 struct file *disks_track(const struct thread *thread, const struct open_file *opened);
 

@@ -1,4 +1,4 @@
-/* The faults of a disk. A sync takes time and may fail, and a node may be killed before any change. */
+/* The faults of a disk. A sync takes time, a sync or a write may fail, and a node may be killed before any change. */
 #include "disk.h"
 
 #include <sys/mman.h>
@@ -82,13 +82,14 @@ bool disks_stop_change(struct thread *thread) {
   if (breakpoints_catch_change(thread, disk->change_number)) {
     return true;
   }
+  disk->awaits_name &= !changes_is_of_name(thread);
   /* Only a node that is about to be killed pays for the names of its files. */
   if (disk->strike == 1 || disk->change_count + 1 == disk->first_hanging) {
     disk->stopped = changes_describe(thread);
   } else if (disk->strike == 2 || disk->change_count + 2 == disk->first_hanging) {
     disk->begun = changes_describe(thread);
   }
-  wait->is_hanging = disk->first_hanging > 0 && ++disk->change_count >= disk->first_hanging;
+  wait->is_hanging = disk->first_hanging > 0 && !disk->awaits_name && ++disk->change_count >= disk->first_hanging;
   if (wait->is_hanging) {
     disk->hung_count++;
     wait->wants_news = true;
@@ -101,6 +102,16 @@ bool disks_stop_change(struct thread *thread) {
     disks_see_kill(host_of(thread));
   }
   return is_struck;
+}
+
+/* Returns whether this write must fail. */
+bool disks_fail_write(const struct thread *thread) {
+  struct disk *disk = disk_of(host_of(thread));
+  if (disk->fails_writes) {
+    disk->failed_count++;
+    observer->sync_failed(host_of(thread));
+  }
+  return disk->fails_writes;
 }
 
 /* Returns 0 when the disk has done its work. No signal interrupts that. */

@@ -55,6 +55,9 @@ static long write_file(struct thread *thread, int mode, off_t offset, size_t siz
     if (disks_stop_change(thread)) {
       return BLOCKED;
     }
+    if (disks_fail_write(thread)) {
+      return -EIO;
+    }
     /* The file may have grown while the disk hung. */
     fstat(wait->descriptor, &wait->status);
     before_write(thread, mode, offset, size);

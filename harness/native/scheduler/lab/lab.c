@@ -197,8 +197,10 @@ static void adjust(struct host *host, const char *text) {
   long failure = 0;
   long first_hanging = 0;
   long hold_ms = 0;
-  sscanf(text, "%ld %ld %d %ld %d %ld %ld %ld", &adjustments[host - hosts], &jump_ms, &rate_percent, &delay_ms, &all_fail, &failure,
-         &first_hanging, &hold_ms);
+  int writes_fail = 0;
+  int awaits_name = 0;
+  sscanf(text, "%ld %ld %d %ld %d %ld %ld %ld %d %d", &adjustments[host - hosts], &jump_ms, &rate_percent, &delay_ms, &all_fail, &failure,
+         &first_hanging, &hold_ms, &writes_fail, &awaits_name);
   holds_set(host, hold_ms * MILLISECOND);
   clocks_set(host, jump_ms * MILLISECOND, rate_percent);
   FOREACH (program, program, &all_programs) {
@@ -207,10 +209,12 @@ static void adjust(struct host *host, const char *text) {
   disk->sync_delay = delay_ms * MILLISECOND;
   if (disk->first_hanging != first_hanging) {
     disk->change_count = 0;
+    disk->awaits_name = awaits_name;
     disk->stopped.call.verb = NULL;
   }
   disk->first_hanging = first_hanging;
   disk->fails_all = all_fail;
+  disk->fails_writes = writes_fail;
   disk->fails_next = failure == disk->failure ? disk->fails_next : failure != 0;
   disk->failure = failure;
   tell_counts(host);
