@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Holds one node to the entries that it has acknowledged: it must keep them (§5.3), and must not
- * vote for an older log (§5.4.1). A later leader may replace them, as far as its log differs.
+ * Holds one node to the entries that it has acknowledged, or committed as a leader: it must keep
+ * them (§5.3), and must not vote for an older log (§5.4.1). A later leader may replace them, as far
+ * as its log differs.
  */
 final class AcknowledgedRules {
     /** An accepted append. A heartbeat does not count, because some programs never check one. */
@@ -40,6 +41,9 @@ final class AcknowledgedRules {
     private final Calibration calibration;
     private @Nullable Held held;
 
+    /** What the node has last committed as a leader. Its append stands for both messages. */
+    private @Nullable Held committed;
+
     /** The terms in which a message that can change the log has reached the node. */
     private final TreeSet<Long> reachedBy = new TreeSet<>();
 
@@ -64,6 +68,9 @@ final class AcknowledgedRules {
 
     /** Notes the arrival of a leader's message. */
     void reached(Rpc message, long term) {
+        if (reachedBy.size() > Reigns.TERMS_MAX) {
+            committed = null;
+        }
         if (held != null && term > held.reign.term && reachedBy.size() > Reigns.TERMS_MAX) {
             held = null;
         }
@@ -85,6 +92,70 @@ final class AcknowledgedRules {
         return compactable;
     }
 
+    /** Notes the commit index in an append of the node itself. */
+    void commits(Reign reign, long index, Rpc append) {
+        if (index > 0
+                && index <= reign.highest
+                && (committed == null || reign.term >= committed.reign.term)) {
+            committed = new Held(reign, index, append, append);
+        }
+    }
+
+    /** A leader may commit what only its followers have saved, so a restart releases it. */
+    private @Nullable Held committedBefore(Rpc message) {
+        Held known = committed;
+        return known != null && known.answer.life == message.lifeWhenSeen ? known : null;
+    }
+
+    /** Checks the vote or the candidacy of a former leader against what it has committed. */
+    private void keepsCommitted(Rpc request, Rpc own, long term) {
+        Held known = committedBefore(own);
+        long index =
+                known == null || known.reign.term >= request.term
+                        ? Rpc.NONE
+                        : kept(known, own, term);
+        long entryTerm = known == null || index == Rpc.NONE ? 0 : known.reign.leastTermAt(index);
+        if (known == null
+                || entryTerm == 0
+                || request.lastTerm == Rpc.NONE
+                || !isOlder(request, index, entryTerm)) {
+            return;
+        }
+        boolean stands = request.equals(own);
+        List<Aspect> needs =
+                new ArrayList<>(
+                        List.of(
+                                Aspect.VOTES,
+                                Aspect.LOGS,
+                                Aspect.CANDIDATES,
+                                Aspect.COMPLETE,
+                                Aspect.COMMITS));
+        if (!isOlder(request, index - 1, known.reign.leastTermAt(index - 1))) {
+            needs.add(Aspect.EXACT_COMMITS);
+        }
+        reading.found(
+                stands ? Rules.ACKNOWLEDGED_ARE_KEPT : Rules.UP_TO_DATE,
+                node,
+                "%s had committed an entry of term %d at index %d as the leader, but in term %d %s ends with term %d at index %d"
+                        .formatted(
+                                node,
+                                entryTerm,
+                                index,
+                                request.term,
+                                stands ? "its log" : "it voted for " + request.from + ", whose log",
+                                request.lastTerm,
+                                request.lastIndex),
+                stands ? List.of(known.request, own) : List.of(known.request, request, own),
+                needs.toArray(Aspect[]::new));
+    }
+
+    /** Returns whether a candidate's log is surely older than one with this entry. */
+    private boolean isOlder(Rpc request, long index, long entryTerm) {
+        boolean isShorter =
+                request.lastIndex != Rpc.NONE && calibration.mostLastIndex(request) < index;
+        return request.lastTerm < entryTerm || (request.lastTerm == entryTerm && isShorter);
+    }
+
     void accepts(Reign reign, Rpc request, long index, Rpc answer) {
         Held before = held;
         if (before != null
@@ -102,6 +173,7 @@ final class AcknowledgedRules {
             }
         } else if (request.hasEntries() && index > request.prevIndex) {
             held = new Held(reign, index, request, answer);
+            committed = committed != null && committed.reign.term >= reign.term ? committed : null;
             reachedBy.headSet(reign.term).clear();
         }
     }
@@ -132,6 +204,7 @@ final class AcknowledgedRules {
 
     /** Checks the node's own request for votes. */
     void stands(Rpc request) {
+        keepsCommitted(request, request, request.term - 1);
         Held known = held;
         // Only the leader of that term can have reached it since.
         long index = known == null ? Rpc.NONE : kept(known, request, request.term - 1);
@@ -159,19 +232,17 @@ final class AcknowledgedRules {
 
     /** Checks a vote that the node grants. */
     void grants(Rpc request, Rpc vote) {
+        keepsCommitted(request, vote, request.term);
         Held known = held;
         if (known == null || known.reign.term >= request.term || request.lastTerm == Rpc.NONE) {
             return;
         }
         long index = kept(known, vote, request.term);
         long entryTerm = index == Rpc.NONE ? 0 : known.reign.leastTermAt(index);
-        boolean isShorter =
-                request.lastIndex != Rpc.NONE && calibration.mostLastIndex(request) < index;
         if (entryTerm > 0) {
             reading.judged(Rules.UP_TO_DATE);
         }
-        if (entryTerm > 0
-                && (request.lastTerm < entryTerm || (request.lastTerm == entryTerm && isShorter))) {
+        if (entryTerm > 0 && isOlder(request, index, entryTerm)) {
             reading.found(
                     Rules.UP_TO_DATE,
                     node,

@@ -18,6 +18,8 @@ final class MatchingRule {
     /** The node may have all entries up to this index, through messages that do not show them. */
     private long unknownUpTo = Rpc.NONE;
 
+    private boolean hasNewSnapshot;
+
     MatchingRule(Reading reading, Reigns reigns) {
         this.reading = reading;
         this.reigns = reigns;
@@ -25,6 +27,14 @@ final class MatchingRule {
 
     void mayHaveUpTo(long index) {
         unknownUpTo = Math.max(unknownUpTo, index);
+    }
+
+    /**
+     * A snapshot may end after all entries that its leader has sent: the only voter commits without
+     * a message. The next append that the node accepts shows how far the snapshot reached.
+     */
+    void snapshotArrived() {
+        hasNewSnapshot = true;
     }
 
     void arrived(Rpc append) {
@@ -52,6 +62,10 @@ final class MatchingRule {
      * @param compactable an append that begins up to this index may succeed unchecked
      */
     void accepts(Rpc request, Rpc answer, long compactable) {
+        if (hasNewSnapshot && request.hasEntries()) {
+            hasNewSnapshot = false;
+            mayHaveUpTo(request.prevIndex);
+        }
         List<Reign> authors = reigns.of(request.prevTerm);
         if (request.hasEntries()
                 && request.prevIndex > Math.max(unknownUpTo, compactable)

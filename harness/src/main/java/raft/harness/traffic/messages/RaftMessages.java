@@ -45,6 +45,7 @@ public final class RaftMessages {
     private int correctionCount;
     private long eventCount;
     private long firstCandidacyMillis;
+    private boolean hasHeardPreVote;
 
     // The newest retrial, and how many events and breaches it knew.
     private Retrial.Result result = Retrial.Result.CLEAN;
@@ -136,6 +137,7 @@ public final class RaftMessages {
                 said.from.state.sent(rpc);
                 goals.sent(rpc);
                 firstElection.sent(said, rpc);
+                hasHeardPreVote |= rpc.cues.contains(Cue.PRE_VOTE);
                 if (firstCandidacyMillis == 0 && rpc.kind == Kind.VOTE_REQUEST) {
                     firstCandidacyMillis = said.millis;
                 }
@@ -253,6 +255,10 @@ public final class RaftMessages {
     /** See {@link Repairs#isUnderWay}. */
     public boolean isRepairing(long nowMillis) {
         return check.repairs.isUnderWay(nowMillis);
+    }
+
+    public boolean hasHeardPreVote() {
+        return hasHeardPreVote;
     }
 
     /** Returns how many nodes have taken part in elections. */

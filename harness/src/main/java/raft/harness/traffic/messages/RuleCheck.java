@@ -180,6 +180,7 @@ final class RuleCheck {
     private static void noteCue(Rpc rpc) {
         Cue cue =
                 switch (rpc.kind) {
+                    case PRE_VOTE -> rpc.isAnswer || rpc.yes != null ? null : Cue.PRE_VOTE;
                     case VOTE_REQUEST -> Cue.VOTE_REQUEST;
                     case VOTE_ANSWER -> rpc.isYes() ? Cue.VOTE : null;
                     case APPEND -> rpc.hasEntries() || rpc.hasData ? Cue.ENTRIES : null;
@@ -300,6 +301,7 @@ final class RuleCheck {
         }
         commits.appends(reign, append, continuesLog);
         at(append.from).acknowledged.mayCompact(calibration.committedIndex(append));
+        at(append.from).acknowledged.commits(reign, calibration.committedIndex(append), append);
     }
 
     private void appendArrived(Rpc append, Receiver receiver) {
@@ -346,6 +348,7 @@ final class RuleCheck {
         if (rpc.kind == Kind.SNAPSHOT && reign != null) {
             // A faulty leader's snapshot may hold uncommitted entries. Its follower is innocent.
             receiver.matching.mayHaveUpTo(reign.highest);
+            receiver.matching.snapshotArrived();
         }
         if (rpc.term != Rpc.NONE && rpc.request == null) {
             receiver.from(rpc.from).arrived(rpc);

@@ -407,6 +407,19 @@ one vote per term (§5.2): n3 voted for n2 in term 2, restarted, and then voted 
         assertThat(scene.broken()).isEmpty();
     }
 
+    @Test
+    void aSnapshotMayHoldEntriesThatNoAppendHasShown() {
+        scene.say(1, 2, "{'type':'InstallSnapshot','term':1,'lastIncludedIndex':5}");
+        scene.say(2, 1, "{'type':'InstallSnapshotReply','term':1}");
+        scene.accept(scene.append(1, 2, 1, 5, 1, 1, 3));
+        assertThat(scene.broken()).isEmpty();
+
+        scene.lose(scene.writeAppend(1, 2, 1, 6, 1, 2, 3));
+        scene.accept(scene.append(1, 2, 1, 8, 1, 1, 3));
+
+        assertThat(scene.broken()).singleElement().asString().contains("at index 8");
+    }
+
     // ---- Answers that the transport does not pair ----
 
     private void answer(boolean success) {
