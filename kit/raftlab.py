@@ -5,10 +5,13 @@
     def read(node, key): ...             # returns the value, or None if the key has none
     def write(node, key, value): ...
     def cas(node, key, old, new): ...    # optional; returns whether the key had the value `old`
+    def delete(node, key): ...           # optional
+    def read_local(node, key): ...       # optional; returns the value in this node's own copy, however old it is
     def txn(node, steps): ...            # optional; steps are ("r", key, None) or ("append", key, element); returns one list per read
     def status(node): ...                # optional; returns {"role": "leader", ...}
     def members(node): ...               # optional, with add_member(node, other) and remove_member(node, other)
     def transfer_leader(node, other): ...  # optional
+    def maintain(node): ...              # optional; asks for a compaction or a snapshot
     def after_first_start(node): ...     # optional; sets the cluster up, once; what it returns becomes node.secret
     def after_each_start(node): ...      # optional
     def is_ready_to_serve(node): ...     # optional
@@ -43,8 +46,8 @@ _TIMEOUT_SECONDS = 2.0
 _CLOSE_SECONDS = 0.2
 _RAW_BYTES_MAX = 300
 _UNUSED_KEY = "1999999999"  # No workload writes this key.
-_OPERATIONS = ("read", "write", "cas", "txn", "status")
-_ADMIN = ("members", "add_member", "remove_member", "transfer_leader")
+_OPERATIONS = ("read", "write", "cas", "delete", "read_local", "txn", "status")
+_ADMIN = ("members", "add_member", "remove_member", "transfer_leader", "maintain")
 _STEPS = ("after_first_start", "after_each_start", "is_ready_to_serve")
 
 # What the lab has told about the whole cluster: "addresses", "secret" and "idioms".
@@ -250,8 +253,8 @@ def _carry_out(function: Callable[..., Any], node: Node, request: dict[str, Any]
     if kind in _ADMIN and "node" in request:
         function(node, Node({"node_id": request["node"], "node_ids": node.names, "address": request["address"]}))
         return {"type": kind + "_ok"}
-    if kind == "read":
-        return {"type": "read_ok", "value": _read(function, node, _text(request["key"]))}
+    if kind in ("read", "read_local"):
+        return {"type": kind + "_ok", "value": _read(function, node, _text(request["key"]))}
     result = function(node, *(_text(request[field]) for field in ("key", "value", "from", "to") if field in request))
     if kind == "after_first_start":
         return {"type": kind + "_ok", "secret": result if isinstance(result, str) else None}
@@ -263,8 +266,8 @@ def _carry_out(function: Callable[..., Any], node: Node, request: dict[str, Any]
         return {**result, "type": "status_ok"}
     if kind == "cas" and not isinstance(result, bool):
         sys.exit(f"cas returned {result!r}; it must return True or False")
-    if kind == "write" and result is False:
-        return _error(_MAY_HAVE_HAPPENED, "write returned False")
+    if kind in ("write", "delete", "maintain") and result is False:
+        return _error(_MAY_HAVE_HAPPENED, kind + " returned False")
     return _error(_OTHER_VALUE, "the key has another value") if result is False else {"type": kind + "_ok"}
 
 

@@ -268,6 +268,12 @@ def redis_write(node: Node, key: str, value: str) -> None:
         raise OSError(f"SET answered {answer}")
 
 
+def redis_delete(node: Node, key: str) -> None:
+    answer = redis(node, "DEL", key)
+    if answer not in ("0", "1"):
+        raise OSError(f"DEL answered {answer}")
+
+
 def redis_cas(node: Node, key: str, old: str, new: str) -> bool:
     answer = redis(node, "EVAL", REDIS_CAS, "1", key, old, new)
     if answer not in ("0", "1"):
@@ -276,7 +282,7 @@ def redis_cas(node: Node, key: str, old: str, new: str) -> bool:
 
 
 if IS_REDIS:
-    raftlab.serve(read=lambda node, key: redis(node, "GET", key), write=redis_write, cas=redis_cas)
+    raftlab.serve(read=lambda node, key: redis(node, "GET", key), write=redis_write, cas=redis_cas, delete=redis_delete)
 else:
     import raftlab_http  # noqa: F401  The import must not count against the first request's timeout.
     raftlab.serve(read=http_read, write=http_write, cas=http_cas if "--http-cas" in options else None)

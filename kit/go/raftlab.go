@@ -44,6 +44,12 @@ type Client struct {
 	Write func(node *Node, key, value string) error
 	// Cas writes the value if the key has the old one, and returns whether it had.
 	Cas func(node *Node, key, old, value string) (bool, error)
+	// Delete returns nil when the store has confirmed that the key has no value.
+	Delete func(node *Node, key string) error
+	// ReadLocal returns the value in this node's own copy, however old it is.
+	ReadLocal func(node *Node, key string) (string, error)
+	// Maintain asks for the store's own maintenance, such as a compaction or a snapshot.
+	Maintain func(node *Node) error
 	// Txn runs a transaction, and returns one list for each of its reads.
 	Txn func(node *Node, steps []Step) ([][]string, error)
 	// Status returns "role", and perhaps "term" and more.
@@ -342,6 +348,9 @@ func (client Client) functions() map[string]bool {
 		"read":              client.Read != nil,
 		"write":             client.Write != nil,
 		"cas":               client.Cas != nil,
+		"delete":            client.Delete != nil,
+		"read_local":        client.ReadLocal != nil,
+		"maintain":          client.Maintain != nil,
 		"txn":               client.Txn != nil,
 		"status":            client.Status != nil,
 		"decode":            client.Decode != nil,
@@ -369,8 +378,8 @@ func (client Client) offer() answer {
 		"type":            "init_ok",
 		"kit":             true, // A timeout never counts as a failure.
 		"shared":          true,
-		"operations":      served("read", "write", "cas", "txn", "status"),
-		"admin":           served("members", "add_member", "remove_member", "transfer_leader"),
+		"operations":      served("read", "write", "cas", "delete", "read_local", "txn", "status"),
+		"admin":           served("members", "add_member", "remove_member", "transfer_leader", "maintain"),
 		"steps":           served("after_first_start", "after_each_start", "is_ready_to_serve"),
 		"decodes":         client.Decode != nil,
 		"rejoins_empty":   client.RejoinsEmpty,
@@ -383,13 +392,22 @@ func (client Client) call(node *Node, asked request) (answer, error) {
 	change := func(function func(node, other *Node) error) (answer, error) {
 		return nil, function(node, node.other(asked.Other, asked.Address))
 	}
-	switch key := fmt.Sprint(asked.Key); asked.Type {
-	case "read":
-		found, err := client.Read(node, key)
+	read := func(function func(node *Node, key string) (string, error)) (answer, error) {
+		found, err := function(node, fmt.Sprint(asked.Key))
 		if err == nil && found == "" && node.answerMayBeCut {
 			err = errors.New("the answer has neither a text nor a Content-Length, so it may be cut off")
 		}
 		return answer{"value": value(found)}, err
+	}
+	switch key := fmt.Sprint(asked.Key); asked.Type {
+	case "read":
+		return read(client.Read)
+	case "read_local":
+		return read(client.ReadLocal)
+	case "delete":
+		return nil, client.Delete(node, key)
+	case "maintain":
+		return nil, client.Maintain(node)
 	case "write":
 		return nil, client.Write(node, key, fmt.Sprint(asked.Value))
 	case "cas":

@@ -39,6 +39,11 @@ public final class RaftLab {
         void apply(Node node, String key, String value) throws Exception;
     }
 
+    /** Returns when the store has confirmed that the key has no value. */
+    public interface Delete {
+        void apply(Node node, String key) throws Exception;
+    }
+
     /** Writes the value if the key has the old one, and returns whether it had. */
     public interface Cas {
         boolean apply(Node node, String key, String old, String value) throws Exception;
@@ -98,8 +103,17 @@ public final class RaftLab {
     }
 
     public RaftLab read(Read function) {
+        return reading("read", function);
+    }
+
+    /** The function reads this node's own copy, however old it is. */
+    public RaftLab readLocal(Read function) {
+        return reading("read_local", function);
+    }
+
+    private RaftLab reading(String type, Read function) {
         return on(
-                "read",
+                type,
                 (node, request) -> {
                     Object found = value(function.apply(node, text(request.get("key"))));
                     if (found == null && node.answerMayBeCut()) {
@@ -116,6 +130,15 @@ public final class RaftLab {
                 "write",
                 (node, request) -> {
                     function.apply(node, text(request.get("key")), text(request.get("value")));
+                    return Map.of();
+                });
+    }
+
+    public RaftLab delete(Delete function) {
+        return on(
+                "delete",
+                (node, request) -> {
+                    function.apply(node, text(request.get("key")));
                     return Map.of();
                 });
     }
@@ -202,8 +225,17 @@ public final class RaftLab {
 
     /** The function runs after each start of a node. */
     public RaftLab afterEachStart(Action function) {
+        return acting("after_each_start", function);
+    }
+
+    /** The function asks for the store's own maintenance, such as a compaction or a snapshot. */
+    public RaftLab maintain(Action function) {
+        return acting("maintain", function);
+    }
+
+    private RaftLab acting(String type, Action function) {
         return on(
-                "after_each_start",
+                type,
                 (node, request) -> {
                     function.apply(node);
                     return Map.of();

@@ -82,8 +82,12 @@ final class Sessions {
         offer.put("type", "init_ok");
         offer.put("kit", true);
         offer.put("shared", true);
-        offer.put("operations", known("read", "write", "cas", "txn", "status"));
-        offer.put("admin", known("members", "add_member", "remove_member", "transfer_leader"));
+        offer.put(
+                "operations",
+                known("read", "write", "cas", "delete", "read_local", "txn", "status"));
+        offer.put(
+                "admin",
+                known("members", "add_member", "remove_member", "transfer_leader", "maintain"));
         offer.put("steps", known("after_first_start", "after_each_start", "is_ready_to_serve"));
         return offer;
     }
