@@ -13,6 +13,7 @@ import raft.testing.NeedsPrograms;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -160,6 +161,39 @@ final class VirtualSearchTest extends ThreadsProject {
                                             .content()
                                             .contains("lost entries"));
         }
+    }
+
+    @Test
+    void aCrashPointWaitsForBackgroundWorkAndAFailedWriteMayEndANode() throws Exception {
+        edit(
+                MAIN,
+                MAIN
+                        + "    assert not os.path.exists('a'), 'half saved'\n"
+                        + "    threading.Timer(2, lambda: (os.mkdir('a'),"
+                        + " os.rmdir('a'))).start()\n");
+        String faults =
+                """
+                {"id": 1, "kind": "disk-writes-fail", "order": ["n3", "n2", "n1"], "startMillis": 100, "endMillis": 101},
+                {"id": 2, "kind": "disk-hang-background", "like": [1], "startMillis": 100, "endMillis": 101,
+                 "trigger": "fault 1 ended", "until": "fault 3 started", "parameters": {"step": 2}},
+                {"id": 3, "kind": "kill-one", "like": [1], "startMillis": 100, "endMillis": 101,
+                 "trigger": "fault 2 started", "until": "fault 2 ended"}
+                """;
+        assertThat(play(1, "--virtual-time", faults)).contains("half saved");
+        assertThat(project.resolve("histories/latest/nodes/n3/node.log"))
+                .content()
+                .contains("cannot write");
+    }
+
+    @Test
+    @Tag("nightly")
+    void aSeedAndACountRepeatTheSearch() throws Exception {
+        String search = "search --virtual-time --seed 3 --count 4 --output json";
+        List<String> situations = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            situations.add(run(0, search).replaceAll(".*\"provenFaults\"", ""));
+        }
+        assertThat(situations.getFirst()).contains("situations").isEqualTo(situations.getLast());
     }
 
     /** The lock is free for a moment, and no call lies in between. */

@@ -18,6 +18,11 @@ public interface MessageView {
         return false;
     }
 
+    /** Returns whether a node has sent {@link raft.harness.faults.Cue#PRE_VOTE}. */
+    default boolean hasHeardPreVote() {
+        return false;
+    }
+
     /**
      * Returns whether the statuses come from messages, which need not show a follower's commits.
      */

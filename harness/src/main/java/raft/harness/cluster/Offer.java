@@ -10,8 +10,13 @@ import java.util.Set;
 
 /** The operations that a client program can serve. */
 public record Offer(Set<String> operations) {
+    /** A read of one node's own copy, which may be old. It is in no history. */
+    public static final String LOCAL_READ = "read_local";
+
     /** The operations that the protocol for client programs has. */
-    public static final Offer ALL = new Offer(Set.of("read", "write", "cas", TxnStep.FUNCTION));
+    public static final Offer ALL =
+            new Offer(
+                    Set.of("read", "write", "cas", TxnStep.FUNCTION, Workload.DELETE, LOCAL_READ));
 
     /** The user has chosen a workload that the client cannot serve. */
     public static final class RefusedException extends RuntimeException {

@@ -1,6 +1,7 @@
 package raft.harness.cluster;
 
 import raft.checker.history.Value;
+import raft.harness.workload.LargeValue;
 
 /**
  * Converts values of a history to text for a store that keeps only text. Numbers become decimal
@@ -20,7 +21,7 @@ public final class StoredText {
     public static String of(Value value) {
         return switch (value) {
             case Value.Int(long number) -> Long.toString(number);
-            case Value.Text(String text) -> text;
+            case Value.Text(String text) -> LargeValue.expanded(text);
             case Value.Nil(), Value.Bool(_), Value.Seq(_) ->
                     throw new IllegalArgumentException("a store of texts cannot keep " + value);
         };
@@ -28,7 +29,9 @@ public final class StoredText {
 
     /** Converts a stored text back to a value. */
     public static Value value(String text) {
-        return isCanonicalLong(text) ? Value.of(Long.parseLong(text)) : Value.of(text);
+        return isCanonicalLong(text)
+                ? Value.of(Long.parseLong(text))
+                : Value.of(LargeValue.shortened(text));
     }
 
     /** Accepts "7" and "-7", but not "07", "+7", "-0" or digits of other scripts. */

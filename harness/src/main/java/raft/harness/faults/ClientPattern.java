@@ -11,11 +11,23 @@ public enum ClientPattern {
      */
     PROBE,
     /** While the fault lasts, several clients write at the leader without a pause. */
-    BURST;
+    BURST,
+
+    /**
+     * Like {@link #PROBE}, but the write comes first. A node that confirms one batch of reads at a
+     * time is then free for those that can be stale.
+     */
+    READ_BACK,
+
+    /** When the fault starts: read keys of all ages at the leader. */
+    AUDIT,
+
+    /** The clients send nothing while the fault lasts, and until all members hold the same data. */
+    REST;
 
     /** The name in plans. */
     String label() {
-        return name().toLowerCase(Locale.ROOT);
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     static ClientPattern ofLabel(String label) {
@@ -25,6 +37,8 @@ public enum ClientPattern {
             }
         }
         throw new IllegalArgumentException(
-                "\"clients\" cannot be '" + label + "'; choose from usual, probe and burst");
+                "\"clients\" cannot be '"
+                        + label
+                        + "'; choose from usual, probe, read-back, burst, audit and rest");
     }
 }

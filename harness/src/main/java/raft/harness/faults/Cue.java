@@ -4,6 +4,8 @@ import java.util.Locale;
 
 /** A message between nodes for which a fault can wait. */
 public enum Cue {
+    /** A node asks whether it could win an election. */
+    PRE_VOTE(true),
     VOTE_REQUEST(true),
     VOTE(false),
     /** The first append of a new leader. */

@@ -35,6 +35,17 @@ public sealed interface FaultAction {
         };
     }
 
+    /** Returns why only the scheduler of virtual time can do this, or "" if others can too. */
+    default String whyOnlyInVirtualTime() {
+        return switch (this) {
+            case HeldThreads _ -> HeldThreads.ONLY_VIRTUAL_TIME;
+            case FailedWrites _ -> "only --virtual-time has this fault; use disk-error";
+            case HangingDisk hang when hang.awaitsName ->
+                    "only --virtual-time has this fault; use disk-hang";
+            default -> "";
+        };
+    }
+
     default boolean mayChangeMembers() {
         return this instanceof Membership || !nodesThatLeave().isEmpty();
     }
@@ -598,8 +609,14 @@ public sealed interface FaultAction {
      * all later ones.
      *
      * @param step counts the syncs from 1; in virtual time, also the changes of files
+     * @param awaitsName whether the count begins only when a file is created, renamed or deleted.
+     *     Snapshots and compactions do that, whoever has started them
      */
-    record HangingDisk(List<String> nodes, int step) implements OfSyncs {
+    record HangingDisk(List<String> nodes, int step, boolean awaitsName) implements OfSyncs {
+        public HangingDisk(List<String> nodes, int step) {
+            this(nodes, step, false);
+        }
+
         public static final String ONLY_OTHER_STORES =
                 "this fault is for other stores with sockets; use disk-slow";
 
@@ -609,7 +626,26 @@ public sealed interface FaultAction {
 
         @Override
         public String toString() {
-            return "the disk hangs at its step " + step + " on " + nodes;
+            return "the disk hangs at its step "
+                    + step
+                    + (awaitsName ? " from the next new or deleted file" : "")
+                    + " on "
+                    + nodes;
+        }
+    }
+
+    /**
+     * Makes each write to a file fail with EIO, while syncs succeed. A node may stop. Healed by
+     * repairing the disk and starting nodes that are not running.
+     */
+    record FailedWrites(List<String> nodes) implements OfSyncs {
+        public FailedWrites {
+            nodes = List.copyOf(nodes);
+        }
+
+        @Override
+        public String toString() {
+            return "failed writes on " + nodes;
         }
     }
 
@@ -715,6 +751,17 @@ public sealed interface FaultAction {
         @Override
         public String toString() {
             return "election started by " + node;
+        }
+    }
+
+    /** Lets the client ask a node for the store's own maintenance, such as a compaction. */
+    record Maintenance(String node) implements RaftCommand {
+        public static final String NEEDS_CLIENT =
+                "this fault needs a client with the function 'maintain' (docs/clients.md)";
+
+        @Override
+        public String toString() {
+            return "maintenance on " + node;
         }
     }
 

@@ -324,7 +324,18 @@ public enum FaultKind {
             Target.ANY,
             true,
             Parameter.of("holdMillis", 1, 600_000, 100, 20, 1_000),
-            (among, number) -> new FaultAction.HeldThreads(among.order(), Math.toIntExact(number)));
+            (among, number) -> new FaultAction.HeldThreads(among.order(), Math.toIntExact(number))),
+    DISK_HANG_BACKGROUND(
+            Family.DISK,
+            Target.ANY,
+            true,
+            Parameter.of("step", 1, 10_000, 1, 2, 3, 4, 5, 6, 8, 12),
+            (among, number) ->
+                    new FaultAction.HangingDisk(among.first(), Math.toIntExact(number), true)),
+    DISK_WRITES_FAIL(
+            Family.DISK, Target.ANY, true, among -> new FaultAction.FailedWrites(among.first())),
+    RAFT_MAINTENANCE(
+            Family.RAFT, Target.ANY, true, among -> new FaultAction.Maintenance(among.one()));
 
     /** Groups of faults that users name on the command line. */
     public enum Family {
@@ -443,7 +454,8 @@ public enum FaultKind {
                 || (other.isGentleEnd() && family == Family.PAUSE);
     }
 
-    private boolean isGentleEnd() {
+    /** Whether it ends nodes with SIGTERM. */
+    public boolean isGentleEnd() {
         return this == STOP_ONE
                 || this == STOP_LEADER
                 || this == RESTART_ALL

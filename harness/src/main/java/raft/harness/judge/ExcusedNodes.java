@@ -8,8 +8,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * The nodes from which a run may not demand progress. A removed node need not serve, and neither
- * does one whose sync has failed, until its next start.
+ * The nodes from which a run may not demand progress. A removed node need not serve. Neither does
+ * one with damaged files, or one whose disk has failed, until its next start.
  */
 public final class ExcusedNodes {
     private ExcusedNodes() {}
@@ -24,7 +24,7 @@ public final class ExcusedNodes {
                         < record.lastStatus().size();
     }
 
-    private static Set<String> of(RunRecord record) {
+    public static Set<String> of(RunRecord record) {
         Set<String> leaving = new HashSet<>();
         Set<String> unsynced = new HashSet<>();
         for (RunRecord.FaultRecord fault : record.faults()) {
@@ -32,7 +32,12 @@ public final class ExcusedNodes {
             if (fault.mayLast()) {
                 leaving.addAll(action.nodesThatLeave());
             }
+            if (action instanceof FaultAction.LogDamage damage && !fault.wasSkipped()) {
+                leaving.addAll(damage.nodes());
+            }
             if (action instanceof FaultAction.FailedSync failed && !fault.wasSkipped()) {
+                unsynced.addAll(failed.nodes());
+            } else if (action instanceof FaultAction.FailedWrites failed && !fault.wasSkipped()) {
                 unsynced.addAll(failed.nodes());
             } else if (action instanceof FaultAction.Kill kill && fault.wasHealed()) {
                 unsynced.removeAll(kill.nodes());

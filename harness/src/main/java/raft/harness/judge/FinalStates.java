@@ -1,5 +1,6 @@
 package raft.harness.judge;
 
+import raft.checker.history.Value;
 import raft.harness.cluster.NodeStatus;
 
 import tools.jackson.core.JacksonException;
@@ -13,8 +14,8 @@ import java.util.TreeMap;
  * Compares the final states of all members. Nodes that applied the same log must hold the same
  * state (State Machine Safety, §5.4.3).
  *
- * <p>The states are compared by the hash in each node's status. This check is impossible if the
- * nodes do not report a hash.
+ * <p>The states are compared by the hash in each node's status, or by the {@link Copies} that a
+ * client has read. Those also show a member that never catches up.
  */
 public final class FinalStates {
 
@@ -25,6 +26,47 @@ public final class FinalStates {
 
     private final List<String> members;
     private final Map<String, State> states = new TreeMap<>();
+    private final Judgment ofCopies;
+
+    private FinalStates(Rule rule, String words, List<String> nodes) {
+        this.members = List.of();
+        this.ofCopies = Judgment.violation(rule, words).about(nodes).named();
+    }
+
+    /** All members have a later write, but still differ in this key. */
+    public static FinalStates diverged(Copies copies) {
+        return new FinalStates(
+                Rules.SAME_STATE,
+                "All members have applied the same later write, but " + copies.words(),
+                copies.outliers());
+    }
+
+    /** Some members have not got a write that the cluster has acknowledged. */
+    public static FinalStates lagging(Copies copies, Value written, long nanos) {
+        List<String> behind = copies.without(written);
+        return new FinalStates(
+                Rules.LIVENESS_OF_REPLICATION,
+                "In %d s without faults, %s did not catch up: %s"
+                        .formatted(
+                                nanos / 1_000_000_000,
+                                String.join(" and ", behind),
+                                copies.words()),
+                behind);
+    }
+
+    /** The members differed under one leader, until a client wrote again. */
+    public static FinalStates awaitingWrite(Copies copies, String leader, long nanos) {
+        List<String> behind = copies.without(copies.values().getOrDefault(leader, Value.NIL));
+        return new FinalStates(
+                Rules.LIVENESS_OF_REPLICATION,
+                "%s caught up only at the next write. After %d s without faults, in which %s led, %s"
+                        .formatted(
+                                String.join(" and ", behind),
+                                nanos / 1_000_000_000,
+                                leader,
+                                copies.words()),
+                behind);
+    }
 
     /**
      * @param statuses one observation of the nodes
@@ -32,6 +74,7 @@ public final class FinalStates {
      */
     public FinalStates(List<NodeStatus> statuses, List<String> members) {
         this.members = List.copyOf(members);
+        this.ofCopies = Judgment.VALID;
         for (NodeStatus status : statuses) {
             String hash = hash(status);
             if (!hash.isEmpty() && members.contains(status.node())) {
@@ -62,7 +105,7 @@ public final class FinalStates {
                 && states.values().stream().map(State::appliedIndex).distinct().count() == 1;
     }
 
-    /** Reports two nodes whose states differ at the same log index. */
+    /** Reports unequal copies, or two nodes whose states differ at the same log index. */
     public Judgment judgment() {
         Map<Long, String> first = new TreeMap<>();
         for (Map.Entry<String, State> entry : states.entrySet()) {
@@ -83,7 +126,7 @@ public final class FinalStates {
                         .about(List.of(node, entry.getKey()));
             }
         }
-        return Judgment.VALID;
+        return ofCopies;
     }
 
     /** Describes the comparison in one clause. */

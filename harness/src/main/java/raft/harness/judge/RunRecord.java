@@ -500,6 +500,10 @@ public final class RunRecord {
         finalStates = states;
     }
 
+    public boolean hasUnequalStates() {
+        return finalStates != null && finalStates.judgment().isViolation();
+    }
+
     /** Returns the members' states at the end; null if they were not compared. */
     public @Nullable FinalStates finalStates() {
         return finalStates;

@@ -16,7 +16,7 @@ public record Load(String workload, double rate, int clients, Duration timeout) 
      */
     public static final Load USUAL = new Load(Scenario.REGISTER, 200, 10, Duration.ofMillis(500));
 
-    Load with(String otherWorkload) {
+    public Load with(String otherWorkload) {
         return new Load(otherWorkload, rate, clients, timeout);
     }
 

@@ -24,7 +24,9 @@ public final class SimulatedFaults {
             case FaultAction.Cut ignored -> "";
             case FaultAction.Flap ignored -> "";
 
-            case FaultAction.HeldThreads _ -> FaultAction.HeldThreads.ONLY_VIRTUAL_TIME;
+            case FaultAction.HeldThreads _, FaultAction.FailedWrites _ ->
+                    action.whyOnlyInVirtualTime();
+            case FaultAction.Maintenance _ -> FaultAction.Maintenance.NEEDS_CLIENT;
             case FaultAction.HangingDisk _ -> FaultAction.HangingDisk.ONLY_OTHER_STORES;
             case FaultAction.ConnectionReset _ -> FaultAction.ConnectionReset.NEEDS_RELAY;
             case FaultAction.Packets ignored -> "";
@@ -53,7 +55,7 @@ public final class SimulatedFaults {
     /** Returns the kinds for a storm of our node. */
     public static Set<FaultKind> inStorms() {
         Set<FaultKind> kinds = ALL.kinds();
-        kinds.addAll(Episodes.faultsInRealTime());
+        kinds.addAll(Episodes.faultsOfScripts());
         kinds.removeAll(Episodes.FAULTS_OF_SOCKETS);
 
         // Its timers use the monotonic clock, so a jump starts no election.

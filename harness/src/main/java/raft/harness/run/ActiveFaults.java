@@ -321,7 +321,8 @@ final class ActiveFaults {
         return action instanceof FaultAction.Membership
                 || family == FaultKind.Family.CLOCK
                 || action instanceof FaultAction.LogDamage
-                || action instanceof FaultAction.FailedSync;
+                || action instanceof FaultAction.FailedSync
+                || action instanceof FaultAction.FailedWrites;
     }
 
     // ---- Questions ----
@@ -341,10 +342,11 @@ final class ActiveFaults {
                 && inForce().allMatch(ActiveFaults::isOpenRemoval);
     }
 
-    /** A node may stop on purpose when it is removed, or when a sync fails. */
+    /** A node may stop on purpose when it is removed, or when its disk fails. */
     private static boolean mayEndNode(PlannedFault fault) {
         return fault.kind().family() == FaultKind.Family.MEMBERSHIP
-                || fault.kind() == FaultKind.DISK_SYNC_FAILS_ONCE;
+                || fault.kind() == FaultKind.DISK_SYNC_FAILS_ONCE
+                || fault.kind() == FaultKind.DISK_WRITES_FAIL;
     }
 
     private long exitCount() {

@@ -25,6 +25,7 @@ import java.util.Map;
  */
 final class Clients {
     final DirectedRequests directed;
+    final LocalReads localReads;
 
     private final Run run;
     private final Workload workload;
@@ -41,8 +42,9 @@ final class Clients {
     Clients(Run run, Workload workload) {
         this.run = run;
         this.workload = workload;
-        this.directed = new DirectedRequests(run, workload);
         this.finalWrites = new FinalWrites(workload.profile().data());
+        this.directed = new DirectedRequests(run, workload, finalWrites::keys);
+        this.localReads = new LocalReads(run);
         this.serving = new ArrayList<>(run.cluster.nodes());
         for (long process = 0; process < run.options.concurrency(); process++) {
             free.add(process);

@@ -47,6 +47,11 @@ final class ClusterState {
     private List<String> voters;
     private long acknowledgedCount;
 
+    /** The newest write that began before the present leader was first seen. */
+    private long lastIndexBeforeLeader = -1;
+
+    private long lastLeaderTerm;
+
     // The places in the history at which the newest write began, and the newest acknowledged one.
     private long invokedIndex = -1;
     private long acknowledgedIndex = -1;
@@ -119,6 +124,16 @@ final class ClusterState {
 
     @Nullable String leader() {
         return leader;
+    }
+
+    /** Returns the leader if it has committed a write of its own term; otherwise null. */
+    @Nullable String provenLeader() {
+        return leaderTerm == lastLeaderTerm
+                        && leaderTerm == newestTerm
+                        && !countsTerms
+                        && acknowledgedIndex > lastIndexBeforeLeader
+                ? leader
+                : null;
     }
 
     /** Returns the term of the current leader, or 0 if there is none. */
@@ -314,6 +329,10 @@ final class ClusterState {
     }
 
     void writeInvoked(long index) {
+        if (leaderTerm != lastLeaderTerm) {
+            lastLeaderTerm = leaderTerm;
+            lastIndexBeforeLeader = invokedIndex;
+        }
         invokedIndex = index;
     }
 

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /**
  * The requests that faults add to a workload of registers; see {@link ClientPattern}. A stale read
@@ -24,6 +25,7 @@ import java.util.Objects;
 final class DirectedRequests {
     private static final int BURST_CLIENTS = 6;
     private static final int BURST_PER_ELECTION = 40;
+    private static final int AUDITED_KEYS = 24;
 
     /** A probe is repeated until it succeeds, for at most this many elections. */
     private static final int PROBE_ELECTIONS = 2;
@@ -42,6 +44,7 @@ final class DirectedRequests {
 
     private final Run run;
     private final Workload workload;
+    private final Supplier<List<Value>> writtenKeys;
     private final Map<Long, ClientPattern> patterns = new HashMap<>();
     private final Map<Long, Request> underWay = new HashMap<>();
     private final Deque<Request> reads = new ArrayDeque<>();
@@ -50,6 +53,7 @@ final class DirectedRequests {
     private @Nullable Value newestKey;
     private long probedTerm;
     private long probeEndNanos;
+    private boolean isResting;
     private boolean wantsRead;
     private boolean wantsWrite;
     private long nextReadNanos;
@@ -58,7 +62,8 @@ final class DirectedRequests {
     private long burstLatencyNanos;
     private int turn;
 
-    DirectedRequests(Run run, Workload workload) {
+    DirectedRequests(Run run, Workload workload, Supplier<List<Value>> writtenKeys) {
+        this.writtenKeys = writtenKeys;
         this.run = run;
         this.workload = workload;
     }
@@ -68,6 +73,7 @@ final class DirectedRequests {
                 && workload.profile().data() == DataType.REGISTER
                 && !workload.isShrunk()) {
             patterns.put(fault.id(), fault.clients());
+            isResting |= fault.clients() == ClientPattern.REST;
             probedTerm = run.state.leaderTerm();
         }
     }
@@ -76,21 +82,46 @@ final class DirectedRequests {
         if (probes(fault)) {
             beginProbe();
             // A write in flight may keep the leader from confirming the reads.
-            nextWriteNanos = run.now() + pauseNanos();
+            nextWriteNanos = wantsRead ? run.now() + pauseNanos() : 0;
+        }
+        if (hasStarted && patterns.get(fault.id()) == ClientPattern.AUDIT) {
+            audit();
         }
         if (!hasStarted) {
             patterns.remove(fault.id());
         }
     }
 
+    private void audit() {
+        String leader = run.state.leader();
+        List<Value> keys = writtenKeys.get();
+        int step = Math.ceilDiv(keys.size(), AUDITED_KEYS);
+        for (int i = keys.size() - 1; leader != null && i >= 0; i -= step) {
+            read(Purpose.READ_BACK, keys.get(i), leader);
+        }
+    }
+
+    /** Returns whether no client may send a request; see {@link ClientPattern#REST}. */
+    boolean isResting() {
+        return isResting;
+    }
+
+    void endRest() {
+        isResting = false;
+    }
+
     boolean probes(PlannedFault fault) {
-        return patterns.get(fault.id()) == ClientPattern.PROBE;
+        return isProbe(patterns.get(fault.id()));
+    }
+
+    private static boolean isProbe(@Nullable ClientPattern pattern) {
+        return pattern == ClientPattern.PROBE || pattern == ClientPattern.READ_BACK;
     }
 
     private void beginProbe() {
         probedTerm = Math.max(probedTerm, run.state.leaderTerm());
         probeEndNanos = run.now() + PROBE_ELECTIONS * electionNanos();
-        wantsRead = true;
+        wantsRead = !patterns.containsValue(ClientPattern.READ_BACK);
         wantsWrite = true;
         nextReadNanos = 0;
         nextWriteNanos = 0;
@@ -119,7 +150,8 @@ final class DirectedRequests {
             return null;
         }
         if (run.state.leaderTerm() > probedTerm
-                && (isProbing() || patterns.containsValue(ClientPattern.PROBE))) {
+                && (isProbing()
+                        || patterns.values().stream().anyMatch(DirectedRequests::isProbe))) {
             beginProbe();
         }
         if (isProbing() && wantsRead && reads.isEmpty() && run.now() >= nextReadNanos) {

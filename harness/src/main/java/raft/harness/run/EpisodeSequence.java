@@ -11,10 +11,13 @@ import java.time.Duration;
 final class EpisodeSequence {
     final Steering steering;
     final EpisodeWorkload workload;
+    private final Runnable beforeEpisode;
     private Settings played;
     private boolean isCalm;
 
-    EpisodeSequence(Steering steering, Workload workload, Settings settings) {
+    EpisodeSequence(
+            Steering steering, Workload workload, Settings settings, Runnable beforeEpisode) {
+        this.beforeEpisode = beforeEpisode;
         this.steering = steering;
         this.workload = new EpisodeWorkload(workload, settings.load().rate());
         this.played = settings;
@@ -27,6 +30,7 @@ final class EpisodeSequence {
 
     /** Returns false if there is no further episode. */
     boolean advance(Run run, FaultSchedule schedule) {
+        beforeEpisode.run();
         Scenario next = steering.next(run.record);
         if (next == null) {
             return false;

@@ -58,7 +58,8 @@ final class EventLoop {
     @Nullable HistoryEvent take(long deadlineNanos) throws InterruptedException {
         return switch (run.poll(deadlineNanos)) {
             case null -> null;
-            case Completion.Operation operation -> clients.ended(operation);
+            case Completion.Operation operation ->
+                    clients.localReads.take(operation) ? null : clients.ended(operation);
             case Completion.FaultChange change -> {
                 faults.changed(change);
                 yield null;

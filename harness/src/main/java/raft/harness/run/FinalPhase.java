@@ -19,12 +19,21 @@ final class FinalPhase {
     /** A round that makes progress may take this many times as long as one that makes none. */
     private static final int ROUND_PATIENCES_MAX = 10;
 
+    private static final int COMPARED_KEYS_MAX = 300;
+
     private final Run run;
     private final EventLoop loop;
     private final Clients clients;
+    private final ReplicaComparison replicas;
     private final BooleanSupplier stopRequested;
 
-    FinalPhase(Run run, EventLoop loop, Clients clients, BooleanSupplier stopRequested) {
+    FinalPhase(
+            Run run,
+            EventLoop loop,
+            Clients clients,
+            ReplicaComparison replicas,
+            BooleanSupplier stopRequested) {
+        this.replicas = replicas;
         this.run = run;
         this.loop = loop;
         this.clients = clients;
@@ -45,6 +54,11 @@ final class FinalPhase {
         }
         run.record.finalReads = runRound(new ReadRound(workload, nodes, current), patienceNanos);
         if (run.record.finalReads.isComplete()) {
+            // The final writes would cover a difference.
+            replicas.compare(COMPARED_KEYS_MAX);
+            if (run.record.hasUnequalStates()) {
+                return;
+            }
             run.record.beginFinalWrites(run.now());
             // Each node gets its turn twice, even if all others let their clients wait.
             long turnsNanos = 2L * nodes.size() * clients.longestOperationNanos();

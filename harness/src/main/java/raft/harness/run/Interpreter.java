@@ -106,6 +106,9 @@ public final class Interpreter {
         }
     }
 
+    /** A rest in the middle of a run compares so many keys. */
+    private static final int KEYS_AT_REST = 8;
+
     private final Workload workload;
     private final BooleanSupplier stopRequested;
     private final Run run;
@@ -113,6 +116,7 @@ public final class Interpreter {
     private final ActiveFaults faults;
     private final FaultSchedule schedule;
     private final EventLoop loop;
+    private final ReplicaComparison replicas;
     private final @Nullable EpisodeSequence episodes;
 
     /**
@@ -153,6 +157,7 @@ public final class Interpreter {
         faults = new ActiveFaults(run, clients.directed);
         schedule = new FaultSchedule(run, faults);
         loop = new EventLoop(run, clients, schedule, faults, observer, progress);
+        replicas = new ReplicaComparison(run, loop, clients, this.workload, stopRequested);
     }
 
     /**
@@ -185,12 +190,14 @@ public final class Interpreter {
             }
         }
         run.record.workloadNanos = run.now();
-        if (!stopRequested.getAsBoolean() && run.record.stuckNanos == 0) {
+        if (!stopRequested.getAsBoolean()
+                && run.record.stuckNanos == 0
+                && !run.record.hasUnequalStates()) {
             endFaults();
             if (run.options.writesMarker()) {
                 drain();
             }
-            new FinalPhase(run, loop, clients, stopRequested).run(workload);
+            new FinalPhase(run, loop, clients, replicas, stopRequested).run(workload);
         }
         drain();
         run.record.ended(run.now());
@@ -211,7 +218,9 @@ public final class Interpreter {
     }
 
     private boolean hasClusterFailed() {
-        return run.record.stuckNanos > 0 || run.record.crashNanos >= 0;
+        return run.record.stuckNanos > 0
+                || run.record.crashNanos >= 0
+                || run.record.hasUnequalStates();
     }
 
     private void runWorkload() throws InterruptedException {
@@ -220,6 +229,9 @@ public final class Interpreter {
             long endNanos = run.options.runNanos + schedule.postponedNanos();
             if (faults.awaitsMajority()) {
                 endNanos = Math.max(endNanos, run.now() + EventLoop.OBSERVE_EVERY_NANOS);
+            }
+            if (episodes != null && run.record.stuckNanos == 0) {
+                run.record.stuckNanos = episodes.steering.loopNanos();
             }
             if (hasClusterFailed() || (episodes != null && episodes.steering.isOver())) {
                 return;
@@ -231,6 +243,10 @@ public final class Interpreter {
                         || !episodes.advance(run, schedule)) {
                     return;
                 }
+                continue;
+            }
+            if (clients.directed.isResting()) {
+                rest(Math.min(wakeNanos, endNanos));
                 continue;
             }
             if (episodes != null) {
@@ -246,6 +262,20 @@ public final class Interpreter {
                 case Workload.Next.WaitUntil(long nanos) -> loop.take(Math.min(wakeNanos, nanos));
             }
         }
+    }
+
+    /** Waits for the heals without a request. Then the members must come to hold the same data. */
+    private void rest(long wakeNanos) throws InterruptedException {
+        long beginNanos = run.now();
+        if (faults.isQuiet()) {
+            replicas.pause(run.electionMillis() * 1_000_000);
+            replicas.compare(KEYS_AT_REST);
+            clients.directed.endRest();
+            run.state.beginRecovery(run.now());
+        } else {
+            loop.take(Math.min(wakeNanos, loop.look(0)));
+        }
+        run.record.idle(beginNanos, run.now());
     }
 
     /** Returns whether only a write is missing. A longer outage may come from too much load. */

@@ -99,7 +99,7 @@ final class LiveWatch implements AutoCloseable {
      * Waits until the check has seen all events so far. The answer then does not depend on its
      * speed.
      */
-    private boolean findsViolationSoFar() {
+    boolean findsViolationSoFar() {
         while (checkedCount < acceptedCount && thread.isAlive() && !fellBehind) {
             LockSupport.parkNanos(CATCH_UP_NANOS);
         }

@@ -103,7 +103,9 @@ final class RunRecorder {
         Steering steering = context.control().steering();
         if (steering != null) {
             steering.begin(cluster, run.settings().load());
-            episodes = new EpisodeSequence(steering, run.workload(), run.settings());
+            episodes =
+                    new EpisodeSequence(
+                            steering, run.workload(), run.settings(), this::awaitLiveCheck);
         }
         Profile profile = run.workload().profile();
         try (var file =
@@ -207,6 +209,16 @@ final class RunRecorder {
             if (episodes != null && liveWatch.hasFoundViolation()) {
                 episodes.steering.sawWrongAnswer();
             }
+        }
+    }
+
+    /** In virtual time, the next episode must not depend on how fast the check is. */
+    private void awaitLiveCheck() {
+        if (liveWatch != null
+                && episodes != null
+                && context.policy().has(Trait.IS_SCHEDULED)
+                && liveWatch.findsViolationSoFar()) {
+            episodes.steering.sawWrongAnswer();
         }
     }
 

@@ -47,6 +47,14 @@ public interface Steering {
     boolean hadFastClocks();
 
     /**
+     * Returns how long the nodes have flooded the network without a write, if the run should end
+     * for that as stalled; otherwise 0.
+     */
+    default long loopNanos() {
+        return 0;
+    }
+
+    /**
      * Returns how long an election takes, if the last episode had to guess that to measure it;
      * otherwise 0.
      */

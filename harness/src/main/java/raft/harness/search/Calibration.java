@@ -14,9 +14,14 @@ import java.time.Duration;
  *     that the lab can see
  * @param writeMillis how long a write takes without faults
  * @param fitted the load that a single test would use
+ * @param isElectionGuessed whether the lab has seen no change of leader
  */
 public record Calibration(
-        long electionMillis, long heartbeatMillis, double writeMillis, Load fitted) {
+        long electionMillis,
+        long heartbeatMillis,
+        double writeMillis,
+        Load fitted,
+        boolean isElectionGuessed) {
     /** With less true time for these timers, the work of the nodes causes most elections. */
     private static final long TRUE_ELECTION_MILLIS_MIN = 60;
 

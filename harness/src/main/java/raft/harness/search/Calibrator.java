@@ -223,6 +223,7 @@ final class Calibrator {
                 electionMillis,
                 Math.min(heartbeatMillis, electionMillis),
                 writes.quickMillis(),
-                base.load());
+                base.load(),
+                elections.isEmpty() && !hasSlowTimers());
     }
 }

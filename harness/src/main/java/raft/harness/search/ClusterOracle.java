@@ -33,12 +33,13 @@ final class ClusterOracle implements Shrinker.Oracle {
     private static final Duration CALM_TIME = Duration.ofSeconds(4);
 
     /** A run of the candidate with this index, and the finding if the run has shown it. */
-    private record Attempt(int index, @Nullable Finding shown) {}
+    private record Attempt(int index, @Nullable Finding shown, boolean hasEndedAtLoop) {}
 
     private final ClusterPool pool;
     private final int width;
     private final SearchListener listener;
     private final Finding original;
+    private final String usualWorkload;
     private final Deadline end;
     private final Duration countingTime;
     private final Deadline reducingEnd;
@@ -46,16 +47,28 @@ final class ClusterOracle implements Shrinker.Oracle {
     /** The smallest part of the original plan that has shown the finding. */
     private FaultPlan smallest;
 
+    private String workload;
     private @Nullable Finding reproduced;
+
+    /** Whether the run of {@link #reproduced} has not waited for the whole time of a stall. */
+    private boolean isAssumed;
+
     private int runCount;
 
     /**
      * @param width how many fast clusters the machine can run at a time
      */
     ClusterOracle(
-            Finding finding, ClusterPool pool, int width, Duration time, SearchListener listener)
+            Finding finding,
+            String usualWorkload,
+            ClusterPool pool,
+            int width,
+            Duration time,
+            SearchListener listener)
             throws IOException {
         this.original = finding;
+        this.usualWorkload = usualWorkload;
+        this.workload = finding.run().scenario().workload();
         this.pool = pool;
         this.width = width;
         this.listener = listener;
@@ -75,6 +88,8 @@ final class ClusterOracle implements Shrinker.Oracle {
             var _ = new Shrinker(this).fewerFaults(original.run().scenario().with(smallest));
         }
         if (original.run().mode().repeatsExactly()) {
+            tryUsualWorkload();
+            confirmStall();
             return smallestInVirtualTime(hasBudget);
         }
         Finding once = counted(1);
@@ -88,6 +103,40 @@ final class ClusterOracle implements Shrinker.Oracle {
         return reproduced == null
                 ? original.seenIn(0, runCount, 1)
                 : reproduced.seenIn(1, 1 + more.runCount(), rounds);
+    }
+
+    /** Large values and deletes should be named only if the finding needs them. */
+    private void tryUsualWorkload() {
+        String drawn = workload;
+        // A plan that no other seed has shown would most likely pass for that reason.
+        if (reproduced != null
+                && (original.preconditions().contains(Precondition.LARGE_VALUES)
+                        || original.preconditions().contains(Precondition.DELETES))) {
+            workload = usualWorkload;
+            workload =
+                    drawn.equals(usualWorkload) || firstFailing(List.of(smallest), end) < 0
+                            ? drawn
+                            : workload;
+        }
+    }
+
+    /**
+     * Plays the last run again, for the whole time of a stall. If it recovers, the original plan
+     * stays.
+     */
+    private void confirmStall() throws IOException, InterruptedException {
+        if (reproduced == null || !isAssumed) {
+            return;
+        }
+        Deadline patience =
+                end.plus(Duration.ofSeconds(2 * (long) original.run().cost().seconds()));
+        RunResult whole =
+                pool.playToEnd(
+                        Playback.of(reproduced.run()),
+                        Runner.Conditions.ofReplay(original, false),
+                        patience,
+                        "confirming the smallest plan");
+        reproduced = whole == null ? null : original.in(whole);
     }
 
     /** One round of the smallest plan may be too rare. The last failed run is then the result. */
@@ -157,17 +206,22 @@ final class ClusterOracle implements Shrinker.Oracle {
     }
 
     private int firstFailing(List<FaultPlan> plans) {
+        return firstFailing(plans, reducingEnd);
+    }
+
+    private int firstFailing(List<FaultPlan> plans, Deadline deadline) {
         try {
             for (Attempt one :
                     attempt(
                             Lists.transform(
                                     plans,
                                     plan -> PlanParts.repeated(plan, PlanParts.rounds(plan))),
-                            reducingEnd,
+                            deadline,
                             true)) {
                 if (one.shown != null) {
                     smallest = plans.get(one.index);
                     reproduced = one.shown;
+                    isAssumed = one.hasEndedAtLoop;
                     return one.index;
                 }
             }
@@ -181,7 +235,8 @@ final class ClusterOracle implements Shrinker.Oracle {
 
     /** A paced plan without faults would end at once. */
     private Scenario scenario(FaultPlan plan) {
-        Scenario whole = original.run().scenario();
+        Scenario drawn = original.run().scenario();
+        Scenario whole = drawn.with(drawn.load().with(workload));
         return plan.faults().isEmpty()
                 ? whole.with(FaultPlan.NONE).lasting(CALM_TIME.toNanos())
                 : whole.with(plan);
@@ -191,18 +246,23 @@ final class ClusterOracle implements Shrinker.Oracle {
     private List<Attempt> attempt(List<FaultPlan> plans, Deadline deadline, boolean oneIsEnough)
             throws IOException, InterruptedException {
         List<Attempt> ended = new ArrayList<>();
-        int startedCount = 0;
+        List<RunPool.Job> jobs = new ArrayList<>();
         while (ended.size() < plans.size()
                 && hasTime(deadline)
                 && !(oneIsEnough && ended.stream().anyMatch(one -> one.shown != null))) {
-            if (startedCount < plans.size() && startedCount - ended.size() < width) {
-                int index = startedCount++;
-                var _ =
+            if (jobs.size() < plans.size() && jobs.size() - ended.size() < width) {
+                int index = jobs.size();
+                jobs.add(
                         pool.replay(
                                 scenario(plans.get(index)),
                                 original,
                                 false,
-                                run -> ended.add(new Attempt(index, original.in(run))));
+                                run ->
+                                        ended.add(
+                                                new Attempt(
+                                                        index,
+                                                        original.in(run),
+                                                        jobs.get(index).handle.hasEndedAtLoop()))));
             }
             listener.progress(
                     "shrinking: %d faults after %d runs, at most %d s left"

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.ExecutionMode;
 import raft.harness.judge.CoverageTotals;
+import raft.harness.judge.FindingKind;
 import raft.harness.plan.Scenario;
 
 import java.io.IOException;
@@ -100,12 +101,20 @@ final class ClusterPool extends RunPool {
         return await(job, end::hasPassed, progress);
     }
 
-    /** Starts a run that tries to show a finding again, in the same kind of time. */
+    /**
+     * Starts a run that tries to show a finding again, in the same kind of time. See {@link
+     * RunHandle#hasEndedAtLoop}.
+     */
     Job replay(Scenario scenario, Finding finding, boolean atTrueSpeed, Receiver receiver) {
         Runner.Conditions conditions = Runner.Conditions.ofReplay(finding, atTrueSpeed);
-        return finding.run().mode().usesScheduler()
-                ? play(Playback.of(scenario, true).withLaterSeed(++seedCount), conditions, receiver)
-                : playOn(real, scenario, conditions, receiver);
+        if (!finding.run().mode().usesScheduler()) {
+            return playOn(real, scenario, conditions, receiver);
+        }
+        Playback playback = Playback.of(scenario, true).withLaterSeed(++seedCount);
+        return play(
+                finding.kind() == FindingKind.STALL ? playback.endingAtLoop() : playback,
+                conditions,
+                receiver);
     }
 
     /** Starts a run that tries to show a finding in real time, at true speed. */

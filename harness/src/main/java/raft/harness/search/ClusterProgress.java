@@ -14,8 +14,9 @@ import java.util.Set;
  * @param startSeconds the true time that its start took
  * @param affordsRestart whether restarts have left a part of their ration
  * @param isWorn whether it has lost more time by slowing down than a new start would cost
+ * @param offered see {@link Ingredient#offeredBy}
  */
-public record ClusterProgress(
+record ClusterProgress(
         ClusterCapabilities capabilities,
         Calibration calibration,
         GoalCounts goals,
@@ -24,4 +25,6 @@ public record ClusterProgress(
         double startSeconds,
         boolean affordsRestart,
         boolean isWorn,
-        ExecutionMode mode) {}
+        ExecutionMode mode,
+        Set<Ingredient> offered,
+        boolean hasProvenLastFault) {}

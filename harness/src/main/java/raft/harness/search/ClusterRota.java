@@ -23,6 +23,8 @@ final class ClusterRota {
 
     private static final List<Integer> TINY_SIZES = List.of(2, 1, 2);
     private static final double TINY_PERIOD_SECONDS = 45;
+    private static final double SECONDS_PER_CLUSTER = 10;
+    private static final int YOUNG_CLUSTERS = 12;
 
     /**
      * @param number counts all clusters from 0
@@ -56,9 +58,18 @@ final class ClusterRota {
         }
     }
 
-    /** Returns whether the Raft can change its members, or has withstood the search for a while. */
-    boolean seemsMature() {
-        return offersMembers || youth.hasPassed();
+    /**
+     * Returns whether the Raft can change its members, or has withstood the search for a while.
+     *
+     * @param counts whether the answer must not depend on the true time
+     */
+    boolean seemsMature(boolean counts) {
+        return offersMembers || (counts ? count > YOUNG_CLUSTERS : youth.hasPassed());
+    }
+
+    /** Returns what stands in for the age of a search that must not depend on the true time. */
+    double countedSeconds() {
+        return count * SECONDS_PER_CLUSTER;
     }
 
     /**

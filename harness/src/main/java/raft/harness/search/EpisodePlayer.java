@@ -88,6 +88,6 @@ record EpisodePlayer(
             }
         }
         // Later rounds would only hide which one has failed.
-        return new Playback(all, saved.testsClient(), true, null);
+        return new Playback(all, saved.testsClient(), true, false, null);
     }
 }

@@ -68,13 +68,7 @@ public record Finding(
                                                 .toList())
                         .toList();
         return new Finding(
-                whole.signature,
-                whole.words,
-                run,
-                0,
-                0,
-                1,
-                Precondition.of(run.scenario().options().nodeCount(), last));
+                whole.signature, whole.words, run, 0, 0, 1, Precondition.of(run.scenario(), last));
     }
 
     /** Returns null if the run has no violation. */

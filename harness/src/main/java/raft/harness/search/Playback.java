@@ -20,15 +20,22 @@ import java.util.Objects;
  *
  * @param scenarios the first one stands for the start, and has no faults
  * @param endsEarly whether no episode follows a violation
+ * @param endsAtLoop whether a flood of messages without a write counts as a stall at once
  * @param intervention null unless the run is an experiment
  */
 record Playback(
         List<Scenario> scenarios,
         boolean testsClient,
         boolean endsEarly,
+        boolean endsAtLoop,
         @Nullable Intervention intervention) {
+
+    Playback endingAtLoop() {
+        return new Playback(scenarios, testsClient, endsEarly, true, intervention);
+    }
+
     Playback with(Intervention other) {
-        return new Playback(scenarios, testsClient, endsEarly, other);
+        return new Playback(scenarios, testsClient, endsEarly, endsAtLoop, other);
     }
 
     /**
@@ -49,7 +56,11 @@ record Playback(
                     && reproducer.nodes() <= Search.NODES_MAX
                     && (size == 0 || size == reproducer.nodes())) {
                 return new Playback(
-                        reproducer.scenarios(saved.plan()), reproducer.selfTest(), false, null);
+                        reproducer.scenarios(saved.plan()),
+                        reproducer.selfTest(),
+                        false,
+                        false,
+                        null);
             }
         } catch (IllegalArgumentException unknownWorkload) {
             problem = "its workload is unknown";
@@ -85,6 +96,7 @@ record Playback(
                 scenarios.stream().map(one -> one.with(one.options().withNames(names))).toList(),
                 testsClient,
                 endsEarly,
+                endsAtLoop,
                 intervention);
     }
 
@@ -104,7 +116,7 @@ record Playback(
             all.add(StormFeed.episode(whole, PlanParts.only(plan, faults), whole.load()));
         }
         return new Playback(
-                plan.faults().isEmpty() ? List.of(calm, calm) : all, false, endsEarly, null);
+                plan.faults().isEmpty() ? List.of(calm, calm) : all, false, endsEarly, false, null);
     }
 
     /** Returns the same episodes under another schedule of threads and messages. */
@@ -120,6 +132,7 @@ record Playback(
                         .toList(),
                 testsClient,
                 endsEarly,
+                endsAtLoop,
                 intervention);
     }
 }

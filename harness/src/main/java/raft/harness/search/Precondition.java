@@ -5,6 +5,10 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Target;
+import raft.harness.plan.Scenario;
+import raft.harness.plan.episodes.Episodes;
+import raft.harness.workload.WorkloadOptions;
+import raft.harness.workload.Workloads;
 
 import java.util.EnumSet;
 import java.util.List;
@@ -21,9 +25,26 @@ public enum Precondition {
     TRANSFER,
     POWER_LOSS,
     FAILED_SYNC,
+    FAILED_WRITE,
+    DAMAGED_FILE,
     HELD_THREADS,
+    MAINTENANCE,
+    LARGE_VALUES,
+    DELETES,
     ONE_NODE,
     TWO_NODES;
+
+    static Set<Precondition> of(Scenario run, List<List<PlannedFault>> episodes) {
+        Set<Precondition> all = of(run.options().nodeCount(), episodes);
+        WorkloadOptions workload = Workloads.parse(run.workload()).options();
+        if (workload.kilobytes() > 0) {
+            all.add(LARGE_VALUES);
+        }
+        if (workload.deletePercent() > 0) {
+            all.add(DELETES);
+        }
+        return all;
+    }
 
     static Set<Precondition> of(int nodeCount, List<List<PlannedFault>> episodes) {
         Set<Precondition> all = EnumSet.noneOf(Precondition.class);
@@ -59,11 +80,19 @@ public enum Precondition {
             case CLOCK -> WRONG_CLOCK;
 
             case PAUSE -> kind == FaultKind.PAUSE_THREADS ? HELD_THREADS : null;
-            case RAFT -> TRANSFER;
-            default ->
-                    kind.cutsPower()
-                            ? POWER_LOSS
-                            : kind == FaultKind.DISK_SYNC_FAILS_ONCE ? FAILED_SYNC : null;
+            case RAFT -> kind == FaultKind.RAFT_MAINTENANCE ? MAINTENANCE : TRANSFER;
+            default -> ofDisk(kind);
+        };
+    }
+
+    private static @Nullable Precondition ofDisk(FaultKind kind) {
+        if (Episodes.DAMAGE.contains(kind)) {
+            return DAMAGED_FILE;
+        }
+        return switch (kind) {
+            case DISK_SYNC_FAILS_ONCE -> FAILED_SYNC;
+            case DISK_WRITES_FAIL -> FAILED_WRITE;
+            default -> kind.cutsPower() ? POWER_LOSS : null;
         };
     }
 

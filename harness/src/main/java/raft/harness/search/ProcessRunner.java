@@ -161,6 +161,7 @@ final class ProcessRunner implements Runner {
             }
             if (warm.hasBegun() || !handle.isFinishing()) {
                 if (scheduled != null) {
+                    handle.setEndedAtLoop(scheduled.loopNanos() > 0);
                     PlanFile.keep(
                             Reproducer.of(scheduled.played(), testsClient),
                             Iterables.getFirst(results.signatures(), null),

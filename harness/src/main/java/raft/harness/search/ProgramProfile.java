@@ -27,6 +27,7 @@ final class ProgramProfile {
     private static final int LAUNCHER_TRIES = 2;
 
     private static final int SMALL_GAIN = 4;
+    private static final long STOP_NANOS_MAX = 9_000_000_000L;
 
     final ExecutionMode mode;
 
@@ -40,6 +41,8 @@ final class ProgramProfile {
     private String whyNoRelay = "";
     private boolean knowsLeader;
     private boolean hasThreeVoters;
+    private boolean hasPreVote;
+    private boolean stopsSlowly;
     private boolean hasSynced;
     private boolean hasMissedSync;
     private boolean hasProvenJump;
@@ -72,7 +75,10 @@ final class ProgramProfile {
         notices.accept(
                 String.format(
                         Locale.ROOT,
-                        "a start takes %.1f s and an election %.2f s%s",
+                        measured.isElectionGuessed()
+                                ? "a start takes %.1f s; the search could not measure an election,"
+                                        + " and assumes %.2f s%s"
+                                : "a start takes %.1f s and an election %.2f s%s",
                         startSeconds,
                         measured.electionMillis() / 1e3,
                         keepsTrueTime || measured.speedMax() == 1
@@ -95,7 +101,17 @@ final class ProgramProfile {
         for (RunRecord.FaultRecord fault : record.faults()) {
             // Two voters could not have replaced their leader.
             hasThreeVoters |= hasThreeMembers && fault.hasReplacedLeader();
-            if (fault.resolved.action() instanceof FaultAction.OfSyncs) {
+            if (fault.resolved.action() instanceof FaultAction.Stop
+                    && fault.installedNanos - fault.askedNanos > STOP_NANOS_MAX
+                    && !cluster.traits().usesScheduler()
+                    && !stopsSlowly) {
+                stopsSlowly = true;
+                notices.accept(
+                        "the search leaves out graceful stops, because a node was slow to end after"
+                                + " SIGTERM");
+            }
+            if (fault.resolved.action() instanceof FaultAction.OfSyncs action
+                    && action.whyOnlyInVirtualTime().isEmpty()) {
                 hasSynced |= fault.wasInstalled();
                 hasMissedSync |= !fault.wasInstalled();
             }
@@ -108,6 +124,7 @@ final class ProgramProfile {
         // A single jump may have met a node that was down.
         hasMissedJumps |= jumps.stream().filter(jump -> !jump.wasInstalled()).count() > 1;
         isRaft |= cluster.messages().hearsRaft();
+        hasPreVote |= cluster.messages().hasHeardPreVote();
         whyNoRelay = cluster.traits().whyNoRelay();
         knowsLeader |= cluster.whyNoLeader().isEmpty();
     }
@@ -116,6 +133,9 @@ final class ProgramProfile {
         Set<FaultKind> possible = Sets.complementOf(cluster.impossible().keySet(), FaultKind.class);
         if (!isRaft && !(hasThreeVoters && cluster.nodes().size() == 3)) {
             possible.remove(FaultKind.PARTITION_BARE_MAJORITY);
+        }
+        if (stopsSlowly) {
+            possible.removeIf(FaultKind::isGentleEnd);
         }
         // The program does not read its wall clock.
         if (hasMissedJumps && !hasProvenJump) {
@@ -135,7 +155,8 @@ final class ProgramProfile {
                 possible,
                 Objects.requireNonNull(calibration).electionMillis(),
                 isRaft,
-                knowsLeader);
+                knowsLeader,
+                hasPreVote);
     }
 
     // ---- Starts

@@ -17,6 +17,7 @@ public final class RunHandle {
     final Interruptible starting = new Interruptible();
     private volatile boolean isFinishing;
     private volatile boolean isAborted;
+    private volatile boolean hasEndedAtLoop;
     private volatile int speed;
     private volatile long leaderChanges;
     private volatile Position position = Position.START;
@@ -44,6 +45,15 @@ public final class RunHandle {
     /** Returns whether the cluster is not ready for episodes yet. */
     boolean isStarting() {
         return speed == 0;
+    }
+
+    /** Returns whether its stall was only assumed; see {@link Playback#endsAtLoop}. */
+    boolean hasEndedAtLoop() {
+        return hasEndedAtLoop;
+    }
+
+    void setEndedAtLoop(boolean has) {
+        hasEndedAtLoop = has;
     }
 
     int speed() {

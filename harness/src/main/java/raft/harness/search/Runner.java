@@ -2,6 +2,7 @@ package raft.harness.search;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.checker.history.HistoryEvent;
 import raft.harness.faults.Promise;
 import raft.harness.judge.FindingKind;
 import raft.harness.judge.FindingSignature;
@@ -19,6 +20,9 @@ interface Runner {
 
         /** Returns null to end the run. */
         @Nullable Scenario next(ClusterProgress progress);
+
+        /** Takes the history while it grows. */
+        default void recorded(HistoryEvent event) {}
     }
 
     /**

@@ -240,7 +240,7 @@ record SavedFailure(
                 options.allowed(
                         subject.mode().runsInMemory()
                                 ? Set.of(FaultKind.values())
-                                : Search.faults(subject));
+                                : Search.faults(subject, options));
         return (options.nodes() == 0
                         ? size >= 1 && size <= Search.NODES_MAX
                         : size == options.nodes())

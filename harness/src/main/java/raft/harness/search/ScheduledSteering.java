@@ -19,6 +19,7 @@ import java.util.List;
 final class ScheduledSteering implements Steering {
     private final WarmCluster warm;
     private final @Nullable Playback playback;
+    private @Nullable LoopDetector loops;
     private final List<Scenario> played = new ArrayList<>();
 
     /**
@@ -38,6 +39,9 @@ final class ScheduledSteering implements Steering {
     public void begin(Cluster cluster, Load load) {
         played.set(0, played.getFirst().with(load));
         warm.begin(cluster, load);
+        if (playback != null && playback.endsAtLoop()) {
+            loops = new LoopDetector(() -> cluster.messages().progress().count());
+        }
     }
 
     @Override
@@ -59,6 +63,14 @@ final class ScheduledSteering implements Steering {
     @Override
     public void look(boolean isRestarting, boolean isNetworkSlow, long outageNanos) {
         warm.look(isRestarting, isNetworkSlow, outageNanos);
+        if (loops != null) {
+            loops.look(outageNanos);
+        }
+    }
+
+    @Override
+    public long loopNanos() {
+        return loops == null ? 0 : loops.loopNanos();
     }
 
     @Override

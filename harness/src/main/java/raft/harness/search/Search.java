@@ -64,7 +64,7 @@ public final class Search {
         }
 
         try {
-            if (options.faults() != null && options.allowed(faults(subject)).isEmpty()) {
+            if (options.faults() != null && options.allowed(faults(subject, options)).isEmpty()) {
                 return "the search can use none of the faults '%s' on these nodes; choose others with --faults, or use 'raft test'"
                         .formatted(options.faults());
             }
@@ -76,6 +76,13 @@ public final class Search {
         return refusal.isEmpty()
                 ? Asked.whyNotWaived(options.waived(), Workloads.parse(workload).make(1, 1, 1))
                 : refusal;
+    }
+
+    /** Like {@link #faults(Subject)}, with those that only the user can ask for. */
+    static Set<FaultKind> faults(Subject subject, SearchOptions options) {
+        return subject.mode().runsInMemory() || options.demandsVirtualTime()
+                ? faults(subject)
+                : Sets.union(faults(subject), options.namedDamage());
     }
 
     /** Returns the kinds of faults that a search may use on a subject. */
@@ -175,7 +182,7 @@ public final class Search {
 
     private static void tellUnusedFaults(
             Subject subject, SearchOptions options, SearchListener listener) {
-        Set<FaultKind> used = options.allowed(faults(subject));
+        Set<FaultKind> used = options.allowed(faults(subject, options));
         for (var named :
                 FaultChoice.parse(Objects.requireNonNullElse(options.faults(), "all")).requests()) {
             if (named.insisted() && Collections.disjoint(named.kinds(), used)) {

@@ -11,6 +11,7 @@ import raft.harness.faults.Promise;
 import raft.harness.plan.Asked;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.SimOptions;
+import raft.harness.plan.episodes.Episodes;
 import raft.harness.search.shards.Shard;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
@@ -18,6 +19,7 @@ import raft.harness.subject.Subject;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -29,6 +31,7 @@ import java.util.function.Predicate;
  * @param time how long the clients of a storm send requests, in the nodes' time
  * @param faults limits the faults; written as in {@code --faults}
  * @param plan the plan of a finding, which is played instead of new storms
+ * @param namesSeed whether the user has chosen the first seed
  * @param count the number of storms of all shards together
  * @param jobs the most runs at a time
  * @param shrinking the time for each finding; zero to leave it as it is
@@ -49,6 +52,7 @@ public record SearchOptions(
         @Nullable Path plan,
         Set<Promise> waived,
         long firstSeed,
+        boolean namesSeed,
         int count,
         Shard shard,
         Duration budget,
@@ -76,6 +80,7 @@ public record SearchOptions(
         public @Nullable Path plan;
         public Set<Promise> waived = Set.of();
         public long firstSeed = 1;
+        public boolean namesSeed;
         public int count;
         public Shard shard = Shard.ALL;
         public Duration budget = Duration.ZERO;
@@ -133,6 +138,7 @@ public record SearchOptions(
                     plan,
                     allWaived,
                     firstSeed,
+                    namesSeed,
                     count,
                     shard,
                     budget,
@@ -150,6 +156,14 @@ public record SearchOptions(
 
     boolean demandsVirtualTime() {
         return mode == ExecutionMode.SCHEDULED;
+    }
+
+    /**
+     * Returns whether the search must be the same on a busy machine. Its clusters then run one
+     * after the other, because each learns from those before it.
+     */
+    boolean repeatsIn(ExecutionMode present) {
+        return present.repeatsExactly() && namesSeed && count > 0 && budget.isZero() && jobs <= 1;
     }
 
     /** Returns how many clusters run at a time in virtual time. */
@@ -178,6 +192,18 @@ public record SearchOptions(
         return all == Integer.MAX_VALUE
                 ? all
                 : ((long) all - shard.number() + shard.of()) / shard.of();
+    }
+
+    /**
+     * Returns the kinds that damage files, if the user has named them one by one. A family is not
+     * enough.
+     */
+    Set<FaultKind> namedDamage() {
+        return FaultChoice.parse(Objects.requireNonNullElse(faults, "all")).requests().stream()
+                .filter(request -> request.kinds().size() == 1)
+                .flatMap(request -> request.kinds().stream())
+                .filter(Episodes.DAMAGE::contains)
+                .collect(Sets.toImmutableEnumSet());
     }
 
     /** Returns those of some kinds that the user allows. */

@@ -4,6 +4,8 @@ import com.google.common.collect.Sets;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.checker.history.HistoryEvent;
+import raft.harness.cluster.ExecutionMode;
 import raft.harness.faults.ClockSkews;
 import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
@@ -16,6 +18,7 @@ import raft.harness.plan.episodes.ClusterCapabilities;
 import raft.harness.plan.episodes.Episode;
 import raft.harness.plan.episodes.EpisodeAgenda;
 import raft.harness.plan.episodes.Episodes;
+import raft.harness.plan.episodes.SwarmConfig;
 
 import java.time.Duration;
 import java.util.List;
@@ -36,6 +39,10 @@ final class StormFeed implements Runner.EpisodeSource {
     private static final Duration STORM_TIME_MAX = Duration.ofSeconds(20);
     private static final int EPISODE_ELECTIONS_MAX = 100;
 
+    // A search that must repeat counts episodes and storms instead of seconds.
+    private static final int EPISODES_PER_COUNTED_STORM = 12;
+    private static final int COUNTED_STORMS_PER_LONG_LIFE = 3;
+
     final ClusterRota.Shape shape;
 
     private final SearchOptions options;
@@ -44,6 +51,8 @@ final class StormFeed implements Runner.EpisodeSource {
 
     private final Set<Promise> waived;
     private final SearchBudget budget;
+    private final Ingredients ingredients;
+    private final SwarmConfig swarm;
     private final Set<FaultKind> faults;
 
     /** The first cluster can lose power, but only in a simple case. */
@@ -59,9 +68,15 @@ final class StormFeed implements Runner.EpisodeSource {
     private double stormEndNodeSeconds;
     private long snapshotCount;
     private boolean playsSimpleCase;
+    private int stormEndEpisodeCount = Integer.MAX_VALUE;
+    private boolean isOnTrial;
 
     // The search reads these after the run.
     boolean hasNoFault;
+
+    /** Null if the cluster has no trial, or has passed it. */
+    @Nullable IngredientTrial trial;
+
     @Nullable Episode lastEpisode;
     private long beganNanos;
     private int stormCount;
@@ -75,7 +90,13 @@ final class StormFeed implements Runner.EpisodeSource {
             ClusterRota rota,
             Set<Promise> waived,
             Predicate<FaultKind> isAvoided,
-            SearchBudget budget) {
+            SearchBudget budget,
+            Ingredients ingredients,
+            ExecutionMode mode) {
+        this.ingredients = ingredients;
+        this.swarm =
+                new SwarmConfig(
+                        options.seed(shape.number()) ^ (options.firstSeed() << Integer.SIZE));
         this.shape = shape;
         this.options = options;
 
@@ -83,7 +104,8 @@ final class StormFeed implements Runner.EpisodeSource {
         this.rota = rota;
         this.waived = Set.copyOf(waived);
         this.budget = budget;
-        this.faults = options.allowed(Episodes.faultsInRealTime());
+        this.faults =
+                options.allowed(Sets.union(Episodes.faultsInRealTime(), options.namedDamage()));
         faults.removeIf(kind -> Promise.ruleOut(waived, kind));
         this.simpleFaults =
                 Sets.newEnumSet(
@@ -102,14 +124,25 @@ final class StormFeed implements Runner.EpisodeSource {
         this.cutsPower = faults.stream().anyMatch(FaultKind::cutsPower);
 
         this.growsOld = shape.number() % 8 == 3;
-        this.empty = emptyCluster(options.seed(shape.number()), shape.size(), options);
+        Scenario usual = emptyCluster(options.seed(shape.number()), shape.size(), options);
+        // The simple cases, the tiny clusters and young Rafts get the usual load.
+        boolean isPlain = shape.number() == 0 || shape.isExtra() || !agenda.playsSwarms();
+        this.trial = isPlain ? null : ingredients.nextTrial(mode);
+        this.empty =
+                isPlain
+                        ? usual
+                        : usual.with(usual.load().with(ingredients.workload(swarm, trial, mode)));
+    }
+
+    static String usualWorkload(SearchOptions options) {
+        return Objects.requireNonNullElse(
+                options.workload(), ScenarioGenerator.DIRECTED_LOAD.workload());
     }
 
     static Scenario emptyCluster(long seed, int size, SearchOptions options) {
         Load load =
                 new Load(
-                        Objects.requireNonNullElse(
-                                options.workload(), ScenarioGenerator.DIRECTED_LOAD.workload()),
+                        usualWorkload(options),
                         Load.USUAL.rate(),
                         ScenarioGenerator.DIRECTED_LOAD.clients(),
                         Load.USUAL.timeout());
@@ -134,9 +167,27 @@ final class StormFeed implements Runner.EpisodeSource {
 
     @Override
     public @Nullable Scenario next(ClusterProgress progress) {
+        IngredientTrial open = trial;
+        if (open != null && !isOnTrial) {
+            isOnTrial = true;
+            return open.episode(empty, progress);
+        }
+        if (open != null && !open.hasPassed(progress)) {
+            return null;
+        }
+        if (open != null) {
+            ingredients.pass(open);
+            trial = null;
+        }
         recoveredCount = episodeCount;
         learnFrom(progress);
-        ClusterCapabilities cluster = progress.capabilities().within(faults);
+        ClusterCapabilities cluster =
+                progress.capabilities()
+                        .within(
+                                ingredients.hasPassed(Ingredient.MAINTENANCE)
+                                        ? faults
+                                        : Sets.difference(
+                                                faults, Set.of(FaultKind.RAFT_MAINTENANCE)));
         if (shape.isExtra()) {
             storm = Objects.requireNonNullElseGet(storm, EpisodeAgenda::briefStorm);
             return nextEpisode(progress, cluster);
@@ -145,6 +196,7 @@ final class StormFeed implements Runner.EpisodeSource {
         boolean goesOn =
                 storm != null
                         && !stormEnd.hasPassed()
+                        && episodeCount < stormEndEpisodeCount
                         && progress.nodeSeconds() <= stormEndNodeSeconds;
         Scenario next = goesOn ? nextEpisode(progress, cluster) : null;
         while (next == null && beginStorm(progress, cluster)) {
@@ -153,7 +205,20 @@ final class StormFeed implements Runner.EpisodeSource {
         return next;
     }
 
+    @Override
+    public void recorded(HistoryEvent event) {
+        if (trial != null && isOnTrial) {
+            trial.recorded(event);
+        }
+    }
+
+    /** Returns whether its {@link #trial} has begun. */
+    boolean isOnTrial() {
+        return isOnTrial;
+    }
+
     private void learnFrom(ClusterProgress progress) {
+        ingredients.learnFrom(progress);
         long snapshots = progress.goals().count(CoverageGoal.SNAPSHOT);
         if (storm == null) {
             beganNanos = System.nanoTime();
@@ -165,14 +230,16 @@ final class StormFeed implements Runner.EpisodeSource {
         if (options.faults() == null) {
             rota.learnFrom(progress.capabilities());
         }
-        if (rota.seemsMature()) {
+        if (rota.seemsMature(counts(progress))) {
             agenda.assumeMature();
         }
     }
 
     private @Nullable Scenario nextEpisode(ClusterProgress progress, ClusterCapabilities cluster) {
         EpisodeAgenda.Storm present = Objects.requireNonNull(storm);
-        boolean restarts = (present.restarts() || cutsPower) && progress.affordsRestart();
+        boolean restarts =
+                (present.restarts() || cutsPower)
+                        && (counts(progress) || progress.affordsRestart());
         EpisodeAgenda.Turn turn = shape.isExtra() ? null : nextSimpleCase(present, progress);
         if (turn == null) {
             turn = agenda.next(present, cluster, restarts);
@@ -187,7 +254,7 @@ final class StormFeed implements Runner.EpisodeSource {
         return episode(
                 empty,
                 withSkews(turn.plan(), progress),
-                progress.calibration().load(requests, turn.isPatient()));
+                progress.calibration().load(requests, turn.isPatient()).with(empty.workload()));
     }
 
     private EpisodeAgenda.@Nullable Turn nextSimpleCase(
@@ -243,11 +310,17 @@ final class StormFeed implements Runner.EpisodeSource {
         }
 
         next.playIn(progress.mode());
+        next.share(swarm);
         storm = next;
         stormCount++;
 
         Duration time = options.time();
-        stormEnd = time == null ? Deadline.after(stormTime(progress)) : budget.end();
+        boolean isTimed = time == null && !counts(progress);
+        stormEnd = isTimed ? Deadline.after(stormTime(progress)) : budget.end();
+        stormEndEpisodeCount =
+                isTimed || time != null
+                        ? Integer.MAX_VALUE
+                        : episodeCount + EPISODES_PER_COUNTED_STORM;
         stormEndNodeSeconds =
                 time == null ? Double.MAX_VALUE : progress.nodeSeconds() + time.toSeconds();
         return true;
@@ -260,7 +333,14 @@ final class StormFeed implements Runner.EpisodeSource {
                 : STORM_TIME_MAX;
     }
 
+    private boolean counts(ClusterProgress progress) {
+        return options.repeatsIn(progress.mode());
+    }
+
     private boolean retires(ClusterProgress progress) {
+        if (counts(progress)) {
+            return !growsOld || stormCount >= COUNTED_STORMS_PER_LONG_LIFE;
+        }
         double age = progress.startSeconds() + (System.nanoTime() - beganNanos) / 1e9;
         // An old cluster must leave most of the budget to the others.
         boolean staysLong =

@@ -28,16 +28,21 @@ final class TimeChoice {
 
     private final SearchOptions options;
     private final ClusterPool pool;
-    private final ClusterRota rota;
+    private final Trials trials;
     private final SearchListener listener;
 
     private final VirtualTimeStarts virtualStarts;
     private final RealTimeStarts realStarts;
 
-    TimeChoice(SearchOptions options, ClusterPool pool, ClusterRota rota, SearchListener listener) {
+    TimeChoice(
+            SearchOptions options,
+            ClusterPool pool,
+            ClusterRota rota,
+            Ingredients ingredients,
+            SearchListener listener) {
         this.options = options;
         this.pool = pool;
-        this.rota = rota;
+        this.trials = new Trials(options, pool, rota, ingredients);
         this.listener = listener;
         this.virtualStarts = new VirtualTimeStarts(options, pool, rota);
         this.realStarts = new RealTimeStarts(options, pool, rota, listener);
@@ -67,6 +72,8 @@ final class TimeChoice {
         String obstacle = "";
         if (options.mode() == ExecutionMode.REAL) {
             obstacle = "of --no-virtual-time";
+        } else if (!options.demandsVirtualTime() && !options.namedDamage().isEmpty()) {
+            obstacle = "damaged files need it";
         } else if (!options.demandsVirtualTime() || !subject.needsEngine()) {
             obstacle = subject.whyNotScheduled();
         }
@@ -103,7 +110,6 @@ final class TimeChoice {
             return null;
         }
 
-        var trials = new Trials(options, pool, rota);
         Trials.Trial virtual = trials.play(trialEnd(budget, 2), TrialCost::isVeryHigh);
         if (virtual.cost().isVeryHigh() && !listener.isStopped()) {
             pool.setMode(ExecutionMode.REAL);

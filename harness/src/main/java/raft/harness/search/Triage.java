@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 /**
  * Decides which violations of a search count, and owns its findings. A new violation is confirmed
  * if it must be, announced, shrunk and reported. If a waiver takes it out of the way, the search
- * goes on with that waiver.
+ * goes on with that waiver. A stall gets none, because that would hide all other stalls.
  */
 final class Triage {
     /** Shrinking gets the time of this many starts, but at most twice its usual time. */
@@ -53,6 +53,7 @@ final class Triage {
     private final Set<Promise> waived = EnumSet.noneOf(Promise.class);
     private final IdentityHashMap<Finding, Scenario> unshrunk = new IdentityHashMap<>();
     private final Set<FindingKind> triedKinds = EnumSet.noneOf(FindingKind.class);
+    private final StallSymptoms stalls = new StallSymptoms();
     private boolean endsSearch;
     private int deepCount;
 
@@ -65,6 +66,7 @@ final class Triage {
 
     /** Takes the violation of a run. */
     void saw(Finding seen, Deadline budget) throws IOException {
+        stalls.learn(seen);
         // An abort can look like a crash or a stall.
         if (!isNews(seen)
                 || (seen.run().wasAborted()
@@ -124,8 +126,12 @@ final class Triage {
         Promise needed = neededPromise(seen);
         return !endsSearch
                 && Stream.concat(findings.stream(), seenAs.stream())
-                        .noneMatch(one -> one.explains(seen))
+                        .noneMatch(one -> explains(one, seen))
                 && (needed == null || !waived.contains(needed));
+    }
+
+    private boolean explains(Finding known, Finding other) {
+        return known.explains(other) && stalls.areAlike(known, other);
     }
 
     /**
@@ -204,12 +210,21 @@ final class Triage {
             observer.tell(
                     "shrinking its plan for up to " + seconds + " s; Ctrl-C keeps the finding");
             best =
-                    new ClusterOracle(best, pool, width, Duration.ofSeconds(seconds), observer)
+                    new ClusterOracle(
+                                    best,
+                                    StormFeed.usualWorkload(options),
+                                    pool,
+                                    width,
+                                    Duration.ofSeconds(seconds),
+                                    observer)
                             .smallest(!options.budget().isZero());
         }
-        Finding smallest = best;
+        stalls.learn(sure);
+        stalls.learn(best);
         seenAs.add(sure);
-        if (findings.stream().anyMatch(one -> one.explains(smallest))) {
+        // Fewer faults may lead to a stall that is known, and so lose the new one.
+        best = isReported(best) && !stalls.areAlike(best, sure) ? sure : best;
+        if (isReported(best)) {
             observer.tell("its smallest plan shows an earlier finding");
             return null;
         }
@@ -232,6 +247,10 @@ final class Triage {
             observer.tell("the search goes on as with --waive " + Promise.labels(waived));
         }
         return best;
+    }
+
+    private boolean isReported(Finding finding) {
+        return findings.stream().anyMatch(one -> explains(one, finding));
     }
 
     /** Tests whether a run in virtual time repeats. The finding is true in either case. */
@@ -281,7 +300,7 @@ final class Triage {
         if (excuse == Promise.FRESH_READS && rare.equals(Set.of(Precondition.WRONG_CLOCK))) {
             return Promise.WRONG_CLOCKS;
         }
-        return rare.isEmpty() ? excuse : null;
+        return rare.isEmpty() && excuse != Promise.PROGRESS ? excuse : null;
     }
 
     /** Returns the scenario in which the search first saw a finding. That run is not kept. */

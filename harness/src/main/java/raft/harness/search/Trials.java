@@ -28,10 +28,12 @@ final class Trials {
     private final SearchOptions options;
     private final ClusterPool pool;
     private final ClusterRota rota;
+    private final Ingredients ingredients;
     private final Scenario empty;
     private final Runner.Conditions conditions;
 
-    Trials(SearchOptions options, ClusterPool pool, ClusterRota rota) {
+    Trials(SearchOptions options, ClusterPool pool, ClusterRota rota, Ingredients ingredients) {
+        this.ingredients = ingredients;
         this.rota = rota;
         this.options = options;
         this.pool = pool;
@@ -79,6 +81,7 @@ final class Trials {
             if (options.faults() == null) {
                 rota.learnFrom(progress.capabilities());
             }
+            ingredients.learnFrom(progress);
             if (!kinds.hasNext()) {
                 return null;
             }

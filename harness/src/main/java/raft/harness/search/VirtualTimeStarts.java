@@ -36,7 +36,10 @@ final class VirtualTimeStarts implements StartPolicy {
     public void adjust(Clusters clusters) {
         // Without a trial of virtual time, the first cluster must measure the timers for all.
         int width =
-                options.demandsVirtualTime() && !clusters.hasStorm() ? 1 : options.virtualWidth();
+                options.repeatsIn(pool.mode())
+                                || (options.demandsVirtualTime() && !clusters.hasStorm())
+                        ? 1
+                        : options.virtualWidth();
         if (clusters.budget().hasPassed() && pool.startSeconds() > 0) {
             clusters.running().forEach(job -> job.handle.finish());
         } else if (clusters.mayStart() && clusters.running().size() < width) {

@@ -7,6 +7,7 @@ import raft.harness.cluster.Cluster;
 import raft.harness.cluster.MessageProgress;
 import raft.harness.cluster.ScaledClock;
 import raft.harness.faults.ClientPattern;
+import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Needs;
 import raft.harness.judge.ReachedGoals;
@@ -211,7 +212,19 @@ final class WarmCluster implements Steering, AutoCloseable {
                                                         .action()
                                                         .nodesThatLeave()
                                                         .isEmpty());
-        if (isOver() || lacksNode || hasViolation() || messages.isNearlyFull() || hasWrongClock) {
+        // Nobody can tell whether a node that runs with a damaged file is repaired.
+        boolean isDamaged =
+                record.faults().stream()
+                        .anyMatch(
+                                fault ->
+                                        fault.resolved.action() instanceof FaultAction.LogDamage
+                                                && !fault.wasSkipped());
+        if (isOver()
+                || lacksNode
+                || isDamaged
+                || hasViolation()
+                || messages.isNearlyFull()
+                || hasWrongClock) {
             return null;
         }
         profile.setCruising(Objects.requireNonNull(controller).cruising());
@@ -227,7 +240,10 @@ final class WarmCluster implements Steering, AutoCloseable {
                                 profile.costOfStart(costs.startSeconds()),
                                 costs.affordsRestart(),
                                 costs.isWorn(),
-                                profile.mode));
+                                profile.mode,
+                                Ingredient.offeredBy(nodes),
+                                !record.faults().isEmpty()
+                                        && record.faults().getLast().wasInstalled()));
         if (next != null) {
             wasMeasuring = false;
             needsExactTiming = directsClients(next);
@@ -244,6 +260,7 @@ final class WarmCluster implements Steering, AutoCloseable {
     /** Takes the history while it grows. */
     void recorded(HistoryEvent event) {
         writes.add(event);
+        episodes.recorded(event);
     }
 
     @Override

@@ -55,6 +55,7 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
     private final List<RunResult> failures = new ArrayList<>();
     private final Retries retries;
     private final TimeChoice time;
+    private final Ingredients ingredients;
     private final Recurrences recurrences = new Recurrences();
     private @Nullable RunResult sample;
     private SearchBudget budget = SearchBudget.fixed(Deadline.after(Duration.ZERO));
@@ -121,7 +122,8 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
 
         this.triage = new Triage(options, pool, listener);
         this.retries = new Retries(options, pool, statistics, listener);
-        this.time = new TimeChoice(options, pool, rota, listener);
+        this.ingredients = new Ingredients(options, listener::tell);
+        this.time = new TimeChoice(options, pool, rota, ingredients, listener);
     }
 
     @Override
@@ -262,7 +264,7 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
 
     @Override
     public double seconds() {
-        return statistics.seconds();
+        return options.repeatsIn(pool.mode()) ? rota.countedSeconds() : statistics.seconds();
     }
 
     @Override
@@ -275,7 +277,9 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
                         rota,
                         triage.waived(),
                         kind -> recurrences.rulesOut(kind, shape),
-                        budget);
+                        budget,
+                        ingredients,
+                        pool.mode());
         RunPool.Job job =
                 pool.start(
                         feed.scenario(),
@@ -292,8 +296,20 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
 
     private void ended(StormFeed feed, RunResult run) throws IOException {
         budget.clusterEnded(feed.shape.number());
+        IngredientTrial trial = feed.trial;
+        // Nobody has promised that the store takes this, so what its trial shows is no finding.
+        if (trial != null && feed.isOnTrial() && !run.wasAborted() && !budget().hasPassed()) {
+            ingredients.leaveOut(trial);
+            return;
+        }
+        if (trial != null) {
+            ingredients.repeat(trial);
+            if (feed.isOnTrial() || trial.ingredient.isOfWorkload()) {
+                return;
+            }
+        }
         if (feed.shape.isExtra()) {
-            rota.tinyEnded(statistics.seconds());
+            rota.tinyEnded(seconds());
             if (!run.wasAborted() && !run.hasWritten()) {
                 listener.tell(
                         "a cluster of size "

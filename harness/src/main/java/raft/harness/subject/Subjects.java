@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.history.TxnStep;
 import raft.harness.cluster.Offer;
 import raft.harness.run.PlantedBug;
+import raft.harness.workload.Workload;
 import raft.harness.workload.Workloads;
 
 import java.io.IOException;
@@ -154,6 +155,10 @@ public final class Subjects {
     /** Returns why our own node cannot run a workload, or "". */
     public static String whyNotOurNode(String workload) {
         Workloads.Spec spec = Workloads.parse(workload);
+        if (spec.needs().contains(Workload.DELETE)) {
+            return "the option deletes needs --run or --compose, and a client with the function"
+                    + " 'delete'";
+        }
         return spec.needs().contains(TxnStep.FUNCTION)
                 ? "our own node has no transactions; run "
                         + spec.name()

@@ -19,6 +19,11 @@ public interface Operator {
         return false;
     }
 
+    /** Whether {@link #maintain} works. */
+    default boolean maintains() {
+        return false;
+    }
+
     /**
      * Whether a removed node must lose its files before it is added again. The lab then leaves the
      * file {@code .joins} in the node's data folder, so that the node does not found a new cluster.
@@ -60,6 +65,14 @@ public interface Operator {
     }
 
     default void transfer(String leader, String to) throws IOException {
+        throw new IOException("not supported");
+    }
+
+    /**
+     * Lets a node do the store's own maintenance, such as a compaction or a snapshot. It must
+     * change no value.
+     */
+    default void maintain(String node) throws IOException {
         throw new IOException("not supported");
     }
 }

@@ -1,5 +1,7 @@
 package raft.harness.workload;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.checker.history.HistoryEvent;
 
 import java.util.List;
@@ -22,6 +24,16 @@ final class BurstyWorkload implements Workload {
     @Override
     public List<String> functions() {
         return workload.functions();
+    }
+
+    @Override
+    public List<String> needs() {
+        return workload.needs();
+    }
+
+    @Override
+    public @Nullable Operation extraWrite(boolean isLasting) {
+        return workload.extraWrite(isLasting);
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 
 /**
  * Reads, writes and compare-and-sets on many independent registers.
@@ -75,6 +76,7 @@ public final class RegisterWorkload implements Workload {
 
     private static final int WRONG_PERCENT = 8;
     private static final int BRIEF_OPERATIONS_MAX = 20;
+    private static final int VALUES_PER_LARGE_ONE = 5;
 
     private final Profile profile;
     private final int concurrency;
@@ -87,6 +89,8 @@ public final class RegisterWorkload implements Workload {
     private long nextStartNanos;
     private int casPercent;
     private boolean repeats;
+    private int deletePercent;
+    private int kilobytes;
     private boolean writesFirstValues;
 
     /**
@@ -137,6 +141,30 @@ public final class RegisterWorkload implements Workload {
         repeats = true;
     }
 
+    /** See {@link WorkloadOptions#deletePercent}. */
+    void setDeletePercent(int percent) {
+        deletePercent = percent;
+    }
+
+    /** See {@link WorkloadOptions#kilobytes}. */
+    void setKilobytes(int size) {
+        kilobytes = size;
+    }
+
+    @Override
+    public List<String> needs() {
+        List<String> usual = Workload.super.needs();
+        return deletePercent == 0
+                ? usual
+                : Stream.concat(usual.stream(), Stream.of(DELETE)).toList();
+    }
+
+    private Value numbered(long number) {
+        return kilobytes > 0 && number % VALUES_PER_LARGE_ONE == 0
+                ? LargeValue.of(number, kilobytes)
+                : Value.of(number);
+    }
+
     private boolean writes() {
         return options.readPercent + casPercent < 100;
     }
@@ -172,7 +200,7 @@ public final class RegisterWorkload implements Workload {
     public @Nullable Operation extraWrite(boolean isLasting) {
         return writes()
                 ? new Operation(
-                        "write", isLasting ? keys.unused() : keys.draw(), Value.of(++writtenCount))
+                        "write", isLasting ? keys.unused() : keys.draw(), numbered(++writtenCount))
                 : null;
     }
 
@@ -192,13 +220,14 @@ public final class RegisterWorkload implements Workload {
         }
         writtenCount++;
         boolean isSmall = repeats && key instanceof Value.Int(long number) && number % 4 == 1;
-        Value fresh = Value.of(isSmall ? random.nextInt(3) : writtenCount);
+        Value fresh = isSmall ? Value.of(random.nextInt(3)) : numbered(writtenCount);
         boolean isFirst =
                 writesFirstValues && newestSeen.getOrDefault(key, Value.NIL).equals(Value.NIL);
         if (percent < options.readPercent + casPercent && !isFirst) {
             return new Operation("cas", key, Value.of(expected(key), fresh));
         }
-        return new Operation("write", key, fresh);
+        boolean deletes = deletePercent > 0 && !isFirst && random.nextInt(100) < deletePercent;
+        return new Operation("write", key, deletes ? Value.NIL : fresh);
     }
 
     private Value expected(Value key) {

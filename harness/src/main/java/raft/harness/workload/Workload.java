@@ -16,6 +16,9 @@ public interface Workload {
     /** A need that is no operation: reads and writes return a version, and a cas compares it. */
     String VERSIONS = "versions";
 
+    /** The need of a workload that writes nil, which the store must do by deleting the key. */
+    String DELETE = "delete";
+
     Profile profile();
 
     default String name() {

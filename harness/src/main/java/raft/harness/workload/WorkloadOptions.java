@@ -24,6 +24,8 @@ import java.util.TreeMap;
  * @param repeats whether every fourth register gets only the values 0, 1 and 2
  * @param length the most steps in a transaction, 1 to 100
  * @param isolation the level that transactions must keep
+ * @param deletePercent share of the plain writes to a register that delete it
+ * @param kilobytes the size of every fifth value of a register; 0 if all are numbers
  */
 public record WorkloadOptions(
         int keys,
@@ -36,8 +38,9 @@ public record WorkloadOptions(
         int writesPerKey,
         boolean repeats,
         int length,
-        Isolation isolation) {
-
+        Isolation isolation,
+        int deletePercent,
+        int kilobytes) {
     private static final int USUAL_LENGTH = 4;
 
     WorkloadOptions(
@@ -58,7 +61,9 @@ public record WorkloadOptions(
                 0,
                 false,
                 USUAL_LENGTH,
-                Isolation.STRICT_SERIALIZABLE);
+                Isolation.STRICT_SERIALIZABLE,
+                0,
+                0);
     }
 
     /**
@@ -93,13 +98,15 @@ public record WorkloadOptions(
                         number(given, "length", length, 1, 100),
                         given.containsKey("isolation")
                                 ? Isolation.parse(given.remove("isolation"))
-                                : isolation);
+                                : isolation,
+                        number(given, "deletes", deletePercent, 0, 99),
+                        number(given, "kb", kilobytes, 1, LargeValue.KILOBYTES_MAX));
         if (!given.isEmpty()) {
             throw new IllegalArgumentException(
                     "a workload has no option '"
                             + given.keySet().iterator().next()
                             + "'; choose from keys, per-key, writes, reads, hot, burst, sessions,"
-                            + " cas, repeat, length, isolation");
+                            + " cas, repeat, deletes, kb, length, isolation");
         }
         return chosen;
     }

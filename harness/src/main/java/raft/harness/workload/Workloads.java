@@ -191,6 +191,10 @@ public final class Workloads {
                     "only the workloads register and cas-register have the options writes and"
                             + " repeat");
         }
+        if ((options.deletePercent() > 0 || options.kilobytes() > 0) && !name.equals("register")) {
+            throw new IllegalArgumentException(
+                    "only the workload register has the options deletes and kb");
+        }
         return new Spec(name, text, options);
     }
 
@@ -224,6 +228,8 @@ public final class Workloads {
         if (options.repeats()) {
             workload.repeatValues();
         }
+        workload.setDeletePercent(options.deletePercent());
+        workload.setKilobytes(options.kilobytes());
         return options.burstMillis() > 0
                 ? new BurstyWorkload(workload, options.burstMillis() * 1_000_000L)
                 : workload;

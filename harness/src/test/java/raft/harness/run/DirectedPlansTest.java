@@ -84,11 +84,11 @@ final class DirectedPlansTest {
         assertThatThrownBy(() -> run("'kind':'kill-one','unlike':[null]"))
                 .hasMessageContaining("must list ids");
         assertThatThrownBy(() -> run("'kind':'kill-one','clients':'many'"))
-                .hasMessageContaining("usual, probe and burst");
+                .hasMessageContaining("usual, probe, read-back, burst, audit and rest");
     }
 
     @ParameterizedTest
-    @CsvSource({"probe,violation", "usual,valid"})
+    @CsvSource({"probe,violation", "read-back,violation", "usual,valid"})
     void aProbeHitsAStaleReadThatIsPossibleForMilliseconds(String clients, String verdict)
             throws Exception {
         Map<Value, Long> writtenNanos = new HashMap<>();
@@ -113,6 +113,25 @@ final class DirectedPlansTest {
                                         + "'")
                                 .linearizability())
                 .isEqualTo(verdict);
+    }
+
+    @Test
+    void anAuditReadsKeysOfAllAgesAtTheLeader() throws Exception {
+        List<Integer> askedBefore = new ArrayList<>();
+        cluster.onInject =
+                _ -> {
+                    askedBefore.add(cluster.asked.size());
+                    return FakeCluster.PROVEN;
+                };
+        run(
+                "'kind':'pause-one','target':'not-leader','clients':'burst','until':'2000 writes"
+                        + " after new-write'",
+                "'kind':'pause-one','target':'not-leader','trigger':'fault 1"
+                        + " ended','clients':'audit'");
+        assertThat(cluster.asked.subList(askedBefore.getLast(), askedBefore.getLast() + 12))
+                .filteredOn(one -> one.isRead() && one.node().equals(cluster.leader))
+                .map(one -> one.key())
+                .hasSizeGreaterThan(8);
     }
 
     @Test

@@ -15,6 +15,7 @@ import raft.harness.cluster.Invocation;
 import raft.harness.cluster.MessageView;
 import raft.harness.cluster.NodeCrash;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.cluster.Offer;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultOutcome;
@@ -166,7 +167,7 @@ final class FakeCluster implements Cluster {
     private Completion.Operation apply(Invocation invocation) {
         Value now = store.getOrDefault(invocation.key(), Value.NIL);
         return switch (invocation.f()) {
-            case "read" -> operation(invocation, Type.OK, now, null);
+            case "read", Offer.LOCAL_READ -> operation(invocation, Type.OK, now, null);
             case "write" -> {
                 store.put(invocation.key(), invocation.value());
                 yield operation(invocation, Type.OK, invocation.value(), null);

@@ -69,18 +69,21 @@ final class EpisodeReachTest {
                         LongStream.range(0, 200).iterator(),
                         new OutlinePosition(1, 1, 1, Map.of()),
                         true);
+        SearchOptions options = new SearchOptions.Builder(root).build(List.of(), Set.of());
         var rota = new ClusterRota(0);
         var goals = new GoalCounts();
         for (var shape = rota.first(); agenda.hasNextStorm(); shape = rota.next()) {
             var feed =
                     new StormFeed(
                             shape,
-                            new SearchOptions.Builder(root).build(List.of(), Set.of()),
+                            options,
                             agenda,
                             rota,
                             Set.of(),
                             _ -> false,
-                            SearchBudget.fixed(Deadline.after(Duration.ofHours(1))));
+                            SearchBudget.fixed(Deadline.after(Duration.ofHours(1))),
+                            new Ingredients(options, _ -> {}),
+                            ExecutionMode.REAL);
             var progress =
                     new ClusterProgress(
                             cluster(shape.size(), faults, hearsRaft),
@@ -91,7 +94,9 @@ final class EpisodeReachTest {
                             0,
                             true,
                             true,
-                            ExecutionMode.REAL);
+                            ExecutionMode.REAL,
+                            Set.of(),
+                            true);
             while (feed.next(progress) != null) {
                 goals.add(CoverageGoal.SNAPSHOT, 1);
             }

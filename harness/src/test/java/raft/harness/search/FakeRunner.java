@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 
 /** Nodes that only pretend to run. A cluster plays episodes until its results have a flaw. */
 final class FakeRunner implements Runner {
-    static final Calibration CALIBRATION = new Calibration(1_000, 100, 2, Load.USUAL);
+    static final Calibration CALIBRATION = new Calibration(1_000, 100, 2, Load.USUAL, false);
     private static final JsonMapper JSON =
             JsonMapper.builder()
                     .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
@@ -99,7 +99,9 @@ final class FakeRunner implements Runner {
                                     startCost,
                                     affordsRestart,
                                     true,
-                                    ExecutionMode.REAL));
+                                    ExecutionMode.REAL,
+                                    Set.of(),
+                                    true));
             if (next == null) {
                 break;
             }

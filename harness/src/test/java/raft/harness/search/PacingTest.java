@@ -47,8 +47,8 @@ final class PacingTest {
 
     @Test
     void aShortHeartbeatLimitsTheSpeedOfALongElection() {
-        assertThat(new Calibration(6_000, 30, 2, Load.USUAL).speedMax()).isEqualTo(15);
-        assertThat(new Calibration(6_000, 2_000, 2, Load.USUAL).speedMax()).isEqualTo(100);
+        assertThat(new Calibration(6_000, 30, 2, Load.USUAL, false).speedMax()).isEqualTo(15);
+        assertThat(new Calibration(6_000, 2_000, 2, Load.USUAL, false).speedMax()).isEqualTo(100);
     }
 
     @Test

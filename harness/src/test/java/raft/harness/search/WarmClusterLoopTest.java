@@ -323,17 +323,16 @@ final class WarmClusterLoopTest {
     }
 
     @Test
-    void aStallDoesNotEndTheSearch() throws Exception {
+    void aStallIsReportedOnceAndWaivesNothing() throws Exception {
         ClusterResults totals =
                 search(
                         (run, results) -> {
-                            if (run.faultCount() > 0
-                                    && !run.conditions().waived().contains(Promise.PROGRESS)) {
+                            if (run.faultCount() > 0) {
                                 breaks(Rules.LIVENESS, results);
                             }
                         });
         assertThat(printed).extracting(Finding::kind).containsExactly(FindingKind.STALL);
-        assertThat(totals.waived()).containsExactly(Promise.PROGRESS);
+        assertThat(totals.waived()).isEmpty();
     }
 
     @Test

@@ -54,6 +54,8 @@ public final class HelpTopics {
                         "  reads=N      some clients only read; the others read N % of the time",
                         "  hot=N        percentage of requests that go to the same key",
                         "  burst=MS     send at twice the rate for MS ms, then pause for MS ms",
+                        "  deletes=N    percentage of writes that delete the key ('register' only)",
+                        "  kb=N         every fifth value has N kilobytes ('register' only)",
                         "  length=N     most steps in a transaction (default: 4)",
                         "  isolation=L  what transactions must keep: strict-serializable"
                                 + " (default),",

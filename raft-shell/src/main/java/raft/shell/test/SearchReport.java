@@ -214,7 +214,9 @@ final class SearchReport {
                 totals.seconds(),
                 totals.statistics().sawLeader()
                         ? ", with " + totals.statistics().leaderCount() + " changes of leader"
-                        : "",
+                        : totals.statistics().stormCount() > 0 && count == 0
+                                ? ", but the search never saw a leader, so it proves little"
+                                : "",
                 totals.waived().isEmpty()
                         ? ""
                         : " "

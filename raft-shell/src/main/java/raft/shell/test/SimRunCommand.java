@@ -269,6 +269,7 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
         options.mode = time.mode;
         options.waived = waive.waived();
         options.firstSeed = firstSeed;
+        options.namesSeed = isGiven("--seed");
         options.count = count == null ? 0 : count;
         options.shard = shards.shard;
         options.budget = Duration.ofSeconds(budget);

@@ -47,6 +47,23 @@ final class EtcdOperator implements Operator {
     }
 
     @Override
+    public boolean maintains() {
+        return !peerUrls.isEmpty();
+    }
+
+    /** Drops the old revisions of all keys, and lets the node rewrite its database. */
+    @Override
+    public void maintain(String node) throws IOException {
+        JsonNode header = post(node, "/v3/kv/range", "{\"key\":\"AA==\"}").path("header");
+        var _ =
+                post(
+                        node,
+                        "/v3/kv/compaction",
+                        "{\"revision\":\"" + header.path("revision").asString("") + "\"}");
+        var _ = post(node, "/v3/maintenance/defragment", "{}");
+    }
+
+    @Override
     public boolean rejoinsEmpty() {
         return true;
     }

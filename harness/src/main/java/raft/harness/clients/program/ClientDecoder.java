@@ -15,7 +15,7 @@ import java.util.Map;
 
 /**
  * Asks the user's client program to decode a message between nodes, with the optional request
- * "decode". The process starts when the first such message comes.
+ * "decode". The process starts at the first message.
  */
 public final class ClientDecoder implements PrivateEncoding, AutoCloseable {
     private static final long ANSWER_MILLIS = 5_000;
@@ -44,6 +44,24 @@ public final class ClientDecoder implements PrivateEncoding, AutoCloseable {
     }
 
     @Override
+    public boolean exists() {
+        try {
+            return running() != null;
+        } catch (IOException e) {
+            fail(e);
+            return false;
+        }
+    }
+
+    private @Nullable RunningClient running() throws IOException {
+        return process == null && problem.isEmpty() ? start() : process;
+    }
+
+    private void fail(IOException cause) {
+        end("the client's 'decode' failed: " + cause.getMessage());
+    }
+
+    @Override
     public @Nullable First decode(byte[] bytes) {
         JsonNode answer = ask(bytes);
         if (!answer.path("type").asString("").equals("decode_ok")) {
@@ -62,7 +80,7 @@ public final class ClientDecoder implements PrivateEncoding, AutoCloseable {
 
     private JsonNode ask(byte[] bytes) {
         try {
-            RunningClient running = process == null && problem.isEmpty() ? start() : process;
+            RunningClient running = running();
             if (running != null) {
                 ObjectNode body =
                         Message.JSON
@@ -73,7 +91,7 @@ public final class ClientDecoder implements PrivateEncoding, AutoCloseable {
                 return running.exchange(Message.of("c0", NODE, body), ANSWER_MILLIS);
             }
         } catch (IOException e) {
-            end("the client's 'decode' failed: " + e.getMessage());
+            fail(e);
         }
         throw new IllegalArgumentException(problem);
     }

@@ -65,6 +65,16 @@ final class ClientOperator implements Operator, AutoCloseable {
     }
 
     @Override
+    public boolean maintains() {
+        return offers("maintain");
+    }
+
+    @Override
+    public void maintain(String node) throws IOException {
+        var _ = ask(node, "maintain", null);
+    }
+
+    @Override
     public boolean rejoinsEmpty() {
         return offer.get().path("rejoins_empty").asBoolean(false);
     }

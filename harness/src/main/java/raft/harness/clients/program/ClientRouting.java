@@ -2,6 +2,7 @@ package raft.harness.clients.program;
 
 import raft.harness.clients.program.ClientPool.Reply;
 import raft.harness.cluster.Invocation;
+import raft.harness.cluster.Offer;
 import raft.harness.cluster.Outcomes.Ending;
 
 import java.util.List;
@@ -38,6 +39,10 @@ final class ClientRouting {
 
     void run(Invocation invocation, Consumer<Reply> result) {
         String own = invocation.node();
+        if (invocation.f().equals(Offer.LOCAL_READ)) {
+            pool.ask(own, invocation, result);
+            return;
+        }
         if (invocation.isRead()) {
             read(own, invocation, pool.timeline().nanoTime() + invocation.timeoutNanos(), result);
             return;

@@ -5,7 +5,10 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
 import raft.harness.cluster.Invocation;
+import raft.harness.cluster.Offer;
 import raft.harness.cluster.Outcomes.Ending;
+import raft.harness.workload.LargeValue;
+import raft.harness.workload.Workload;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -78,9 +81,9 @@ public final class JsonOperations {
      */
     public static @Nullable ObjectNode request(Invocation asked) {
         ObjectNode body = Message.JSON.createObjectNode();
-        body.put("type", asked.f());
-        switch (asked.f()) {
-            case "read" -> body.set("key", json(asked.key()));
+        body.put("type", type(asked));
+        switch (type(asked)) {
+            case "read", Offer.LOCAL_READ, Workload.DELETE -> body.set("key", json(asked.key()));
             case "write" -> {
                 body.set("key", json(asked.key()));
                 body.set("value", json(asked.value()));
@@ -105,20 +108,27 @@ public final class JsonOperations {
         return body;
     }
 
+    /** In a history, a delete is a write of nil. */
+    private static String type(Invocation asked) {
+        return asked.f().equals("write") && asked.value() instanceof Value.Nil
+                ? Workload.DELETE
+                : asked.f();
+    }
+
     /** Returns what a reply means for the operation. */
     public static Answer answer(Invocation asked, JsonNode body) {
         String type = body.path("type").asString("");
         if (type.equals("error")) {
             return error(asked, body);
         }
-        if (!type.equals(asked.f() + "_ok")) {
-            return unintelligible(asked.f() + " was answered with type \"" + type + "\"");
+        if (!type.equals(type(asked) + "_ok")) {
+            return unintelligible(type(asked) + " was answered with type \"" + type + "\"");
         }
         return switch (asked.f()) {
-            case "read" ->
+            case "read", Offer.LOCAL_READ ->
                     body.has("value")
                             ? Answer.done(value(body.get("value")))
-                            : unintelligible("read_ok has no \"value\"");
+                            : unintelligible(type + " has no \"value\"");
             case "echo" ->
                     body.has("echo")
                             ? Answer.done(value(body.get("echo")))
@@ -160,7 +170,8 @@ public final class JsonOperations {
         if (code == NOT_SUPPORTED) {
             return new Answer(Ending.NOT_SUPPORTED, null, text, false);
         }
-        if (code == KEY_DOES_NOT_EXIST && asked.f().equals("read")) {
+        if (code == KEY_DOES_NOT_EXIST
+                && (asked.f().equals("read") || asked.f().equals(Offer.LOCAL_READ))) {
             return Answer.done(Value.NIL);
         }
         if (asked.f().equals("cas")
@@ -179,7 +190,7 @@ public final class JsonOperations {
         return switch (value) {
             case Value.Nil() -> make.nullNode();
             case Value.Int(long number) -> make.numberNode(number);
-            case Value.Text(String text) -> make.stringNode(text);
+            case Value.Text(String text) -> make.stringNode(LargeValue.expanded(text));
             case Value.Bool(boolean truth) -> make.booleanNode(truth);
             case Value.Seq(List<Value> values) -> {
                 ArrayNode array = make.arrayNode();
@@ -204,6 +215,6 @@ public final class JsonOperations {
             json.forEach(each -> values.add(value(each)));
             return new Value.Seq(values);
         }
-        return Value.of(json.isString() ? json.asString() : json.toString());
+        return Value.of(json.isString() ? LargeValue.shortened(json.asString()) : json.toString());
     }
 }

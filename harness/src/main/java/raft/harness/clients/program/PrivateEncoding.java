@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import tools.jackson.databind.JsonNode;
 
-/** The user's own decoder, for bytes that no decoder of the lab can read. */
+/** The user's own decoder. It comes before those of the lab, but inside HTTP and ZeroMQ. */
 public interface PrivateEncoding {
     /**
      * The first message in some bytes.
@@ -20,4 +20,9 @@ public interface PrivateEncoding {
      * @throws IllegalArgumentException if the bytes cannot be read; its message says why
      */
     @Nullable First decode(byte[] bytes);
+
+    /** Returns false if the user's client has no decoder, so that {@link #decode} only says so. */
+    default boolean exists() {
+        return true;
+    }
 }

@@ -11,6 +11,7 @@ import raft.harness.system.Start;
 import raft.harness.system.SystemClients;
 import raft.harness.system.SystemUnderTest;
 import raft.harness.system.network.ClientNetwork;
+import raft.harness.workload.Workload;
 
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -134,6 +135,6 @@ public final class ProtocolSystem implements SystemUnderTest {
     public boolean serves(String function) {
         // A server refuses the operations that it lacks. If the workload needs one, the run ends as
         // "not enough evidence".
-        return true;
+        return !function.equals(Workload.DELETE);
     }
 }

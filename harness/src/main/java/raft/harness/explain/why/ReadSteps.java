@@ -140,7 +140,12 @@ final class ReadSteps {
                                                 node, nanos, other.first().end().timeNanos()));
     }
 
+    /** A store that has heartbeats of their own type confirms its reads with those. */
     private List<Sent> lastConfirmation() {
+        Sent beat = evidence.messages().lastReceived(node, nanos, Sent::answersHeartbeat);
+        if (beat != null && beat.arrivedNanos() >= answer.invocation().timeNanos()) {
+            return List.of(beat);
+        }
         return Stream.ofNullable(
                         evidence.messages()
                                 .lastReceived(node, nanos, sent -> sent.is(Kind.APPEND_ANSWER)))

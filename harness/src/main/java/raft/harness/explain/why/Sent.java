@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
@@ -32,6 +33,9 @@ public record Sent(
 
     /** The value of a number that the message does not have. */
     static final long NONE = Long.MIN_VALUE;
+
+    private static final Pattern HEARTBEAT_ANSWER =
+            Pattern.compile("(?i)heart_?beat_?(resp|reply|ack|answer)");
 
     boolean is(Kind kind) {
         return gist != null && gist.kind() == kind;
@@ -65,6 +69,11 @@ public record Sent(
 
     boolean isHeartbeat() {
         return is(Kind.APPEND) && end() == index();
+    }
+
+    /** Returns whether the program calls it the answer to a heartbeat. */
+    boolean answersHeartbeat() {
+        return HEARTBEAT_ANSWER.matcher(type).find();
     }
 
     boolean carriesData() {

@@ -15,13 +15,25 @@ import java.util.function.Predicate;
  * @param electionMillis see {@link FaultPlan#electionMillis}; 0 if it was not measured
  * @param hearsRaft whether faults can wait for messages
  * @param knowsLeader whether faults can aim at the leader
+ * @param hasPreVote whether a node asks the others before it becomes a candidate
  */
 public record ClusterCapabilities(
         List<String> members,
         Set<FaultKind> faults,
         long electionMillis,
         boolean hearsRaft,
-        boolean knowsLeader) {
+        boolean knowsLeader,
+        boolean hasPreVote) {
+
+    public ClusterCapabilities(
+            List<String> members,
+            Set<FaultKind> faults,
+            long electionMillis,
+            boolean hearsRaft,
+            boolean knowsLeader) {
+        this(members, faults, electionMillis, hearsRaft, knowsLeader, false);
+    }
+
     public ClusterCapabilities {
         faults = Sets.newEnumSet(faults, FaultKind.class);
         faults.removeIf(kind -> members.size() == 1 && kind.needsSeveralNodes());
@@ -49,7 +61,8 @@ public record ClusterCapabilities(
                 Sets.intersection(faults, allowed),
                 electionMillis,
                 hearsRaft,
-                knowsLeader);
+                knowsLeader,
+                hasPreVote);
     }
 
     boolean cutsPower() {

@@ -13,6 +13,7 @@ import raft.harness.faults.FaultPlan;
 import raft.harness.faults.GoalCounts;
 
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.PrimitiveIterator;
@@ -26,7 +27,8 @@ import java.util.function.Predicate;
  * <p>The {@link SimpleCase}s come first. Then a storm takes a share of its episodes from the {@link
  * SeriesRotation}, and the others from the {@link StormMixer}. Drawn episodes find the bugs of
  * young Rafts sooner, so the series get a small share until the Raft has shown the features of a
- * mature one.
+ * mature one. Between the turns of a mature Raft come the episodes of the cluster's {@link
+ * SwarmConfig}, and those whose goal is still missing.
  */
 public final class EpisodeAgenda {
     public static final int SIMPLE_CASE_COUNT = SimpleCase.ALL.size();
@@ -34,7 +36,15 @@ public final class EpisodeAgenda {
     private static final double YOUNG_SHARE = 0.1;
     private static final double MATURE_SHARE = 0.8;
     private static final double EVEN_SHARE = 0.5;
+    private static final double SWARM_SHARE = 0.35;
     private static final int TURNS_OF_BRIEF_STORM = 5;
+
+    /** One of so many turns aims at a missing goal, once the first storms have had their chance. */
+    private static final int TURNS_PER_AIMED_ONE = 6;
+
+    private static final int STORMS_BEFORE_AIMING = 3;
+    private static final int TURNS_PER_DAMAGE = 5;
+    private static final Episode DAMAGED_FILE = new DamagedFile();
 
     /** The requests of a directed episode must find free clients. */
     private static final int REQUESTS_BESIDE_DIRECTED = 4;
@@ -61,6 +71,7 @@ public final class EpisodeAgenda {
         private ExecutionMode mode = ExecutionMode.REAL;
 
         private @Nullable SnapshotTrial trial;
+        private @Nullable SwarmConfig swarm;
 
         private Storm(int number, long seed, List<Episode> drawn, int seriesTurns) {
             this.number = number;
@@ -85,6 +96,11 @@ public final class EpisodeAgenda {
          */
         public void playIn(ExecutionMode present) {
             mode = present;
+        }
+
+        /** Gives a share of its turns to the swarm of its cluster. */
+        public void share(SwarmConfig ofCluster) {
+            swarm = ofCluster;
         }
 
         /** Adds an episode with this goal in front of the drawn ones. */
@@ -118,6 +134,10 @@ public final class EpisodeAgenda {
     private final SnapshotThreshold threshold = new SnapshotThreshold();
     private final EpisodeCoverage coverage = new EpisodeCoverage();
     private boolean isMature;
+
+    /** Whether the Raft can transfer leadership, or the user has named only faults of swarms. */
+    private boolean wantsSwarms;
+
     private int stormCount;
 
     /**
@@ -171,22 +191,103 @@ public final class EpisodeAgenda {
             return null;
         }
         coverage.addPossible(Episodes.possibleOn(cluster));
+        wantsSwarms |=
+                cluster.faults().contains(FaultKind.RAFT_ASK_TRANSFER)
+                        || Collections.disjoint(cluster.faults(), Episodes.faultsOfScripts());
+        ClusterCapabilities affordable = restarts ? cluster : cluster.without(FaultKind::restarts);
+        Turn turn = nextDamage(storm, cluster);
+        turn = turn != null ? turn : nextOfSwarm(storm, affordable);
+        turn = turn != null ? turn : nextAimed(storm, cluster);
+        turn = turn != null ? turn : nextScripted(storm, cluster, affordable);
+        if (turn != null) {
+            coverage.addPlayed(turn.episode);
+        }
+        return turn;
+    }
+
+    private @Nullable Turn nextDamage(Storm storm, ClusterCapabilities cluster) {
+        boolean isDue =
+                DAMAGED_FILE.isPossibleOn(cluster)
+                        && (Episodes.DAMAGE.containsAll(cluster.faults())
+                                || random.nextInt(TURNS_PER_DAMAGE) == 0);
+        if (!isDue) {
+            return null;
+        }
+        PlanBuilder plan = builder(cluster, random.nextLong());
+        DAMAGED_FILE.write(plan);
+        return storm.turn(DAMAGED_FILE, plan.build());
+    }
+
+    private @Nullable Turn nextOfSwarm(Storm storm, ClusterCapabilities cluster) {
+        SwarmConfig swarm = storm.swarm;
+        if (swarm == null || !playsSwarms()) {
+            return null;
+        }
+        // Fast clocks cannot race.
+        ClusterCapabilities able =
+                storm.mode.repeatsExactly()
+                        ? cluster
+                        : cluster.without(kind -> kind.family() == FaultKind.Family.CLOCK);
+        Predicate<Episode> isWanted =
+                one ->
+                        one.isPossibleOn(able)
+                                && (one.goal() != CoverageGoal.SNAPSHOT
+                                        || threshold.hasSeenSnapshot()
+                                        || !able.hearsRaft())
+                                && (!specializes
+                                        || one.needs().changesMembers() == able.changesMembers());
+        Episodes.OF_SWARMS.forEach(
+                group -> coverage.addPossible(group.stream().filter(isWanted).toList()));
+        Episode episode = random.nextDouble() < SWARM_SHARE ? swarm.next(isWanted) : null;
+        if (episode == null || isAvoided(episode)) {
+            return null;
+        }
+        PlanBuilder plan = builder(able, random.nextLong());
+        plan.favourites.retainAll(swarm.favourites);
+        episode.write(plan);
+        FaultPlan faults = plan.build();
+        return faults.faults().isEmpty()
+                ? null
+                : new Turn(episode, faults, swarm.requestsPerElection(storm.mode), false);
+    }
+
+    private @Nullable Turn nextAimed(Storm storm, ClusterCapabilities cluster) {
+        if (storm.swarm == null
+                || !playsSwarms()
+                || storm.number < STORMS_BEFORE_AIMING
+                || (specializes && cluster.changesMembers())
+                || random.nextInt(TURNS_PER_AIMED_ONE) > 0) {
+            return null;
+        }
+        ClusterCapabilities able = storm.mode.repeatsExactly() ? cluster : withFastClocks(cluster);
+        Episode episode = mixer.aim(Episodes.drawnOn(able));
+        FaultPlan plan =
+                episode == null || isAvoided(episode)
+                        ? FaultPlan.NONE
+                        : plan(episode, storm, able, random.nextLong());
+        return episode == null || plan.faults().isEmpty() ? null : storm.turn(episode, plan);
+    }
+
+    /** Swarms halve the elections per minute, and the bugs of young Rafts need many elections. */
+    public synchronized boolean playsSwarms() {
+        return wantsSwarms || seemsMature();
+    }
+
+    private boolean seemsMature() {
+        return isMature || threshold.hasSeenSnapshot();
+    }
+
+    private @Nullable Turn nextScripted(
+            Storm storm, ClusterCapabilities cluster, ClusterCapabilities affordable) {
         storm.seriesCredit += seriesShare(storm, cluster);
         Turn turn = storm.seriesCredit >= 1 ? nextOfSeries(storm, cluster) : null;
         storm.seriesCredit %= 1;
         if (turn == null) {
-            turn =
-                    nextDrawn(
-                            storm,
-                            withFastClocks(
-                                    restarts ? cluster : cluster.without(FaultKind::restarts)));
+            turn = nextDrawn(storm, withFastClocks(affordable));
         }
         // The faults that the user has chosen may allow no drawn episode.
         if (turn == null && !specializes) {
             turn = nextOfSeries(storm, cluster);
-        }
-        if (turn != null) {
-            coverage.addPlayed(turn.episode);
         }
         return turn;
     }
@@ -219,7 +320,7 @@ public final class EpisodeAgenda {
         if (storm.drawn.isEmpty() || (specializes && cluster.changesMembers())) {
             return 1;
         }
-        if (!isMature && !threshold.hasSeenSnapshot()) {
+        if (!seemsMature()) {
             return YOUNG_SHARE;
         }
         return storm.mode.repeatsExactly() ? EVEN_SHARE : MATURE_SHARE;
@@ -261,10 +362,15 @@ public final class EpisodeAgenda {
         return storm.turn(episode, plan(episode, storm, cluster, random.nextLong()));
     }
 
-    private FaultPlan plan(Episode episode, Storm storm, ClusterCapabilities cluster, long seed) {
+    private PlanBuilder builder(ClusterCapabilities cluster, long seed) {
         PlanBuilder plan = new PlanBuilder(seed, cluster);
         plan.snapshotAbsence =
                 cluster.hearsRaft() ? threshold.absence() : SnapshotThreshold.BLIND_GUESS;
+        return plan;
+    }
+
+    private FaultPlan plan(Episode episode, Storm storm, ClusterCapabilities cluster, long seed) {
+        PlanBuilder plan = builder(cluster, seed);
         if (!(episode instanceof SimpleCase)) {
             plan.resets = plan.onceIn(4);
             // Late threads would spoil the timing of most outlines.

@@ -1,5 +1,7 @@
 package raft.harness.plan.episodes;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 
@@ -80,7 +82,7 @@ public final class Episodes {
                     new IsolationInterruption(),
                     new MuteInterruption(),
                     new CrashInterruption(),
-                    new FailedSyncInterruption(),
+                    new FailedSyncInterruption(FaultKind.DISK_SYNC_FAILS_ONCE),
                     new PauseInterruption(),
                     new LossInterruption());
 
@@ -125,6 +127,40 @@ public final class Episodes {
                             .inRealTime(3),
                     new Series("plain_removal", 2, List.of(MEMBER_REMOVAL)));
 
+    private static final List<RaftOperation> LONG_OPERATIONS =
+            List.of(
+                    new WriteOperation(),
+                    new RepairOperation(),
+                    new SnapshotOperation(),
+                    new TransferOperation(),
+                    new LeaderRemovalOperation(),
+                    new FollowerRemovalOperation(),
+                    new AdditionOperation());
+
+    /**
+     * The groups from which a {@link SwarmConfig} draws. Only searches of real processes play them.
+     */
+    static final List<List<Episode>> OF_SWARMS =
+            List.of(
+                    List.of(new FaultMix()),
+                    List.of(new SlowLink()),
+                    List.of(new Quiescence()),
+                    List.of(new BackgroundCrash()),
+                    List.of(
+                            new UntimelyRequests(FaultKind.RAFT_ASK_TRANSFER),
+                            new UntimelyRequests(FaultKind.MEMBERSHIP_ASK_REMOVE)),
+                    interrupted(
+                            LONG_OPERATIONS,
+                            new RequestInterruption(FaultKind.RAFT_ASK_TRANSFER),
+                            new RequestInterruption(FaultKind.MEMBERSHIP_ASK_REMOVE),
+                            new RequestInterruption(FaultKind.RAFT_MAINTENANCE)),
+                    interrupted(
+                            Lists.newArrayList(
+                                    Iterables.concat(
+                                            LONG_OPERATIONS, List.of(new ElectionOperation()))),
+                            new StopInterruption(),
+                            new FailedSyncInterruption(FaultKind.DISK_WRITES_FAIL)));
+
     private static final List<Episode> DRAWN = ROWS.stream().map(Row::episode).toList();
 
     public static final List<Episode> ALL =
@@ -143,10 +179,20 @@ public final class Episodes {
                     FaultKind.DISK_HANG,
                     FaultKind.PAUSE_THREADS);
 
+    /** A search of real processes has these only if the user names them. */
+    public static final Set<FaultKind> DAMAGE = DamagedFile.KINDS;
+
     private Episodes() {}
 
     private static Series outlines(String name, int length, RaftOperation operation) {
         return new Series(name, length, Outline.allOf(operation, INTERRUPTIONS));
+    }
+
+    private static List<Episode> interrupted(
+            List<RaftOperation> operations, Interruption... interruptions) {
+        return operations.stream()
+                .flatMap(operation -> Outline.allOf(operation, List.of(interruptions)).stream())
+                .toList();
     }
 
     public static List<Episode> possibleOn(ClusterCapabilities cluster) {
@@ -165,8 +211,16 @@ public final class Episodes {
                 .toList();
     }
 
-    /** Returns the kinds that a search in real time may use. */
+    /** Returns the kinds that a search of real processes may use. */
     public static Set<FaultKind> faultsInRealTime() {
+        Set<FaultKind> kinds = faultsOfScripts();
+        kinds.addAll(FaultMix.KINDS);
+        kinds.add(FaultKind.DISK_HANG_BACKGROUND);
+        return kinds;
+    }
+
+    /** Returns the kinds of {@link #ALL}. */
+    public static Set<FaultKind> faultsOfScripts() {
         return EnumSet.copyOf(Sets.union(faultsWithFastClocks(), Outline.KINDS));
     }
 

@@ -3,19 +3,13 @@ package raft.harness.plan.episodes;
 import raft.core.Effect;
 import raft.harness.faults.ClientPattern;
 import raft.harness.faults.FaultKind;
-import raft.harness.faults.Target;
 
 import java.util.List;
 
-/** One sync fails, and the node is restarted soon after. */
+/** One sync fails, or all writes for a moment, and the node is restarted soon after. */
 final class FailedSyncInterruption extends Interruption {
-    FailedSyncInterruption() {
-        super(
-                1,
-                FaultKind.DISK_SYNC_FAILS_ONCE,
-                Effect.RESTARTS,
-                Effect.FAILS_SYNC,
-                Effect.DISTURBS_PEER);
+    FailedSyncInterruption(FaultKind failure) {
+        super(1, failure, Effect.RESTARTS, Effect.FAILS_SYNC, Effect.DISTURBS_PEER);
     }
 
     @Override
@@ -38,9 +32,6 @@ final class FailedSyncInterruption extends Interruption {
         plan.idle(2 * Moves.MOMENT);
         plan.end(faults.hit);
         faults.speedUp();
-        int restart = plan.begin(FaultKind.KILL_ONE, Target.ANY);
-        plan.like(restart, faults.hit);
-        plan.setClients(restart, ClientPattern.PROBE);
-        plan.end(restart);
+        Moves.restart(plan, faults.hit);
     }
 }

@@ -29,12 +29,13 @@ abstract class Interruption {
         RESTARTS,
         /** It forgets at once what it has not saved. */
         LOSES_MEMORY,
-        FAILS_SYNC
+        FAILS_SYNC,
+        CHANGES_MEMBERS
     }
 
     final int nodesMin;
     final Set<Effect> effects;
-    private final FaultKind kind;
+    final FaultKind kind;
 
     Interruption(int nodesMin, FaultKind kind, Effect... effects) {
         this.nodesMin = nodesMin;

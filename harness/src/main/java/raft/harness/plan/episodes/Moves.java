@@ -19,7 +19,7 @@ final class Moves {
     /** The writes that {@link #missWrites} waits for. */
     static final int MISSED_WRITES = 20;
 
-    private static final long FAST_CLOCK_PERCENT = 200;
+    static final long FAST_CLOCK_PERCENT = 200;
 
     /** Longer than most election timeouts. */
     private static final double JUMP_ELECTIONS = 4.5;
@@ -237,6 +237,33 @@ final class Moves {
         plan.unlike(followers, peer);
         plan.setClients(followers, ClientPattern.PROBE);
         plan.end(followers);
+    }
+
+    /**
+     * Starts the node of a fault again. A node whose disk has failed may rightly do nothing until
+     * then.
+     */
+    static void restart(PlanBuilder plan, int fault) {
+        int restart = plan.begin(FaultKind.KILL_ONE, Target.ANY);
+        plan.like(restart, fault);
+        plan.setClients(restart, ClientPattern.PROBE);
+        plan.end(restart);
+    }
+
+    /** Lets the node of a fault lead, and reads what it holds. */
+    static void audit(PlanBuilder plan, int chosen) {
+        settle(plan);
+        int transfer = plan.begin(FaultKind.RAFT_ASK_TRANSFER, Target.ANY);
+        plan.like(transfer, chosen);
+        if (transfer == 0) {
+            elect(plan, chosen);
+        }
+        plan.join(transfer);
+        settle(plan);
+        int cut = plan.add(FaultKind.PARTITION_ONE, Target.NOT_LEADER, MOMENT, Trigger.TIME);
+        plan.unlike(cut, chosen);
+        plan.setClients(cut, ClientPattern.AUDIT);
+        plan.join(cut);
     }
 
     /**

@@ -67,7 +67,9 @@ final class Outline extends Episode {
                 nodesMin,
                 operation.needs.leader(),
                 phase.cue != null,
-                operation.needs.faults(),
+                interruption.effects.contains(Interruption.Effect.CHANGES_MEMBERS)
+                        ? Sets.union(operation.needs.faults(), Set.of(interruption.kind))
+                        : operation.needs.faults(),
                 "",
                 false);
     }

@@ -32,7 +32,7 @@ final class PlanBuilder {
     static final Trigger ELECTED = new Trigger.LeaderElected();
     static final Trigger WRITTEN = new Trigger.WriteAcknowledged();
 
-    private static final long HOLD_MILLIS_MAX = 60_000;
+    private static final long PARAMETER_MILLIS_MAX = 60_000;
 
     final Random random;
     final ClusterCapabilities cluster;
@@ -79,6 +79,11 @@ final class PlanBuilder {
     FaultPlan build() {
         releaseThreads();
         return new FaultPlan(faults, true, cluster.electionMillis());
+    }
+
+    /** Returns a time for a fault's parameter. */
+    long parameter(double elections) {
+        return Math.min(PARAMETER_MILLIS_MAX, millis(elections));
     }
 
     long nextId() {
@@ -150,6 +155,20 @@ final class PlanBuilder {
         return add(kind, target, 0, Trigger.TIME, value);
     }
 
+    /**
+     * Adds a fault that starts together with another one, at the same node, and ends by itself. The
+     * chain does not wait for it.
+     */
+    void beside(int other, FaultKind kind) {
+        Trigger chain = next;
+        Trigger event = then;
+        int id = other == 0 ? 0 : begin(kind, Target.ANY);
+        change(id, fault -> fault.on(faults.get(other - 1).trigger(), Trigger.TIME));
+        like(id, other);
+        next = chain;
+        then = event;
+    }
+
     /** Lets a fault last until this point of the chain. */
     void end(int id) {
         release(id);
@@ -216,11 +235,7 @@ final class PlanBuilder {
 
     /** Holds threads back until the plan ends, or demands progress. Returns that fault. */
     int holdThreads() {
-        heldThreads =
-                begin(
-                        FaultKind.PAUSE_THREADS,
-                        Target.ANY,
-                        Math.min(HOLD_MILLIS_MAX, millis(oneOf(0.1, 0.5, 2.0))));
+        heldThreads = begin(FaultKind.PAUSE_THREADS, Target.ANY, parameter(oneOf(0.1, 0.5, 2.0)));
         return heldThreads;
     }
 

@@ -1,9 +1,15 @@
 package raft.harness.plan.episodes;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.faults.GoalCounts;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -20,11 +26,13 @@ final class StormMixer {
     static final int EPISODES = 18;
     private static final int FRUITFUL_MAX = 8;
     private static final int PLAIN_STORMS = 3;
+    private static final int AIMED_TURNS_MAX = 8;
 
     private final Random random;
     private final List<List<Episode>> fruitful = new ArrayList<>();
     private final Set<String> seen = new HashSet<>();
     private final GoalCounts goals = new GoalCounts();
+    private final Multiset<Episode> aimed = HashMultiset.create();
 
     StormMixer(long seed) {
         this.random = new Random(seed);
@@ -50,6 +58,22 @@ final class StormMixer {
             episodes.add(anyOf(chosen));
         }
         return episodes;
+    }
+
+    /**
+     * Returns an episode whose goal is missing, or null. Each gets a limited number of such turns,
+     * because a program may rule its goal out.
+     */
+    @Nullable Episode aim(List<Episode> possible) {
+        Episode next =
+                possible.stream()
+                        .filter(one -> isMissing(one) && aimed.count(one) < AIMED_TURNS_MAX)
+                        .min(Comparator.comparingInt(aimed::count))
+                        .orElse(null);
+        if (next != null) {
+            aimed.add(next);
+        }
+        return next;
     }
 
     private boolean isMissing(Episode episode) {

@@ -45,9 +45,7 @@ public interface Hosts extends AutoCloseable {
 
     /** Returns why these hosts cannot have a fault that others can have, or "". */
     default String whyNot(FaultAction action) {
-        return action instanceof FaultAction.HeldThreads
-                ? FaultAction.HeldThreads.ONLY_VIRTUAL_TIME
-                : "";
+        return action.whyOnlyInVirtualTime();
     }
 
     /** Returns how the lab's own clients reach the nodes. */

@@ -219,6 +219,9 @@ final class Injector implements AutoCloseable {
             case FaultAction.OfSyncs syncs when !controlled ->
                     onEach(syncs.nodes(), n -> n.launched.inject(id, syncs));
             case FaultAction.AdminRequest request -> requests.submit(() -> ask(id, request));
+            case FaultAction.FailedWrites failed ->
+                    onEach(failed.nodes(), n -> n.launched.inject(id, failed));
+            case FaultAction.Maintenance(String name) -> operations.maintain(name);
             case FaultAction.CutFile _, FaultAction.OldFile _ ->
                     throw new IllegalStateException(FaultAction.ONLY_OTHER_STORES);
             case FaultAction.BitFlip(var names) -> damageLogs(names, n -> n.disks.flipBit(id));
@@ -300,15 +303,8 @@ final class Injector implements AutoCloseable {
                     healOnEach(damage.nodes(), n -> healFiles(id, n));
             case FaultAction.SlowDisk slow when !controlled ->
                     healOnEach(slow.nodes(), n -> n.launched.heal(id, slow));
-            case FaultAction.OfSyncs syncs when !controlled ->
-                    healDanger(
-                            id,
-                            syncs.nodes(),
-                            n ->
-                                    Findings.all(
-                                            List.of(
-                                                    n.launched.heal(id, syncs),
-                                                    n.process.startIfEnded("is healed"))));
+            case FaultAction.OfSyncs syncs when !controlled -> mendDisks(id, syncs);
+            case FaultAction.FailedWrites failed -> mendDisks(id, failed);
             case FaultAction.AdminRequest request ->
                     request.nodesThatLeave().isEmpty()
                             ? CompletableFuture.completedFuture(NOTHING_LEFT)
@@ -348,6 +344,17 @@ final class Injector implements AutoCloseable {
         };
     }
 
+    private CompletableFuture<FaultOutcome> mendDisks(long id, FaultAction.OfSyncs action) {
+        return healDanger(
+                id,
+                action.nodes(),
+                n ->
+                        Findings.all(
+                                List.of(
+                                        n.launched.heal(id, action),
+                                        n.process.startIfEnded("is healed"))));
+    }
+
     /**
      * Returns the nodes that may exit on their own because of this action. A restart does not
      * restore damaged or deleted data, so a node with such data stays in {@link #dangers} for good.
@@ -359,6 +366,7 @@ final class Injector implements AutoCloseable {
             case FaultAction.FullDisk(var names) -> names;
             case FaultAction.DiskErrors(var names) -> names;
             case FaultAction.FailedSync(var names) -> names;
+            case FaultAction.FailedWrites(var names) -> names;
             case FaultAction.MemoryLimit(var names, long headroom) -> names;
             case FaultAction.ReplaceVoter(String name) -> List.of(name);
             case FaultAction.RemoveVoter _, FaultAction.AdminRequest _ ->

@@ -67,6 +67,8 @@ final class Obstacles {
                     hosts.stream().allMatch(host -> host.process().limits() != null)
                             ? ""
                             : "this fault needs containers";
+            case FaultAction.Maintenance _ ->
+                    operator.get().maintains() ? "" : FaultAction.Maintenance.NEEDS_CLIENT;
             case FaultAction.Membership _, FaultAction.RaftCommand _
                     when !(system instanceof ProtocolSystem) ->
                     toOperator(action);

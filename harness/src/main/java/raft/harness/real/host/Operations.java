@@ -182,6 +182,23 @@ final class Operations {
                 work, task -> timeline.startThread("admin-request", task));
     }
 
+    /** It has a thread of its own, so that other requests can come meanwhile. */
+    CompletableFuture<FaultOutcome> maintain(String node) {
+        Supplier<FaultOutcome> work =
+                () -> {
+                    try {
+                        operator.get().maintain(node);
+                        return Findings.of(
+                                Status.INSTALLED,
+                                "the client has confirmed the maintenance of " + node);
+                    } catch (IOException e) {
+                        return Findings.of(Status.INDETERMINATE, String.valueOf(e.getMessage()));
+                    }
+                };
+        return CompletableFuture.supplyAsync(
+                work, task -> timeline.startThread("admin-request", task));
+    }
+
     private @Nullable Absence absenceOf(String node) {
         return absences.values().stream()
                 .filter(away -> away.node.equals(node))

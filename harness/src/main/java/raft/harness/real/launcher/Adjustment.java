@@ -64,10 +64,13 @@ public final class Adjustment {
         boolean fails =
                 needsEffect
                         && (action instanceof FaultAction.DiskErrors
-                                || action instanceof FaultAction.FailedSync);
+                                || action instanceof FaultAction.FailedSync
+                                || action instanceof FaultAction.FailedWrites);
         if (!isRunning) {
             return fails && seen != null && seen.failedSyncs() > failedBefore
-                    ? found(Status.INSTALLED, "had a sync that failed with EIO, and stopped")
+                    ? found(
+                            Status.INSTALLED,
+                            "had a " + failingCall() + " that failed with EIO, and stopped")
                     : found(
                             needsEffect ? Status.INDETERMINATE : Status.INSTALLED,
                             "is down; its next process gets " + launcher.words(action));
@@ -126,9 +129,13 @@ public final class Adjustment {
             default ->
                     counted(
                             to.failedSyncs() - Math.min(failedBefore, from.failedSyncs()),
-                            "has had syncs that failed with EIO: ",
+                            "has had " + failingCall() + "s that failed with EIO: ",
                             late);
         };
+    }
+
+    private String failingCall() {
+        return action instanceof FaultAction.FailedWrites ? "write" : "sync";
     }
 
     private @Nullable FaultOutcome wallReadings(long count, String words, boolean late) {

@@ -66,7 +66,8 @@ public final class Launcher {
     private final TreeMap<Long, Integer> rates = new TreeMap<>();
     private final Map<Long, Integer> delays = new TreeMap<>();
     private final Set<Long> failures = new TreeSet<>();
-    private final Map<Long, Integer> hangs = new TreeMap<>();
+    private final Set<Long> writeFailures = new TreeSet<>();
+    private final TreeMap<Long, FaultAction.HangingDisk> hangs = new TreeMap<>();
     private final Map<Long, Integer> holds = new TreeMap<>();
     private long failure;
     private long number;
@@ -210,7 +211,8 @@ public final class Launcher {
             case FaultAction.ClockDrift drift -> rates.put(fault, drift.ratePercent());
             case FaultAction.ClockReset _ -> jumps.clear();
             case FaultAction.SlowDisk slow -> delays.put(fault, slow.syncMillis());
-            case FaultAction.HangingDisk hang -> hangs.put(fault, hang.step());
+            case FaultAction.HangingDisk hang -> hangs.put(fault, hang);
+            case FaultAction.FailedWrites _ -> writeFailures.add(fault);
             case FaultAction.HeldThreads held -> holds.put(fault, held.holdMillis());
             case FaultAction.DiskErrors _ -> failures.add(fault);
             case FaultAction.FailedSync _ -> failure = fault;
@@ -225,6 +227,7 @@ public final class Launcher {
         hangs.remove(fault);
         holds.remove(fault);
         failures.remove(fault);
+        writeFailures.remove(fault);
         failure = failure == fault ? 0 : failure;
     }
 
@@ -246,6 +249,7 @@ public final class Launcher {
         hangs.clear();
         holds.clear();
         failures.clear();
+        writeFailures.clear();
         failure = 0;
         sendQuietly();
     }
@@ -268,6 +272,10 @@ public final class Launcher {
 
     private synchronized long delayMillis() {
         return delays.values().stream().mapToLong(millis -> millis).sum();
+    }
+
+    private synchronized int hangingStep() {
+        return hangs.isEmpty() ? 0 : hangs.firstEntry().getValue().step();
     }
 
     private static int oldest(Map<Long, Integer> byFault) {
@@ -296,9 +304,13 @@ public final class Launcher {
                         + " "
                         + failure
                         + " "
-                        + oldest(hangs)
+                        + hangingStep()
                         + " "
-                        + oldest(holds));
+                        + oldest(holds)
+                        + " "
+                        + (writeFailures.isEmpty() ? 0 : 1)
+                        + " "
+                        + (!hangs.isEmpty() && hangs.firstEntry().getValue().awaitsName() ? 1 : 0));
         return number;
     }
 
@@ -332,7 +344,10 @@ public final class Launcher {
                     : "threads that are held back for up to " + oldest(holds) + " ms";
         }
         if (!hangs.isEmpty()) {
-            return "a disk that hangs at its step " + oldest(hangs);
+            return "a disk that hangs at its step " + hangingStep();
+        }
+        if (!writeFailures.isEmpty()) {
+            return "failing writes";
         }
         return !failures.isEmpty()
                 ? "failing syncs"

@@ -19,7 +19,7 @@ public final class Decoders {
 
     /**
      * @param projects folders that may hold the program's .proto files
-     * @param own the user's decoder, which gets only what the others cannot read
+     * @param own the user's decoder
      */
     public Decoders(List<Path> projects, @Nullable PrivateEncoding own) {
         this(projects, own, List.of());
@@ -105,6 +105,9 @@ public final class Decoders {
 
     private List<Reader> valueReaders(Supplier<Input> inputs, Link link) {
         List<Reader> readers = new ArrayList<>();
+        if (own != null && own.exists()) {
+            readers.add(new PrivateReader(inputs.get(), own));
+        }
         for (Prefix prefix : Prefix.ALL) {
             readers.add(new PrefixedReader(inputs.get(), prefix, payloads));
         }

@@ -122,10 +122,14 @@ final class GrpcCall {
 
     /** gRPC can carry any encoding. */
     private Decoded readOther(byte[] bytes, String problem) {
+        Decoded own = payloads.readOwn(bytes);
+        if (own != null) {
+            return own;
+        }
         Decoded message = Payloads.readKnown(bytes);
-        message =
-                message != null && message.body().isContainer() ? message : payloads.readOwn(bytes);
-        return message != null ? message : Decoded.unread(bytes, problem);
+        return message != null && message.body().isContainer()
+                ? message
+                : Decoded.unread(bytes, problem);
     }
 
     private Decoded inCall(Decoded message) {

@@ -83,6 +83,10 @@ final class HttpContent {
         if (plain.length == 0) {
             return Decoded.of(NODES.objectNode(), "form fields");
         }
+        Decoded own = payloads.readOwn(plain);
+        if (own != null) {
+            return own.inCall("", Decoded.Part.UNKNOWN, -1);
+        }
         Decoded message = Payloads.readKnown(plain);
         // The path is the label, so a tag in front of the body would be lost.
         if (message != null
@@ -94,7 +98,7 @@ final class HttpContent {
                 && FORM.matcher(new String(plain, UTF_8)).matches()) {
             return Decoded.of(fields(new String(plain, UTF_8)), "form fields");
         }
-        return payloads.readOther(plain, payloads.types.namesAt(path, isRequest))
+        return payloads.readTyped(plain, payloads.types.namesAt(path, isRequest))
                 .inCall("", Decoded.Part.UNKNOWN, -1);
     }
 

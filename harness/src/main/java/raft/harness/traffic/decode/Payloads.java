@@ -23,8 +23,9 @@ final class Payloads {
 
     /** Returns the message; it has its bytes instead of a body if no decoder can read it. */
     Decoded read(byte[] bytes) {
-        Decoded message = readKnown(bytes);
-        return message != null ? message : readOther(bytes, List.of());
+        Decoded message = readOwn(bytes);
+        message = message != null ? message : readKnown(bytes);
+        return message != null ? message : readTyped(bytes, List.of());
     }
 
     /**
@@ -32,9 +33,8 @@ final class Payloads {
      *
      * @param names words that may name its type in a .proto file
      */
-    Decoded readOther(byte[] bytes, List<String> names) {
-        Decoded message = readOwn(bytes);
-        message = message != null ? message : types.read(bytes, names);
+    Decoded readTyped(byte[] bytes, List<String> names) {
+        Decoded message = types.read(bytes, names);
         return message != null ? message : Decoded.unread(bytes);
     }
 
@@ -53,7 +53,8 @@ final class Payloads {
     /** Returns what the user's decoder makes of the bytes, if they are exactly one message. */
     @Nullable Decoded readOwn(byte[] bytes) {
         try {
-            PrivateEncoding.First first = own == null ? null : PrivateReader.ask(own, bytes);
+            PrivateEncoding.First first =
+                    own == null || !own.exists() ? null : PrivateReader.ask(own, bytes);
             boolean isWhole = first != null && first.length() == bytes.length;
             return first != null && isWhole
                     ? Decoded.of(first.body(), PrivateReader.ENCODING)

@@ -120,6 +120,13 @@ public final class Wiretap implements Eavesdropper {
     }
 
     @Override
+    public boolean hasHeardPreVote() {
+        synchronized (messages) {
+            return messages.hasHeardPreVote();
+        }
+    }
+
+    @Override
     public boolean hearsSilence() {
         synchronized (messages) {
             return nodes.size() > 1 && source.isReading() && !network.hasSeenPacket();
@@ -215,7 +222,8 @@ public final class Wiretap implements Eavesdropper {
             }
             if (action instanceof FaultAction.FullDisk
                     || action instanceof FaultAction.DiskErrors
-                    || action instanceof FaultAction.FailedSync) {
+                    || action instanceof FaultAction.FailedSync
+                    || action instanceof FaultAction.FailedWrites) {
                 messages.disksFail();
             }
             if (action instanceof FaultAction.Packets) {

@@ -70,7 +70,9 @@ final class ProcessFaults {
 
     private static String reason(FaultAction action, Function<FaultAction, String> ofMachines) {
         return switch (action) {
-            case FaultAction.HeldThreads _ -> FaultAction.HeldThreads.ONLY_VIRTUAL_TIME;
+            case FaultAction.HeldThreads _, FaultAction.FailedWrites _ ->
+                    action.whyOnlyInVirtualTime();
+            case FaultAction.Maintenance _ -> FaultAction.Maintenance.NEEDS_CLIENT;
             case FaultAction.HangingDisk _ -> FaultAction.HangingDisk.ONLY_OTHER_STORES;
             case FaultAction.ConnectionReset _ -> FaultAction.ConnectionReset.NEEDS_RELAY;
             case FaultAction.PacketCorruption _ ->

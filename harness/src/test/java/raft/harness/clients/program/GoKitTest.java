@@ -55,7 +55,9 @@ final class GoKitTest extends KitContract {
             }
 
             func main() {
-                Serve(Client{Read: act, Decode: decode,
+                Serve(Client{Read: act, ReadLocal: act, Decode: decode,
+                Delete: func(node *Node, key string) error { _, err := act(node, key); return err },
+                Maintain: func(*Node) error { return nil },
                     Write: func(node *Node, key, _ string) error { _, err := act(node, key); return err },
                     Cas: func(_ *Node, _, old, _ string) (bool, error) { return old == "4", nil },
                     Txn: func(_ *Node, steps []Step) ([][]string, error) { return [][]string{{steps[0].Element, "8"}}, nil },

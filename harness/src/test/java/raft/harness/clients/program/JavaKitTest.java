@@ -32,7 +32,8 @@ public class Client {
     }
     public static void main(String[] arguments) {
         new RaftLab().read(Client::act).write((node, key, value) -> act(node, key))
-            .cas((node, key, old, value) -> old.equals("4"))
+            .readLocal(Client::act).delete(Client::act).maintain(node -> {})
+                        .cas((node, key, old, value) -> old.equals("4"))
             .txn((node, steps) -> List.of(List.of(steps.get(0).element(), "8")))
             .decode(data -> data.length < 2 ? null : new RaftLab.Decoded(data[0] == 0 ? null : Map.of("term", 9 / data[1]), 2))
                         .status(node -> "{\\"role\\":\\"leader\\",\\"term\\":3}").serve();

@@ -133,6 +133,18 @@ abstract class KitContract {
     }
 
     @Test
+    void servesDeletesLocalReadsAndMaintenance() throws IOException {
+        RunningClient client = launcher.start("a", folder);
+        assertThat(client.awaitOffer().toString()).contains("delete", "read_local", "maintain");
+        assertThat(ask(client, "'type':'read_local','key':7").get("value").asInt()).isEqualTo(7);
+        assertThat(ask(client, "'type':'delete','key':7").get("type").asString())
+                .isEqualTo("delete_ok");
+        assertThat(ask(client, "'type':'delete','key':'refuse'").get("code").asInt()).isEqualTo(11);
+        assertThat(ask(client, "'type':'maintain'").get("type").asString())
+                .isEqualTo("maintain_ok");
+    }
+
+    @Test
     void requestThatHangsIsUnknownAndLeavesItsConnectionBehind() throws IOException {
         RunningClient client = client("a");
         JsonNode kept = read(client, "kept").get("value");

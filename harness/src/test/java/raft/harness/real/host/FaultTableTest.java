@@ -54,7 +54,7 @@ final class FaultTableTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3", "n4", "n5", "n6");
 
     private static final Set<String> CONDITIONS =
-            Set.of("admin", "rejoin", "volume", "root", "size");
+            Set.of("admin", "maintain", "rejoin", "volume", "root", "size");
 
     @TempDir private Path folder;
 
@@ -147,9 +147,14 @@ final class FaultTableTest {
                 fake(
                         Operator.class,
                         Map.of(
-                                "changesMembers", administers,
-                                "transfersLeadership", administers,
-                                "rejoinsEmpty", met.contains("rejoin")));
+                                "changesMembers",
+                                administers,
+                                "transfersLeadership",
+                                administers,
+                                "maintains",
+                                !ours && !column.equals("`--image`") && met.contains("maintain"),
+                                "rejoinsEmpty",
+                                met.contains("rejoin")));
         return new Obstacles(
                 isScheduled ? scheduled(hosts) : fake(Hosts.class, Map.of("all", hosts)),
                 ours || column.equals("`--image`")

@@ -40,8 +40,26 @@ final class PrivateEncodingTest {
     }
 
     @Test
-    void doesNotGetWhatTheLabCanRead() {
+    void whatItRefusesGoesToTheOtherDecoders() {
         assertThat(new Wire(DECODERS, 1).call("node1\n[1]\n").texts(CALLER)).containsExactly("[1]");
+    }
+
+    @Test
+    void comesBeforeTheReaderOfJson() {
+        PrivateEncoding own =
+                bytes -> {
+                    int end = Wire.latin(bytes).indexOf('}');
+                    return end < 0
+                            ? null
+                            : new PrivateEncoding.First(NODES.stringNode("own"), end + 1);
+                };
+        for (int seed = 0; seed < 10; seed++) {
+            assertThat(
+                            new Wire(new Decoders(List.of(), own), seed)
+                                    .call("{\"term\":1}{\"term\":2}")
+                                    .texts(CALLER))
+                    .containsExactly("'own'", "'own'");
+        }
     }
 
     @Test

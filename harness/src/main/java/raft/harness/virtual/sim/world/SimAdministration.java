@@ -427,6 +427,8 @@ final class SimAdministration {
             case FaultAction.TransferLeadership(String to) -> transfer(change, to, start);
             case FaultAction.TakeSnapshot(List<String> names) -> snapshot(change, names, start);
             case FaultAction.StartElection(String name) -> election(change, name, start);
+            case FaultAction.Maintenance _ ->
+                    throw new IllegalStateException("not simulated: " + command);
         };
     }
 

@@ -299,6 +299,7 @@ final class SimFaults {
             }
             case FaultAction.HeldThreads _,
                     FaultAction.HangingDisk _,
+                    FaultAction.FailedWrites _,
                     FaultAction.CpuQuota _,
                     FaultAction.MemoryLimit _ ->
                     throw new IllegalStateException("not simulated: " + fault.action());
@@ -371,6 +372,7 @@ final class SimFaults {
                     named(names).forEach(node -> evidence.add(world.start(node)));
             case FaultAction.HeldThreads _,
                     FaultAction.HangingDisk _,
+                    FaultAction.FailedWrites _,
                     FaultAction.CpuQuota _,
                     FaultAction.MemoryLimit _ ->
                     throw new IllegalStateException("not simulated: " + fault.action());

@@ -1,0 +1,54 @@
+package raft.harness.plan.episodes;
+
+import raft.harness.faults.ClientPattern;
+import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.FaultKind;
+import raft.harness.faults.Target;
+import raft.harness.faults.Trigger;
+
+/**
+ * A follower misses writes, and returns to a cluster that gets no request. It must catch up all the
+ * same.
+ */
+final class Quiescence extends Episode {
+    Quiescence() {
+        super(
+                CoverageGoal.BARE_MAJORITY,
+                Requirements.LEADER.with(FaultKind.PARTITION_ONE).paced());
+    }
+
+    @Override
+    boolean isDirected() {
+        return true;
+    }
+
+    @Override
+    void write(PlanBuilder plan) {
+        plan.resets = plan.onceIn(2);
+        int away =
+                plan.begin(
+                        plan.pick(FaultKind.PARTITION_ONE, FaultKind.KILL_ONE, FaultKind.STOP_ONE),
+                        Target.NOT_LEADER);
+        plan.setClients(away, ClientPattern.BURST);
+        boolean needsSnapshot =
+                plan.onceIn(2) && plan.snapshotAbsence.writes() < SnapshotThreshold.MAX;
+        plan.await(
+                new Trigger.Writes(
+                        needsSnapshot
+                                ? plan.snapshotAbsence.writes()
+                                : plan.oneOf(1, 5, Moves.MISSED_WRITES)));
+        int cut = plan.begin(FaultKind.PARTITION_ONE, Target.ANY);
+        plan.like(cut, away);
+        plan.setClients(cut, ClientPattern.REST);
+        plan.idle(Moves.MOMENT);
+        if (plan.onceIn(2)) {
+            plan.fault(FaultKind.RAFT_MAINTENANCE, Target.LEADER, 0);
+        }
+        plan.release(away);
+        plan.end(cut);
+        plan.join(away);
+        if (plan.onceIn(2)) {
+            Moves.audit(plan, away);
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package raft.harness.plan.episodes;
+
+import raft.core.Effect;
+import raft.harness.faults.ClientPattern;
+import raft.harness.faults.FaultKind;
+import raft.harness.faults.Target;
+
+/** An operator asks for a second operation, which is about the victim. */
+final class RequestInterruption extends Interruption {
+    RequestInterruption(FaultKind request) {
+        super(
+                3,
+                request,
+                request.family() == FaultKind.Family.MEMBERSHIP
+                        ? new Effect[] {Effect.DISTURBS_PEER, Effect.CHANGES_MEMBERS}
+                        : new Effect[] {Effect.DISTURBS_PEER});
+    }
+
+    /** A request needs a leader, and an operation that is still under way. */
+    @Override
+    boolean fits(Outline outline) {
+        return outline.phase != Phase.DONE;
+    }
+
+    @Override
+    void interrupt(OutlineFaults faults) {
+        PlanBuilder plan = faults.plan;
+        if (kind == FaultKind.RAFT_ASK_TRANSFER && faults.outline.hitsLeader()) {
+            faults.hit = faults.ask(kind, Target.NOT_LEADER);
+            plan.unlike(faults.hit, faults.peer, faults.straggler);
+        } else {
+            faults.aimAtVictim(faults.ask(kind, faults.role(faults.outline.hitsLeader())));
+        }
+        plan.setClients(faults.hit, ClientPattern.PROBE);
+        plan.idle(plan.between(0.2, 1));
+        faults.speedUp();
+        plan.end(faults.straggler);
+        Moves.settle(plan);
+    }
+
+    @Override
+    public String toString() {
+        return kind.label();
+    }
+}

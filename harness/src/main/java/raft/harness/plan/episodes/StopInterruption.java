@@ -1,0 +1,23 @@
+package raft.harness.plan.episodes;
+
+import raft.core.Effect;
+import raft.harness.faults.ClientPattern;
+import raft.harness.faults.FaultKind;
+
+/** The victim gets SIGTERM. It runs its code for a shutdown in the middle of the operation. */
+final class StopInterruption extends Interruption {
+    StopInterruption() {
+        super(1, FaultKind.STOP_ONE, Effect.RESTARTS, Effect.DISTURBS_PEER);
+    }
+
+    @Override
+    void interrupt(OutlineFaults faults) {
+        PlanBuilder plan = faults.plan;
+        faults.hitVictim(kind);
+        plan.setClients(faults.hit, ClientPattern.PROBE);
+        faults.speedUp();
+        plan.end(faults.hit);
+        plan.end(faults.straggler);
+        Moves.settle(plan);
+    }
+}
