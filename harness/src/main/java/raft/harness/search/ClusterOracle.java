@@ -107,16 +107,18 @@ final class ClusterOracle implements Shrinker.Oracle {
 
     /** Large values and deletes should be named only if the finding needs them. */
     private void tryUsualWorkload() {
-        String drawn = workload;
+        boolean isUnusual =
+                !workload.equals(usualWorkload)
+                        && (original.preconditions().contains(Precondition.LARGE_VALUES)
+                                || original.preconditions().contains(Precondition.DELETES));
         // A plan that no other seed has shown would most likely pass for that reason.
-        if (reproduced != null
-                && (original.preconditions().contains(Precondition.LARGE_VALUES)
-                        || original.preconditions().contains(Precondition.DELETES))) {
-            workload = usualWorkload;
-            workload =
-                    drawn.equals(usualWorkload) || firstFailing(List.of(smallest), end) < 0
-                            ? drawn
-                            : workload;
+        if (!isUnusual || reproduced == null) {
+            return;
+        }
+        String drawn = workload;
+        workload = usualWorkload;
+        if (firstFailing(List.of(smallest), end) < 0) {
+            workload = drawn;
         }
     }
 
