@@ -28,6 +28,9 @@ import java.util.stream.Stream;
  * from that leader.
  */
 public final class RegisterWorkload implements Workload {
+    /** The name of the variant that cannot do without compare-and-sets. */
+    static final String CAS_ONLY = "cas-register";
+
     /**
      * @param ratePerSecond average number of operations started per second; the time between two
      *     starts is random in [0, 2/rate)
@@ -171,7 +174,7 @@ public final class RegisterWorkload implements Workload {
 
     @Override
     public void dropCas() {
-        if (writes()) {
+        if (!profile.name().equals(CAS_ONLY)) {
             casPercent = 0;
         }
     }

@@ -207,7 +207,8 @@ public final class Workloads {
     }
 
     private static Workload casRegister(Draft draft) {
-        return registers(draft, "cas-register", 100 - draft.spec.options().readPercent());
+        return registers(
+                draft, RegisterWorkload.CAS_ONLY, 100 - draft.spec.options().readPercent());
     }
 
     private static Workload registers(Draft draft, String name, int casPercent) {

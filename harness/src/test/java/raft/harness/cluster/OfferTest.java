@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import raft.harness.workload.Workload;
 import raft.harness.workload.Workloads;
@@ -27,6 +28,14 @@ final class OfferTest {
         var offer = new Offer(Set.of(operations.split(" ")));
         assertThat(Workloads.offered().stream().filter(name -> offer.fit(workload(name)).isEmpty()))
                 .containsExactly(served.split(" "));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 64, 65, 70, 99})
+    void aClientWithoutCasServesRegistersWithAnyShareOfReads(int reads) {
+        Workload workload = workload("register:reads=" + reads);
+        assertThat(new Offer(Set.of("read", "write")).fit(workload)).isEmpty();
+        assertThat(workload.functions()).containsExactly("read", "write");
     }
 
     @Test
