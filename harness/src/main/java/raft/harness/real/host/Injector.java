@@ -149,7 +149,8 @@ final class Injector implements AutoCloseable {
         this.obstacles = new Obstacles(all, options.system(), operator, eavesdropper);
         this.shaping = new Shaping(hosts, all.workers());
         this.packetQueues = new PacketQueues(hosts, all.workers());
-        this.operations = new Operations(operator, this.members, statuses, new Returns());
+        this.operations =
+                new Operations(operator, this.members, statuses, eavesdropper, new Returns());
         this.statuses = statuses;
         this.lastWords = all::whatItSaid;
         this.damagedLogs =

@@ -71,6 +71,7 @@ final class Operations {
 
     private final Supplier<Operator> operator;
     private final StatusProbe statuses;
+    private final Eavesdropper eavesdropper;
     private final Returns returns;
     private final Timeline timeline;
     private final List<String> founders;
@@ -103,10 +104,12 @@ final class Operations {
             Supplier<Operator> operator,
             List<String> founders,
             StatusProbe statuses,
+            Eavesdropper eavesdropper,
             Returns returns) {
         this.founders = founders;
         this.operator = operator;
         this.statuses = statuses;
+        this.eavesdropper = eavesdropper;
         this.returns = returns;
         this.timeline = statuses.timeline();
     }
@@ -434,7 +437,8 @@ final class Operations {
     }
 
     private boolean isLeader(String node) {
-        return statuses.askNow(node, STATUS_MILLIS).isLeader();
+        NodeStatus asked = statuses.askNow(node, STATUS_MILLIS);
+        return (eavesdropper.showsRoles() ? eavesdropper.status(asked) : asked).isLeader();
     }
 
     /**

@@ -35,6 +35,8 @@ final class OperationsTest {
     private final List<String> members = new ArrayList<>(List.of("n1", "n2", "n3"));
     private final List<String> deeds = new ArrayList<>();
     private Status nextStart = Status.INSTALLED;
+    private String overheardLeader = "n2";
+    private boolean reportsRoles = true;
     private StatusProbe statuses;
     private Operations operations;
 
@@ -69,6 +71,12 @@ final class OperationsTest {
         }
 
         @Override
+        public void transfer(String via, String to) {
+            deeds.add(via + " hands over to " + to);
+            overheardLeader = to;
+        }
+
+        @Override
         public FaultOutcome empty(long fault, String node) {
             deeds.add("empty");
             return new FaultOutcome(Status.INSTALLED, List.of("empty"));
@@ -89,7 +97,10 @@ final class OperationsTest {
                     @Override
                     public CompletableFuture<NodeStatus> status(
                             HttpClient http, String node, InetSocketAddress at, long millis) {
-                        String role = node.equals(members.getFirst()) ? "leader" : "follower";
+                        String role =
+                                reportsRoles && node.equals(members.getFirst())
+                                        ? "leader"
+                                        : "follower";
                         return CompletableFuture.completedFuture(
                                 new NodeStatus(node, true, role, 1, null, 0, 0, 0, ""));
                     }
@@ -97,7 +108,9 @@ final class OperationsTest {
         var unused = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
         statuses = new StatusProbe(system, Map.of("n1", unused, "n2", unused, "n3", unused), null);
         Store store = new Store();
-        operations = new Operations(() -> store, List.copyOf(members), statuses, store);
+        operations =
+                new Operations(
+                        () -> store, List.copyOf(members), statuses, Eavesdropper.NONE, store);
     }
 
     @AfterEach
@@ -112,6 +125,29 @@ final class OperationsTest {
 
         assertThat(operations.restore(1).status()).isEqualTo(Status.INSTALLED);
         assertThat(deeds).startsWith("empty", "start", "add");
+    }
+
+    @Test
+    void aTransferFindsTheLeaderInTheMessagesIfNoNodeReportsItsRole() {
+        var messages =
+                new Eavesdropper() {
+                    @Override
+                    public boolean showsRoles() {
+                        return true;
+                    }
+
+                    @Override
+                    public NodeStatus status(NodeStatus asked) {
+                        String role = asked.node().equals(overheardLeader) ? "leader" : "follower";
+                        return new NodeStatus(asked.node(), true, role, 1, null, 0, 0, 0, "");
+                    }
+                };
+        reportsRoles = false;
+        Store store = new Store();
+        var overhearing = new Operations(() -> store, members, statuses, messages, store);
+
+        assertThat(overhearing.transfer("n3").status()).isEqualTo(Status.INSTALLED);
+        assertThat(deeds).containsExactly("n2 hands over to n3");
     }
 
     private void retry() {
