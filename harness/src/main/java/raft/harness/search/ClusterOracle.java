@@ -267,10 +267,10 @@ final class ClusterOracle implements Shrinker.Oracle {
                                                         jobs.get(index).handle.hasEndedAtLoop()))));
             }
             listener.progress(
-                    "shrinking: %d faults after %d runs, at most %d s left"
+                    "shrinking: %s after %s, at most %d s left"
                             .formatted(
-                                    smallest.faults().size(),
-                                    runCount + ended.size(),
+                                    Shrinker.count(smallest.faults().size(), "fault"),
+                                    Shrinker.count(runCount + ended.size(), "run"),
                                     Math.round(end.secondsLeft())));
             pool.poll();
         }

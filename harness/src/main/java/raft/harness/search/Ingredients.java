@@ -79,7 +79,7 @@ final class Ingredients {
 
     void leaveOut(IngredientTrial trial) {
         notices.accept(
-                "the search leaves out %s, because a trial without faults failed; see 'raft test %s'"
+                "the search leaves out %s, because a trial without faults failed; to see why, run 'raft test' on these nodes with %s"
                         .formatted(trial.ingredient.words, trial.ingredient.testOptions()));
     }
 

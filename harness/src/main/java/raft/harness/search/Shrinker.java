@@ -55,7 +55,7 @@ public final class Shrinker {
                 scenario.runNanos() / 1_000_000 + " ms");
     }
 
-    private static String count(int count, String noun) {
+    static String count(int count, String noun) {
         return count + " " + noun + (count == 1 ? "" : "s");
     }
 
