@@ -230,7 +230,8 @@ final class StormFeed implements Runner.EpisodeSource {
         if (options.faults() == null) {
             rota.learnFrom(progress.capabilities());
         }
-        if (rota.seemsMature(counts(progress))) {
+        if (rota.seemsMature(counts(progress))
+                || progress.offered().contains(Ingredient.MAINTENANCE)) {
             agenda.assumeMature();
         }
     }

@@ -142,6 +142,47 @@ final class SwarmTest {
     }
 
     @Test
+    void leadershipIsHandedToAFollowerThatIsDownAndPerhapsRemoved() {
+        FaultKind transfer = FaultKind.RAFT_ASK_TRANSFER;
+        FaultKind removal = FaultKind.MEMBERSHIP_ASK_REMOVE;
+        assertThat(search(120, null, 0))
+                .map(one -> one.plan().faults())
+                .filteredOn(
+                        faults ->
+                                !faults.isEmpty() && faults.getFirst().kind() == FaultKind.KILL_ONE)
+                .map(SwarmTest::kindsAimedAtFirstNode)
+                .contains(
+                        List.of(transfer, transfer),
+                        List.of(removal, transfer, transfer),
+                        List.of(transfer, transfer, removal));
+    }
+
+    @Test
+    void allNodesDoTheirMaintenanceAndRestartWhileTheClientsRest() {
+        assertThat(search(120, null, 0))
+                .filteredOn(one -> one.options().nodeCount() == 3)
+                .map(one -> one.plan().faults())
+                .filteredOn(
+                        faults ->
+                                !faults.isEmpty()
+                                        && faults.getFirst().clients() == ClientPattern.REST)
+                .map(faults -> faults.stream().skip(1).map(PlannedFault::kind).toList())
+                .contains(
+                        List.of(
+                                FaultKind.RAFT_MAINTENANCE,
+                                FaultKind.RAFT_MAINTENANCE,
+                                FaultKind.RAFT_MAINTENANCE,
+                                FaultKind.KILL_ALL));
+    }
+
+    private static List<FaultKind> kindsAimedAtFirstNode(List<PlannedFault> faults) {
+        return faults.stream()
+                .filter(fault -> fault.references().like().contains(faults.getFirst().id()))
+                .map(PlannedFault::kind)
+                .toList();
+    }
+
+    @Test
     void anIngredientThatFailsItsTrialIsLeftOutWithOneLine() {
         assertThat(search(20, Ingredient.LARGE_VALUES, 0))
                 .filteredOn(one -> one.workload().contains("kb="))

@@ -144,11 +144,14 @@ public final class Episodes {
             List.of(
                     List.of(new FaultMix()),
                     List.of(new SlowLink()),
-                    List.of(new Quiescence()),
+                    List.of(new Quiescence(), new IdleRestart()),
                     List.of(new BackgroundCrash()),
                     List.of(
                             new UntimelyRequests(FaultKind.RAFT_ASK_TRANSFER),
                             new UntimelyRequests(FaultKind.MEMBERSHIP_ASK_REMOVE)),
+                    Stream.of(AbsentSuccessor.Fate.values())
+                            .<Episode>map(AbsentSuccessor::new)
+                            .toList(),
                     interrupted(
                             LONG_OPERATIONS,
                             new RequestInterruption(FaultKind.RAFT_ASK_TRANSFER),

@@ -165,6 +165,25 @@ final class Moves {
         plan.awaitAll(plan.lapse(2 * MOMENT), PlanBuilder.WRITTEN);
     }
 
+    /** Begins a harmless fault that only sets the clients. The caller ends it. */
+    static int setLoad(PlanBuilder plan, ClientPattern clients) {
+        int carrier = plan.begin(FaultKind.DISK_SLOW, Target.ANY, 1);
+        plan.setClients(carrier, clients);
+        return carrier;
+    }
+
+    /**
+     * Writes until a snapshot has replaced all that the logs hold now, if the Raft has snapshots.
+     */
+    static void outgrowLog(PlanBuilder plan) {
+        int writes = plan.snapshotAbsence.writes();
+        if (writes < SnapshotThreshold.MAX) {
+            int burst = setLoad(plan, ClientPattern.BURST);
+            plan.await(new Trigger.Writes(writes));
+            plan.end(burst);
+        }
+    }
+
     /** Takes a follower away during a burst of writes. The caller ends that fault. */
     static int missWrites(PlanBuilder plan, boolean prefersKill) {
         boolean kills = prefersKill && plan.cluster.faults().contains(FaultKind.KILL_ONE);

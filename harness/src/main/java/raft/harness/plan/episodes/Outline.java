@@ -130,6 +130,10 @@ final class Outline extends Episode {
 
     @Override
     void write(PlanBuilder plan) {
+        // Otherwise the last change of the members would always be in the log.
+        if (needs().changesMembers() && plan.cluster.isPaced() && plan.onceIn(2)) {
+            Moves.outgrowLog(plan);
+        }
         write(new OutlineFaults(this, plan));
     }
 

@@ -39,7 +39,7 @@ final class UntimelyRequests extends Episode {
                         plan.pick(FaultKind.KILL_ONE, FaultKind.PARTITION_ONE, FaultKind.PAUSE_ONE),
                         plan.oneOf(Target.LEADER, Target.NOT_LEADER));
         plan.setClients(away, ClientPattern.BURST);
-        plan.idle(plan.between(0, 0.6));
+        plan.idle(plan.between(0, 1));
         boolean returnsFirst = plan.onceIn(3);
         if (returnsFirst) {
             plan.end(away);

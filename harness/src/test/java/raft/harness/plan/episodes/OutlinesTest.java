@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import raft.harness.cluster.ExecutionMode;
+import raft.harness.faults.ClientPattern;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.GoalCounts;
 import raft.harness.faults.PlannedFault;
@@ -57,6 +58,27 @@ final class OutlinesTest {
 
     private static Stream<Episode> all(ClusterCapabilities cluster) {
         return Episodes.possibleOn(cluster).stream().filter(Episode::isDirected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"40, true", "640, false"})
+    void someChangesOfMembersFirstOutgrowTheLogIfTheRaftHasSnapshots(int writes, boolean outgrows) {
+        Episode removal =
+                all(FOUR)
+                        .filter(one -> one instanceof Outline && one.needs().changesMembers())
+                        .findFirst()
+                        .orElseThrow();
+        List<Boolean> bursts = new ArrayList<>();
+        for (int seed = 0; seed < 20; seed++) {
+            PlanBuilder plan = new PlanBuilder(seed, FOUR);
+            plan.snapshotAbsence = Absence.ofWrites(writes);
+            removal.write(plan);
+            PlannedFault first = plan.build().faults().getFirst();
+            bursts.add(
+                    first.kind() == FaultKind.DISK_SLOW && first.clients() == ClientPattern.BURST);
+        }
+        assertThat(bursts).contains(false);
+        assertThat(bursts.contains(true)).isEqualTo(outgrows);
     }
 
     @ParameterizedTest
