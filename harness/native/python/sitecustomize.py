@@ -1,10 +1,14 @@
-"""Makes a Python node print the stacks of its threads at SIGQUIT, as Java and Go do.
+"""Makes a Python node print the stacks of its threads at SIGQUIT, as Java and Go do. It also lets 'raft replay --debug' start pdb.
 
 Python's faulthandler prints only the newest 100 threads, and the oldest often holds the lock.
 """
 import os
 import signal
 import sys
+
+# raftlab_debugger.py has the same descriptor, and DebugSession.java the same signal.
+TERMINAL = 0x7fffff00
+DEBUG_SIGNAL = 63
 
 
 def print_stacks(_number: int, _frame: object) -> None:
@@ -16,6 +20,22 @@ def print_stacks(_number: int, _frame: object) -> None:
                  for one in frames if one.f_code is not print_stacks.__code__]
         text = "\nThread %d (most recent call last):\n%s\n" % (thread, "".join(reversed(lines)))
         os.write(2, text.encode(errors="replace"))
+
+
+def start_debugger(*arguments: object, **_: object) -> None:
+    """Handles breakpoint(), and the lab's signal."""
+    try:
+        os.read(TERMINAL, 0)
+    except OSError:
+        os.write(2, b"breakpoint() stops only in 'raft replay --debug'\n")
+        return
+    folder = os.path.dirname(__file__)
+    sys.path.insert(0, folder)
+    try:
+        debugger = __import__("raftlab_debugger")
+    finally:
+        sys.path.remove(folder)
+    debugger.start(sys._getframe(1), is_signal=arguments[:1] == (DEBUG_SIGNAL,))
 
 
 def load_hidden_module() -> None:
@@ -32,4 +52,7 @@ def load_hidden_module() -> None:
 
 
 signal.signal(signal.SIGQUIT, print_stacks)
+signal.signal(DEBUG_SIGNAL, start_debugger)
+if "PYTHONBREAKPOINT" not in os.environ:
+    sys.breakpointhook = start_debugger
 load_hidden_module()

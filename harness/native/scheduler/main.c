@@ -10,8 +10,9 @@
  *
  * Each folder is a layer, and uses only the layers below it. SchedulerLayersTest reads this map. Start reading at the top.
  *
- *   ./              rounds.c chooses the threads, turns.c runs one, and calls.c lists the system calls at which it stops
- *   lab/            the protocol with the lab: lab.c, and frames.c for packets
+ *   ./              rounds.c chooses the threads, turns.c runs one, and calls.c lists the system calls at which it stops;
+ *                   debugging.c stops a replay for a debugger, and handover.c gives it a process
+ *   lab/            the protocol with the lab: lab.c, frames.c for packets, and terminal.c for a debugger in a program
  *   procfs/         the fixed files of /proc and /sys: reads.c, machine.c, processes.c
  *   disk/           the calls on files: opens.c, fifos.c, writes.c, syncs.c, folders.c, stats.c, locks.c; disks.c has their faults,
  *                   and paths.c and changes.c find out which file a call means

@@ -12,6 +12,12 @@
 void calls_build_filter(void);
 handler calls_handle;
 
+/* debugging.c */
+bool debugging_stop(struct thread *thread, long result, const struct catch *caught);
+
+/* handover.c */
+_Noreturn void handover_run(struct thread *first, long result, uint16_t port);
+
 /* rounds.c */
 void rounds_run(int64_t until);
 

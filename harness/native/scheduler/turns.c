@@ -32,6 +32,22 @@ static void answer(struct thread *thread, long result) {
   machine_store(thread->id, &thread->registers);
 }
 
+/* Returns whether the thread runs on. */
+static bool stop_for_debugger(struct thread *thread, long result, const struct catch *caught) {
+  if (result == PASS) {
+    result = injection_pass(thread);
+  }
+  bool runs = debugging_stop(thread, result, caught);
+  answer(thread, result);
+  may_end_others = false;
+  if (runs) {
+    resume(thread, 0);
+  } else {
+    thread->stop = OUTSIDE_CALL;
+  }
+  return runs;
+}
+
 static bool is_poll(long number) {
   return number == SYS_poll || number == SYS_ppoll || number == SYS_select || number == SYS_pselect6;
 }
@@ -48,6 +64,7 @@ static bool serve_call(struct thread *thread) {
   long call = call_of(thread);
   waits_unwatch(thread);
   long result = breakpoints_hold(thread);
+  result = result == PASS ? terminal_call(thread) : result;
   result = result == PASS ? calls_handle(thread) : result;
   links_deliver_local();
   if (result == BLOCKED) {
@@ -59,6 +76,10 @@ static bool serve_call(struct thread *thread) {
     thread->poll_count++;
   } else if (result > 0) {
     thread->poll_count = 0;
+  }
+  const struct catch *caught = breakpoints_take(thread);
+  if (caught) {
+    return stop_for_debugger(thread, result, caught);
   }
   if (result != PASS) {
     answer(thread, result);

@@ -99,3 +99,15 @@ bool filter_install(void) {
   /* Without SPEC_ALLOW, some kernels slow the program down with a defence against Spectre. */
   return syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW, &filter) == 0;
 }
+
+/* Stores the same filter with another answer for the calls that it catches. Returns its length. */
+unsigned short filter_copy(struct sock_filter *copy, uint32_t answer) {
+  for (unsigned index = 0; index < length; index++) {
+    copy[index] = code[index];
+    if (code[index].code == (BPF_RET | BPF_K) && code[index].k == SECCOMP_RET_TRACE) {
+      copy[index].k = answer;
+    }
+  }
+  copy[length] = (struct sock_filter){.code = BPF_RET | BPF_K, .k = SECCOMP_RET_ALLOW};
+  return length + 1;
+}

@@ -33,6 +33,10 @@ long machine_call(const struct user_regs_struct *registers) {
   return registers->orig_rax;
 }
 
+void machine_set_call(struct user_regs_struct *registers, long call) {
+  registers->orig_rax = call;
+}
+
 long machine_result(const struct user_regs_struct *registers) {
   return registers->rax;
 }
@@ -83,6 +87,10 @@ static void tell_kernel_call(pid_t thread, int call) {
 
 long machine_call(const struct user_regs_struct *registers) {
   return registers->regs[CALL_REGISTER];
+}
+
+void machine_set_call(struct user_regs_struct *registers, long call) {
+  registers->regs[CALL_REGISTER] = call;
 }
 
 long machine_result(const struct user_regs_struct *registers) {

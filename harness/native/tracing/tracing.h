@@ -57,12 +57,15 @@ struct condition {
 
 void filter_add(long call, const struct condition conditions[CONDITIONS_MAX]);
 bool filter_install(void);
+struct sock_filter;
+unsigned short filter_copy(struct sock_filter *copy, uint32_t answer);
 
 /* machine.c */
 extern const uint32_t machine_architecture;
 bool machine_load(pid_t thread, struct user_regs_struct *registers);
 bool machine_store(pid_t thread, struct user_regs_struct *registers);
 long machine_call(const struct user_regs_struct *registers);
+void machine_set_call(struct user_regs_struct *registers, long call);
 uint64_t machine_argument(const struct user_regs_struct *registers, int index);
 void machine_set_argument(struct user_regs_struct *registers, int index, uint64_t value);
 long machine_result(const struct user_regs_struct *registers);

@@ -30,12 +30,26 @@ void stats_touch(const struct thread *thread, const struct stat *status, enum to
   }
 }
 
+/* Programs look at the size of a file before they load it. A cache of the runtime does not count. */
+static void see_look(struct thread *thread, const struct stat *status) {
+  if (breakpoints_wants(thread, CATCH_LOAD) && S_ISREG(status->st_mode) && times_find(status->st_dev, status->st_ino) &&
+      waits_take_descriptor(thread, 0) && thread->wait.status.st_ino == status->st_ino) {
+    char path[SHORT_PATH_SIZE];
+    struct open_file opened = file_of(thread);
+    files_name(opened.descriptor, path, sizeof path);
+    if (files_is_on_disk(journal_of(host_of(thread)), &opened, path)) {
+      breakpoints_see_load(thread);
+    }
+  }
+}
+
 /* stat, lstat, fstat and newfstatat */
 long stats_get(struct thread *thread) {
   uint64_t address = argument(thread, call_of(thread) == SYS_newfstatat ? 2 : 1);
   long result = injection_pass(thread);
   struct stat status;
   if (result == 0 && LOAD(thread, address, status)) {
+    see_look(thread, &status);
     struct file_times times = shown(thread, &status);
     status.st_atim = times.accessed;
     status.st_mtim = times.modified;

@@ -14,8 +14,10 @@
  *   ADJUST    host                       text, like the launcher's file "wanted"
  *   FLUSH     host
  *   POWER     host     seed              text: the severity of the loss (disk/rules/rules.h)
- *   BREAK     host     time or change    text: PEER DEPTH (threads/breakpoints.c); the peer is -1 for a change
+ *   BREAK     host     earliest time     text: CALLS PEER NUMBER DEPTH (struct breakpoint); peer -1 is any node, and -2 any host
  *   CUT       host     which sync, or 0  it is off until its next START; with a sync, from just before its end, and POWER follows
+ *   DEBUG                                from now on, breakpoints are for a debugger, and programs have a terminal
+ *   REPLY              see the event     only after STOP, HANDED_OVER and PROMPT
  *
  *   event
  *   IDLE      processor
@@ -28,6 +30,10 @@
  *   POWER     host     how many files and names have lost something
  *   CHANGE    host     its number        text: FATE SEVERITY VERB TIME PATH (disk/disks.c)
  *   NOTICE    host                       text for the user
+ *   STOP      host     process ID        text: THREAD IS_DATAGRAM (struct catch); debugging.c has the replies
+ *   HANDED_OVER host   port, or 0        the last event (handover.c)
+ *   TERMINAL  host                       for the terminal; none if the user has left the debugger (terminal.c)
+ *   PROMPT    host     room              the reply has what the user has typed
  */
 #include "lab.h"
 
@@ -48,20 +54,9 @@ enum request {
   REQUEST_FLUSH,
   REQUEST_POWER,
   REQUEST_BREAK,
-  REQUEST_CUT
-};
-
-enum event {
-  EVENT_IDLE,
-  EVENT_PACKET,
-  EVENT_OUTPUT,
-  EVENT_LOGGED,
-  EVENT_ENDED,
-  EVENT_PORT,
-  EVENT_COUNTS,
-  EVENT_POWER,
-  EVENT_CHANGE,
-  EVENT_NOTICE
+  REQUEST_CUT,
+  REQUEST_DEBUG,
+  REQUEST_REPLY
 };
 
 struct header {
@@ -75,10 +70,11 @@ struct header {
 /* The time of the first event that the lab must answer. */
 int64_t lab_awaited_since = NEVER;
 static bool is_serving;
+static bool is_debugged;
 /* The number of the lab's last request for each host's clocks and syncs. */
 static long adjustments[HOSTS_MAX];
 
-static void tell(enum event event, int subject, int64_t number, const void *bytes, size_t size) {
+void lab_tell(enum event event, int subject, int64_t number, const void *bytes, size_t size) {
   if (!is_serving) {
     return;
   }
@@ -93,25 +89,25 @@ static void tell(enum event event, int subject, int64_t number, const void *byte
 }
 
 static void tell_output(const struct program *program, const char *bytes, size_t size) {
-  tell(EVENT_OUTPUT, program->number, 0, bytes, size);
+  lab_tell(EVENT_OUTPUT, program->number, 0, bytes, size);
 }
 
 static void tell_log(const struct program *program, const char *bytes, size_t size) {
-  tell(EVENT_LOGGED, program->number, 0, bytes, size);
+  lab_tell(EVENT_LOGGED, program->number, 0, bytes, size);
 }
 
 static void tell_end(const struct program *program) {
-  tell(EVENT_ENDED, program->number, program->exit_status, NULL, 0);
+  lab_tell(EVENT_ENDED, program->number, program->exit_status, NULL, 0);
 }
 
 static void tell_packet(const struct packet *packet) {
   size_t size = 0;
   const void *frame = frames_encode(packet, &size);
-  tell(EVENT_PACKET, 0, 0, frame, size);
+  lab_tell(EVENT_PACKET, 0, 0, frame, size);
 }
 
 static void tell_port(const struct host *host, uint16_t port, bool is_open) {
-  tell(EVENT_PORT, host - hosts, is_open ? port : -port, NULL, 0);
+  lab_tell(EVENT_PORT, host - hosts, is_open ? port : -port, NULL, 0);
 }
 
 static void tell_counts(const struct host *host) {
@@ -120,18 +116,18 @@ static void tell_counts(const struct host *host) {
   char seen[256];
   int size = snprintf(seen, sizeof seen, "%ld 1 1 %" PRId64 " %" PRId64 " %" PRId64 " %" PRId64 " %" PRId64, adjustments[host - hosts],
                       clock->wall_reads, clock->monotonic_reads, disk->slowed_count, disk->failed_count, disk->hung_count);
-  tell(EVENT_COUNTS, host - hosts, 0, seen, size);
+  lab_tell(EVENT_COUNTS, host - hosts, 0, seen, size);
 }
 
 static void tell_change(const struct host *host, const char *fate, const struct change *change) {
   char text[sizeof change->path + NAME_SIZE];
   int size =
       snprintf(text, sizeof text, "%s %d %s %" PRId64 " %s", fate, change->severity, change->call.verb, change->call.time, change->path);
-  tell(EVENT_CHANGE, host - hosts, change->call.number, text, size);
+  lab_tell(EVENT_CHANGE, host - hosts, change->call.number, text, size);
 }
 
 static void tell_cut(const struct host *host) {
-  tell(EVENT_POWER, host - hosts, 0, NULL, 0);
+  lab_tell(EVENT_POWER, host - hosts, 0, NULL, 0);
 }
 
 void lab_tell_notice(const struct host *host, const char *text) {
@@ -140,7 +136,7 @@ void lab_tell_notice(const struct host *host, const char *text) {
   if (!is_serving) {
     fprintf(stderr, "%s\n", sentence);
   }
-  tell(EVENT_NOTICE, host - hosts, 0, sentence, strlen(sentence));
+  lab_tell(EVENT_NOTICE, host - hosts, 0, sentence, strlen(sentence));
 }
 
 const struct program_observer lab_program_observer = {.printed = tell_output, .logged = tell_log, .ended = tell_end};
@@ -149,7 +145,7 @@ const struct disk_observer lab_disk_observer = {.sync_failed = tell_counts, .cha
 
 /* Ends a RUN. */
 void lab_tell_idle(void) {
-  tell(EVENT_IDLE, sched_getcpu(), 0, NULL, 0);
+  lab_tell(EVENT_IDLE, sched_getcpu(), 0, NULL, 0);
   fflush(stdout);
   lab_awaited_since = NEVER;
 }
@@ -239,11 +235,13 @@ static void serve_program(const struct header *request, const char *bytes) {
   }
 }
 
-static void set_breakpoint(const struct header *request, const char *text) {
+void lab_set_breakpoint(const struct host *host, int64_t from, const char *text) {
+  struct breakpoint wanted = {.host = host, .from = from, .is_for_debugger = is_debugged};
   int peer = -1;
-  int depth = 0;
-  sscanf(text, "%d %d", &peer, &depth);
-  breakpoints_set((struct breakpoint){&hosts[request->subject], peer < 0 ? NULL : &hosts[peer], request->number, depth});
+  sscanf(text, "%d %d %" SCNd64 " %d", &wanted.calls, &peer, &wanted.number, &wanted.depth);
+  wanted.peer = peer < 0 ? NULL : &hosts[peer];
+  wanted.takes_clients = peer < -1;
+  breakpoints_set(wanted);
 }
 
 static void serve(const struct header *request, char *bytes) {
@@ -267,14 +265,18 @@ static void serve(const struct header *request, char *bytes) {
     writeback_flush(journal_of(&hosts[request->subject]));
     break;
   case REQUEST_POWER:
-    tell(EVENT_POWER, request->subject, disks_lose_power(&hosts[request->subject], atoi(bytes), request->number), NULL, 0);
+    lab_tell(EVENT_POWER, request->subject, disks_lose_power(&hosts[request->subject], atoi(bytes), request->number), NULL, 0);
     break;
   case REQUEST_CUT:
     hosts[request->subject].is_off |= request->number == 0;
     disk_of(&hosts[request->subject])->cut = request->number;
     break;
   case REQUEST_BREAK:
-    set_breakpoint(request, bytes);
+    lab_set_breakpoint(&hosts[request->subject], request->number, bytes);
+    break;
+  case REQUEST_DEBUG:
+    is_debugged = true;
+    terminal_open();
     break;
   default:
     serve_program(request, bytes);
@@ -288,6 +290,23 @@ void lab_connect(void) {
   setvbuf(stdin, input, _IOFBF, sizeof input);
   setvbuf(stdout, output, _IOFBF, sizeof output);
   is_serving = true;
+}
+
+/* Sends the last events. Later ones are dropped. */
+void lab_disconnect(void) {
+  fflush(stdout);
+  is_serving = false;
+}
+
+/* Waits in the middle of a turn, for any time. The reply must fit the room. */
+struct lab_reply lab_await_reply(char *bytes, size_t room) {
+  struct header reply;
+  fflush(stdout);
+  watchdog_watch(NULL);
+  if (fread(&reply, sizeof reply, 1, stdin) != 1 || (size_t)reply.size > room || (reply.size && fread(bytes, reply.size, 1, stdin) != 1)) {
+    _exit(0);
+  }
+  return (struct lab_reply){reply.number, reply.size};
 }
 
 /* Serves the requests before the next RUN, and stores until when that lasts. Returns false if the lab has ended. */

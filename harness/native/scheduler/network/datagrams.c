@@ -62,6 +62,7 @@ long datagrams_read(struct thread *thread, struct socket *socket, const struct t
   names_store(thread, socket, packet->from.endpoint, transfer->name, transfer->name_size_at);
   controls_store(thread, socket, transfer, packet);
   if (!(transfer->flags & MSG_PEEK)) {
+    breakpoints_see_read(thread, packet->from.host, packet->carried, true);
     udp_take(socket);
   }
   return transfer->flags & MSG_TRUNC ? size : MIN(size, transfer->size);

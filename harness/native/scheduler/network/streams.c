@@ -23,6 +23,7 @@ static long read_inbox(struct thread *thread, struct socket *socket, const struc
     if (count == 0 || !(discards || transfers_store(thread, transfer, offset + done, packet->bytes + packet->read_size, count))) {
       break;
     }
+    breakpoints_see_read(thread, packet->from.host, packet->carried, false);
     done += count;
   }
   if (!(transfer->flags & MSG_PEEK)) {

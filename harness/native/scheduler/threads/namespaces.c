@@ -53,3 +53,25 @@ int namespaces_open_root(const struct host *host) {
   snprintf(path, sizeof path, "%d/root", host->namespaces);
   return openat(outer_processes, host->namespaces ? path : "/", O_PATH | O_CLOEXEC);
 }
+
+static long read_outer_field(const char *path, const char *label) {
+  char text[STATUS_SIZE] = "";
+  int file = openat(outer_processes, path, O_RDONLY | O_CLOEXEC);
+  bool is_read = read(file, text, sizeof text - 1) > 0;
+  close(file);
+  return is_read ? proc_field(text, label, 10, 0) : 0;
+}
+
+/* Returns the ID that the lab sees. */
+pid_t namespaces_outer_id(const struct process *process) {
+  char path[NAME_SIZE];
+  snprintf(path, sizeof path, "self/fdinfo/%d", process->handle);
+  return read_outer_field(path, "\nPid:");
+}
+
+/* A tracer outside the namespace shows only there. */
+bool namespaces_is_traced(const struct process *process) {
+  char path[NAME_SIZE];
+  snprintf(path, sizeof path, "%d/status", namespaces_outer_id(process));
+  return read_outer_field(path, "\nTracerPid:");
+}

@@ -229,17 +229,43 @@ static inline struct host *host_of(const struct thread *thread) {
 #define STORE(thread, address, variable) memory_write((thread)->process->memory, address, &(variable), sizeof(variable))
 
 /* breakpoints.c */
+enum caught_call {
+  CATCH_SEND = 1,
+  CATCH_CHANGE = 2,
+  CATCH_READ = 4,
+  /* A look at a file that a node has changed before. */
+  CATCH_LOAD = 8,
+  /* Like CATCH_READ, but only of what the link took at the breakpoint's very time. */
+  CATCH_MESSAGE = 16
+};
+
 struct breakpoint {
   const struct host *host;
+  /* Any of enum caught_call. */
+  int calls;
+  /* Null for any other node, or even for any other host. */
   const struct host *peer;
-  /* With a peer, the earliest time. Otherwise the number of a change. */
+  bool takes_clients;
   int64_t from;
+  /* The first change of a file that counts, or how many datagrams do not count. */
+  int64_t number;
   /* The least depth of the processes that get the signal. */
   int depth;
+  bool is_for_debugger;
 };
+
+struct catch {
+  pid_t thread;
+  bool is_datagram;
+};
+
 void breakpoints_set(struct breakpoint breakpoint);
+bool breakpoints_wants(const struct thread *thread, enum caught_call call);
 bool breakpoints_catch_send(struct thread *thread, const struct host *peer);
 bool breakpoints_catch_change(struct thread *thread, int64_t number);
+void breakpoints_see_read(struct thread *thread, const struct host *peer, int64_t carried, bool is_datagram);
+void breakpoints_see_load(struct thread *thread);
+const struct catch *breakpoints_take(const struct thread *thread);
 long breakpoints_hold(struct thread *thread);
 
 /* clocks.c */
@@ -323,6 +349,8 @@ handler interrupts_send, interrupts_suspend, interrupts_await;
 void namespaces_create(void);
 bool namespaces_enter(const struct host *host);
 int namespaces_open_root(const struct host *host);
+pid_t namespaces_outer_id(const struct process *process);
+bool namespaces_is_traced(const struct process *process);
 
 /* polls.c */
 handler polls_epoll, polls_poll, polls_select;

@@ -32,6 +32,7 @@ bool links_is_dead(const struct host *host, const struct host *other) {
 
 /* A host gets its packets in this order, whatever their latencies. */
 void links_carry(struct packet *packet) {
+  packet->carried = now;
   packet->due = tick_after(now + random_between(0, LATENCY_MAX));
   TAILQ_INSERT_TAIL(&arriving[packet->to.host - hosts], packet, link);
 }

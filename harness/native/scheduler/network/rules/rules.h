@@ -57,6 +57,8 @@ struct side {
 
 struct packet {
   TAILQ_ENTRY(packet) link;
+  /* When its link took it, and when it arrives. */
+  int64_t carried;
   int64_t due;
   enum packet_type type;
   struct side from;
