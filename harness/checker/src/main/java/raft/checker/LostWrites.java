@@ -84,17 +84,34 @@ final class LostWrites {
             boolean isLost = isLost(register, misses, settled);
             return new Fate(isLost ? WrongAnswer.Kind.LOST_WRITE : WrongAnswer.Kind.STALE_READ, -1);
         }
-        String node = node(part, first.operation());
-        boolean staysBehind =
-                isLong(part.completions()[first.operation()], part.completions()[last])
-                        && misses.stream().allMatch(one -> node(part, one.operation()).equals(node))
-                        && IntStream.range(last + 1, part.operationCount())
-                                .noneMatch(i -> !part.crashed(i) && node(part, i).equals(node))
-                        && IntStream.of(seeing).noneMatch(i -> node(part, i).equals(node))
-                        && (part.invocations()[last] > healed || !hasFaults);
+        boolean staysBehind = staysBehind(part, misses, seeing);
         return new Fate(
                 staysBehind ? WrongAnswer.Kind.DISAGREEMENT : WrongAnswer.Kind.STALE_READ,
                 seeing[0]);
+    }
+
+    /**
+     * Returns whether some nodes never show what others have. That must last long without a fault,
+     * or to their last answers after all faults.
+     */
+    private boolean staysBehind(Part part, List<WrongAnswers.Miss> misses, int[] seeing) {
+        int[] completions =
+                misses.stream().mapToInt(one -> part.completions()[one.operation()]).toArray();
+        int last = misses.getLast().operation();
+        int end = part.completions()[last];
+        Set<String> behind = new HashSet<>();
+        misses.forEach(one -> behind.add(node(part, one.operation())));
+        int calmSince = hasFaults ? healed : -1;
+        boolean isLongInCalm =
+                IntStream.of(completions)
+                        .anyMatch(event -> event > calmSince && isLong(event, end));
+        boolean isToTheEnd =
+                isLong(completions[0], end)
+                        && part.invocations()[last] > calmSince
+                        && IntStream.range(last + 1, part.operationCount())
+                                .noneMatch(i -> !part.crashed(i) && behind.contains(node(part, i)));
+        return (isLongInCalm || isToTheEnd)
+                && IntStream.of(seeing).noneMatch(i -> behind.contains(node(part, i)));
     }
 
     /**

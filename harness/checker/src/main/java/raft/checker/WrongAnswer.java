@@ -17,6 +17,7 @@ import java.util.Locale;
  * @param first the first read or cas that found the value
  * @param last the completion of the last one
  * @param count how many found it
+ * @param nodes those that gave these answers, as far as the history names them
  * @param write the write that these answers lack, or the failed write that they show; null for an
  *     invented value
  * @param seenAgain the completion of the first later answer that does not lack that write
@@ -28,6 +29,7 @@ public record WrongAnswer(
         Call first,
         HistoryEvent last,
         int count,
+        List<String> nodes,
         @Nullable Call write,
         @Nullable HistoryEvent seenAgain,
         List<HistoryEvent> events,
@@ -42,7 +44,7 @@ public record WrongAnswer(
         LOST_WRITE(0, "lost write", "lost writes"),
         FAILED_WRITE(0, "failed write that took effect", "failed writes that took effect"),
         INVENTED_VALUE(0, "invented value", "invented values"),
-        /** One node keeps an old value to the end, while others have a newer one. */
+        /** Some nodes keep an old value, while others have a newer one. */
         DISAGREEMENT(1, "value on which nodes disagree", "values on which nodes disagree"),
         STALE_READ(2, "stale read", "stale reads");
 
@@ -100,7 +102,7 @@ public record WrongAnswer(
 
     /** Returns this answer as another kind, for a caller that knows more than the history. */
     public WrongAnswer as(Kind other) {
-        return new WrongAnswer(other, first, last, count, write, seenAgain, events, mistake);
+        return new WrongAnswer(other, first, last, count, nodes, write, seenAgain, events, mistake);
     }
 
     /** Names the mistake. */
@@ -113,14 +115,20 @@ public record WrongAnswer(
         String old = Mistake.shortened(Value.shown(first.found()));
         String newer = Mistake.shortened(Value.shown(write.written()));
         if (kind == Kind.DISAGREEMENT) {
-            return "Nodes disagree%s: %s returned %s %d times in %s, although %s had replaced it."
+            return "Nodes disagree%s: %s returned %s %d times in %s, %s."
                     .formatted(
                             named.isEmpty() ? "" : " on" + named,
-                            first.who(),
+                            nodes.isEmpty()
+                                    ? first.who()
+                                    : Value.shortened(String.join(" and ", nodes)),
                             old,
                             count,
                             first.end.apartFrom(last),
-                            newer);
+                            seenAgain == null
+                                    ? "although " + newer + " had replaced it"
+                                    : "while "
+                                            + new Call(seenAgain, seenAgain).who()
+                                            + " had a newer value");
         }
         return "Lost write%s: %s %s %s, but %s later %s %s %s."
                 .formatted(
@@ -140,7 +148,7 @@ public record WrongAnswer(
             return "";
         }
         if (seenAgain != null) {
-            return kind == Kind.LOST_WRITE
+            return kind != Kind.STALE_READ
                     ? ""
                     : "The write was not lost: %s had it %s later."
                             .formatted(

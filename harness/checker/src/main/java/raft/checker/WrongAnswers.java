@@ -305,6 +305,12 @@ public final class WrongAnswers {
                         call(first.operation, first.operation),
                         events.get(part.completions()[group.getLast().operation]),
                         group.size(),
+                        group.stream()
+                                .map(miss -> events.get(part.completions()[miss.operation]).node())
+                                .filter(Objects::nonNull)
+                                .distinct()
+                                .sorted()
+                                .toList(),
                         write,
                         seenAgain < 0 ? null : events.get(part.completions()[seenAgain]),
                         proof,

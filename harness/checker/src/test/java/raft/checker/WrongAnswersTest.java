@@ -124,6 +124,22 @@ final class WrongAnswersTest {
     }
 
     @Test
+    void twoSidesThatKeepTheirOwnValuesDisagree() {
+        write(10, "n2", 1, 1);
+        for (int second = 0; second < 3; second++) {
+            read(1_000 * second + 20, "n1", 1, Value.NIL);
+            read(1_000 * second + 30, "n3", 1, Value.NIL);
+            read(1_000 * second + 40, "n2", 1, Value.of(1));
+        }
+        write(4_000, "n1", 1, 2);
+
+        assertThat(summary())
+                .startsWith(
+                        "Nodes disagree on key 1: n1 and n3 returned nil 6 times in 2.0 s, while n2"
+                                + " had a newer value.");
+    }
+
+    @Test
     void anElementThatLaterReadsSkipIsLost() {
         add(0, "n1", "append", 1, Value.of(1), Type.OK);
         read(10, "n1", 1, Value.of(new Value[0]));
