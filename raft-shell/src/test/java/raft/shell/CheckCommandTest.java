@@ -304,7 +304,7 @@ final class CheckCommandTest {
         err.getBuffer().setLength(0);
         clock[0] = 0;
         var plain = new ProgressLine(new PrintWriter(err, true), "h", false, () -> clock[0]);
-        for (int second = 0; second <= 25; second++) {
+        for (int second = 0; second <= 75; second++) {
             clock[0] = second * 1_000_000_000L;
             plain.at(second, 100);
         }
@@ -312,7 +312,15 @@ final class CheckCommandTest {
         assertThat(err.toString().lines())
                 .containsExactly(
                         "raft: h: 10 of 100 operations checked, 10 s",
-                        "raft: h: 20 of 100 operations checked, 20 s");
+                        "raft: h: 70 of 100 operations checked, 70 s");
+
+        err.getBuffer().setLength(0);
+        for (int second = 100; second <= 170; second += 5) {
+            clock[0] = second * 1_000_000_000L;
+            plain.show(second < 110 ? "start" : "storms", "at " + second, 80);
+        }
+        assertThat(err.toString().lines())
+                .containsExactly("raft: at 100", "raft: at 110", "raft: at 170");
     }
 
     @Test

@@ -32,8 +32,11 @@ final class TrueExplanationTest extends ThreadsProject {
                                 "search --virtual-time --seed 1 --fail-fast --faults"
                                         + " disk-lost-writes-all"))
                 .contains(
+                        "[power loss]",
                         "had not synced its writes to",
-                        "made the write that was lost",
+                        "made the write that was lost");
+        assertThat(run(1, "why"))
+                .contains(
                         "With a plain kill in place of each power loss, the run passes.",
                         "The mildest loss that fails simply drops all unsynced data.",
                         "The run passes without disk-lost-writes-all");
@@ -44,8 +47,9 @@ final class TrueExplanationTest extends ThreadsProject {
     void aReplayTakesTheStackOfAWrongMessage() throws Exception {
         edit("up_to_date = (", "up_to_date = True or (");
 
-        assertThat(run(1, "search --virtual-time --seed 1 --fail-fast"))
-                .containsPattern("sent its vote from node.py:\\d+ serve\\(\\)");
+        run(1, "search --virtual-time --seed 1 --fail-fast");
+
+        assertThat(run(1, "why")).containsPattern("sent its vote from node.py:\\d+ serve\\(\\)");
     }
 
     @Test

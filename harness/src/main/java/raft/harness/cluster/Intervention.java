@@ -14,14 +14,6 @@ public sealed interface Intervention {
     /** No power loss is worse than this. */
     record MilderLoss(LossSeverity worst) implements Intervention {}
 
-    /**
-     * A node prints its stacks when it is about to send a message or to change a file.
-     *
-     * @param peer the receiver; "" for a change
-     * @param position for a message, its earliest time since 1970; otherwise {@link
-     *     FileChange#number}
-     * @param runNanos about when that is in the run
-     */
-    record Breakpoint(String node, String peer, long position, long runNanos)
-            implements Intervention {}
+    /** A node prints its stacks when it is about to send a message or to change a file. */
+    record StackDump(Breakpoint at) implements Intervention {}
 }

@@ -1,5 +1,6 @@
 package raft.harness.judge;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 
 import org.jspecify.annotations.Nullable;
@@ -21,12 +22,18 @@ import java.util.Set;
  * @param rule the name of the broken {@link Rule}
  * @param anomaly what transactions did wrong, such as "G-single"; otherwise ""
  * @param place the error and the function of a crash; "" for other kinds, or if it is unknown
+ * @param diagnosis null if its run has none. It is no part of the identity, because one bug can do
+ *     several kinds of harm
  */
 public record FindingSignature(
         String rule,
         FindingKind kind,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) String anomaly,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) String place) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) String place,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Name diagnosis) {
+    /** What the diagnosis of a run calls its finding. */
+    public record Name(String name, boolean isStaleRead) {}
+
     /** The name of {@link #failedGate}. */
     public static final String GATE = "finding-checked";
 
@@ -34,6 +41,34 @@ public record FindingSignature(
         // Files leave empty fields out.
         anomaly = Objects.requireNonNullElse(anomaly, "");
         place = Objects.requireNonNullElse(place, "");
+    }
+
+    public FindingSignature(String rule, FindingKind kind, String anomaly, String place) {
+        this(rule, kind, anomaly, place, null);
+    }
+
+    public FindingSignature named(Name other) {
+        return new FindingSignature(rule, kind, anomaly, place, other);
+    }
+
+    /** Returns whether both the judges and the diagnosis see nothing worse than old reads. */
+    @JsonIgnore
+    public boolean isOnlyStale() {
+        return kind == FindingKind.STALE_READ && (diagnosis == null || diagnosis.isStaleRead);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof FindingSignature that
+                && rule.equals(that.rule)
+                && kind == that.kind
+                && anomaly.equals(that.anomaly)
+                && place.equals(that.place);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(rule, kind, anomaly, place);
     }
 
     /**
@@ -87,6 +122,9 @@ public record FindingSignature(
     public String words() {
         if (rule.equals(Rules.SIMULATOR.name())) {
             return "a failure of the simulator";
+        }
+        if (diagnosis != null) {
+            return diagnosis.name;
         }
         if (!anomaly.isEmpty()) {
             return "the anomaly " + anomaly;

@@ -24,6 +24,7 @@ final class EventLoop {
     private static final long OBSERVE_SOON_NANOS = 50_000_000L;
 
     private static final long PROGRESS_EVERY_NANOS = 5_000_000_000L;
+    private static final long QUIET_PROGRESS_NANOS = 60_000_000_000L;
 
     private final Run run;
     private final Clients clients;
@@ -35,6 +36,8 @@ final class EventLoop {
     private boolean observing;
     private long nextObserveNanos;
     private long nextProgressNanos;
+    private String toldState = "";
+    private long toldNanos;
 
     EventLoop(
             Run run,
@@ -108,7 +111,7 @@ final class EventLoop {
         }
         if (run.now() >= nextProgressNanos) {
             nextProgressNanos = run.now() + PROGRESS_EVERY_NANOS;
-            progress.accept(progressLine());
+            tellProgress();
         }
         return observing ? nextProgressNanos : Math.min(nextObserveNanos, nextProgressNanos);
     }
@@ -151,7 +154,27 @@ final class EventLoop {
         nextObserveNanos = Math.min(nextObserveNanos, run.now() + OBSERVE_SOON_NANOS);
     }
 
-    private String progressLine() {
+    /** A log gets a line only for another leader or fault, or once a minute. */
+    private void tellProgress() {
+        String state = stateWords();
+        if (Boolean.getBoolean("raft.terminal.err")
+                || !state.equals(toldState)
+                || run.now() >= toldNanos + QUIET_PROGRESS_NANOS) {
+            toldState = state;
+            toldNanos = run.now();
+            // The line fits into 80 columns with one active fault.
+            progress.accept(
+                    String.format(
+                            "%3d s  %d ok %d failed %d unknown%s",
+                            run.now() / 1_000_000_000,
+                            run.record.count(Type.OK),
+                            run.record.count(Type.FAIL),
+                            run.record.count(Type.INFO),
+                            state));
+        }
+    }
+
+    private String stateWords() {
         List<String> kinds = faults.unhealed().map(fault -> fault.kind().label()).toList();
         String leader =
                 run.state.leader() != null
@@ -160,15 +183,7 @@ final class EventLoop {
                                 + " leads"
                                 + (run.state.countsTerms() ? "" : " term " + run.state.leaderTerm())
                         : run.state.seesTerms() ? "  no leader" : "";
-        // The line fits into 80 columns with one active fault.
-        return String.format(
-                "%3d s  %d ok %d failed %d unknown%s  %s",
-                run.now() / 1_000_000_000,
-                run.record.count(Type.OK),
-                run.record.count(Type.FAIL),
-                run.record.count(Type.INFO),
-                leader,
-                kinds.isEmpty() ? "no fault" : String.join(", ", kinds));
+        return leader + "  " + (kinds.isEmpty() ? "no fault" : String.join(", ", kinds));
     }
 
     private void observed(List<NodeStatus> nodes) {

@@ -25,6 +25,7 @@ import raft.harness.support.files.Secrets;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -90,6 +91,13 @@ public final class RunResults {
         String model = Objects.requireNonNull(judged.evidence().history()).header().model();
         return new RunResults(judged, new Secrets())
                 .results(new Facts(folder, null, "", model, List.of(), messages));
+    }
+
+    /** Returns the results with other signatures. */
+    static Results with(Results results, List<FindingSignature> signatures) {
+        ObjectNode json = COPIER.valueToTree(results);
+        json.set("signatures", COPIER.valueToTree(signatures));
+        return COPIER.treeToValue(json, Results.class);
     }
 
     /** Returns what was tested, for example "etcd 3.5.16" or the name of an image. */

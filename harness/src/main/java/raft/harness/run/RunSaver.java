@@ -6,6 +6,7 @@ import raft.checker.Verdict;
 import raft.checker.history.History;
 import raft.checker.history.HistoryIndex;
 import raft.harness.explain.report.Counterexample;
+import raft.harness.explain.report.Explained;
 import raft.harness.explain.report.RawAnswers;
 import raft.harness.explain.report.RepeatCommand;
 import raft.harness.explain.report.ReportPage;
@@ -28,19 +29,36 @@ record RunSaver(RunContext context) {
         Results results =
                 new RunResults(judged, context.control().secrets()).results(facts(recorded));
         keepRawAnswers(judged.evidence().history(), judged.decision().checked());
+        keepResults(results);
         if (judged.verdict().isViolation()) {
+            results = RunResults.with(results, diagnosed(results.signatures()));
             keepFinding(recorded, results.signatures().getFirst());
-        }
-        try {
-            context.folder().save(SavedRun.RESULTS, FileFormat.RESULTS, results);
-        } catch (IOException e) {
-            context.tell("results.json could not be written: " + e.getMessage());
+            keepResults(results);
         }
         // A search deletes most runs that have not failed.
         if (!context.isOfSearch() || judged.verdict().isViolation()) {
             writePage();
         }
         return results;
+    }
+
+    private void keepResults(Results results) {
+        try {
+            context.folder().save(SavedRun.RESULTS, FileFormat.RESULTS, results);
+        } catch (IOException e) {
+            context.tell("results.json could not be written: " + e.getMessage());
+        }
+    }
+
+    /** The diagnosis reads the run's files, which must have the results. */
+    private List<FindingSignature> diagnosed(List<FindingSignature> signatures) {
+        try {
+            Explained explained = Explained.of(context.path());
+            return explained == null ? signatures : explained.named(signatures);
+        } catch (RuntimeException e) {
+            // A bug in the explanation must not hide the violation. The page reports it.
+            return signatures;
+        }
     }
 
     private RunResults.Facts facts(RecordedRun recorded) {

@@ -267,6 +267,7 @@ final class ClusterOracle implements Shrinker.Oracle {
                                                         jobs.get(index).handle.hasEndedAtLoop()))));
             }
             listener.progress(
+                    "shrinking",
                     "shrinking: %s after %s, at most %d s left"
                             .formatted(
                                     Shrinker.count(smallest.faults().size(), "fault"),

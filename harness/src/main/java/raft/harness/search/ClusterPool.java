@@ -9,6 +9,7 @@ import raft.harness.plan.Scenario;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 
 /** Runs the scenarios of a search on clusters of real processes, in real or in virtual time. */
@@ -62,6 +63,13 @@ final class ClusterPool extends RunPool {
 
     double startSeconds() {
         return runner().startSeconds();
+    }
+
+    /** See {@link Runner#stalledStart}. Real time counts first. */
+    List<String> stalledStart() {
+        boolean isKnown =
+                scheduled == null || real.startSeconds() > 0 || !real.stalledStart().isEmpty();
+        return isKnown ? real.stalledStart() : scheduled().stalledStart();
     }
 
     boolean startsCheaply() {

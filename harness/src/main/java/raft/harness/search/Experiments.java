@@ -3,6 +3,7 @@ package raft.harness.search;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryEvent;
+import raft.harness.cluster.Breakpoint;
 import raft.harness.cluster.Intervention;
 import raft.harness.cluster.LossSeverity;
 import raft.harness.explain.report.Explained;
@@ -21,8 +22,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Replays a finding in virtual time with one {@link Intervention} at a time, and saves the results
@@ -40,6 +43,8 @@ final class Experiments {
     private final ClusterPool pool;
     private final SearchListener listener;
     private final Deadline end;
+    private final Set<Long> needlessFaults = new HashSet<>();
+    private boolean needsNoLoss;
 
     Experiments(Finding finding, ClusterPool pool, SearchListener listener, Duration time) {
         this.finding = finding;
@@ -49,7 +54,8 @@ final class Experiments {
         this.end = Deadline.after(time);
     }
 
-    void run() throws IOException, InterruptedException {
+    /** Returns the finding without the preconditions that it has done without. */
+    Finding run() throws IOException, InterruptedException {
         if (!finding.isOfStart()) {
             intervene();
         }
@@ -57,6 +63,7 @@ final class Experiments {
             playInRealTime();
         }
         ReportPage.write(original.folder());
+        return finding.without(needlessFaults, needsNoLoss);
     }
 
     private void playInRealTime() throws IOException, InterruptedException {
@@ -93,10 +100,12 @@ final class Experiments {
         }
         takeStack();
         for (Results.FaultResult fault : PlanParts.last(faults, FAULTS_MAX).reversed()) {
-            keepOutcome(
-                    Experiment.Kind.WITHOUT_FAULT,
-                    name(fault),
-                    replay(new Intervention.WithoutFault(fault.id()), fault.askedMillis()));
+            RunResult replay =
+                    replay(new Intervention.WithoutFault(fault.id()), fault.askedMillis());
+            keepOutcome(Experiment.Kind.WITHOUT_FAULT, name(fault), replay);
+            if (hasFailed(replay)) {
+                needlessFaults.add(fault.id());
+            }
         }
     }
 
@@ -104,6 +113,7 @@ final class Experiments {
     private void findMildestLoss(long millis) throws IOException, InterruptedException {
         RunResult replay = replay(new Intervention.WithoutDataLoss(), millis);
         keepOutcome(Experiment.Kind.WITHOUT_DATA_LOSS, "", replay);
+        needsNoLoss = hasFailed(replay);
         for (LossSeverity worst : List.of(LossSeverity.WHOLE, LossSeverity.TORN)) {
             if (replay == null || replay.outcome() == Outcome.VIOLATION) {
                 return;
@@ -117,13 +127,17 @@ final class Experiments {
         return ActiveFault.name(fault.kind(), fault.id());
     }
 
+    private boolean hasFailed(@Nullable RunResult replay) {
+        return replay != null && finding.signature().isAmong(replay.results().signatures());
+    }
+
     /** A replay with another violation, or without a verdict, says nothing. */
     private void keepOutcome(Experiment.Kind kind, String subject, @Nullable RunResult replay)
             throws IOException {
         if (replay == null) {
             return;
         }
-        boolean hasFailed = finding.signature().isAmong(replay.results().signatures());
+        boolean hasFailed = hasFailed(replay);
         if (hasFailed
                 || (replay.outcome() != Outcome.VIOLATION
                         && replay.isComplete()
@@ -134,10 +148,14 @@ final class Experiments {
 
     private void takeStack() throws IOException, InterruptedException {
         Explained explained = Explained.of(original.folder());
-        Intervention.Breakpoint breakpoint = explained == null ? null : explained.breakpoint();
+        Breakpoint breakpoint = explained == null ? null : explained.breakpoint();
 
         RunResult replay =
-                breakpoint == null ? null : replay(breakpoint, breakpoint.runNanos() / 1_000_000);
+                breakpoint == null
+                        ? null
+                        : replay(
+                                new Intervention.StackDump(breakpoint),
+                                breakpoint.runNanos() / 1_000_000);
         if (breakpoint == null || replay == null) {
             return;
         }
@@ -151,7 +169,7 @@ final class Experiments {
             String stacks = new String(output.readNBytes(DUMP_BYTES_MAX), StandardCharsets.UTF_8);
             keep(
                     new Experiment(
-                            breakpoint.peer().isEmpty()
+                            breakpoint.calls().contains(Breakpoint.Call.CHANGE)
                                     ? Experiment.Kind.STACK_AT_CHANGE
                                     : Experiment.Kind.STACK_AT_SEND,
                             breakpoint.node(),

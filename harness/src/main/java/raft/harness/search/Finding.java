@@ -1,5 +1,7 @@
 package raft.harness.search;
 
+import com.google.common.collect.Sets;
+
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryEvent;
@@ -131,7 +133,7 @@ public record Finding(
         boolean isShown =
                 other.outcome() == Outcome.VIOLATION
                         && (place == 0 || (place > 0 && !isFirstOfRun()));
-        return isShown ? of(other, signature) : null;
+        return isShown ? of(other, other.results().signatures().get(place)) : null;
     }
 
     boolean isSame(@Nullable Finding other) {
@@ -155,6 +157,29 @@ public record Finding(
 
     private boolean changesMembers() {
         return preconditions.stream().anyMatch(Precondition::changesMembers);
+    }
+
+    /**
+     * Returns it without the preconditions that a replay has done without. Each replay leaves out
+     * one fault, so a precondition of several faults stays.
+     *
+     * @param needsNoLoss whether plain kills do as well as its power losses
+     */
+    Finding without(Set<Long> needlessFaults, boolean needsNoLoss) {
+        Set<Precondition> needed = Sets.newEnumSet(preconditions, Precondition.class);
+        List<PlannedFault> all = run.scenario().plan().faults();
+        for (PlannedFault fault : all) {
+            Precondition own = Precondition.of(fault.kind());
+            if (needlessFaults.contains(fault.id())
+                    && all.stream().filter(one -> Precondition.of(one.kind()) == own).count()
+                            == 1) {
+                needed.remove(own);
+            }
+        }
+        if (needsNoLoss) {
+            needed.remove(Precondition.POWER_LOSS);
+        }
+        return new Finding(signature, words, run, failedCount, runCount, rounds, needed);
     }
 
     Finding seenIn(int failed, int all, int roundCount) {

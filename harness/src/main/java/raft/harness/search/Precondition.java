@@ -75,7 +75,7 @@ public enum Precondition {
         return all;
     }
 
-    private static @Nullable Precondition of(FaultKind kind) {
+    static @Nullable Precondition of(FaultKind kind) {
         return switch (kind.family()) {
             case CLOCK -> WRONG_CLOCK;
 

@@ -49,6 +49,7 @@ final class ProcessRunner implements Runner {
     private final SubjectRun.Context context;
     private final Consumer<String> notices;
     private final ProgramProfile profile;
+    private volatile List<String> stalledStart = List.of();
     private final String searchId = Parameters.newRunId();
 
     /** The search's own ID, and those of its runs. */
@@ -70,6 +71,11 @@ final class ProcessRunner implements Runner {
     @Override
     public double startSeconds() {
         return profile.startSeconds();
+    }
+
+    @Override
+    public List<String> stalledStart() {
+        return startSeconds() > 0 ? List.of() : stalledStart;
     }
 
     @Override
@@ -154,6 +160,11 @@ final class ProcessRunner implements Runner {
                                     scheduled == null ? warm : scheduled,
                                     handle,
                                     playback == null));
+            if (unserved.stream()
+                    .anyMatch(
+                            one -> one.obstacle() == UnservedException.Obstacle.FAILED_ELECTIONS)) {
+                stalledStart = results.reasons();
+            }
             // A second try would only wait as long again.
             if (profile.startSeconds() == 0
                     && unserved.stream().anyMatch(one -> isLasting(one, warm))) {

@@ -127,7 +127,7 @@ final class Replay {
             if (running.isEmpty()) {
                 return;
             }
-            listener.progress(progress());
+            listener.progress("other runs", progress());
             pool.poll();
             running.keySet().removeIf(job -> !pool.isRunning(job));
             takeEnded();

@@ -23,4 +23,8 @@ public record ReplayOptions(
         @Nullable Duration budget,
         Asked project,
         int nodes,
-        @Nullable ExecutionMode mode) {}
+        @Nullable ExecutionMode mode) {
+    public ReplayOptions in(Path otherRoot) {
+        return new ReplayOptions(otherRoot, context, budget, project, nodes, mode);
+    }
+}

@@ -49,7 +49,7 @@ public final class Replays {
     /** Each run makes itself the latest one, but most are deleted. */
     private @Nullable Path latest;
 
-    private Replays(ReplaySource source, ReplayOptions options, SearchListener listener) {
+    Replays(ReplaySource source, ReplayOptions options, SearchListener listener) {
         this.source = source;
         this.options = options;
         this.listener = listener;
@@ -121,6 +121,24 @@ public final class Replays {
         }
     }
 
+    /** Plays only the exact run, in the original's environment. Returns null if it left nothing. */
+    @Nullable RunResult playExact(Subject subject) throws IOException, InterruptedException {
+        List<String> members = members(subject);
+        subject.prepare(members);
+        boolean restores = ReplayBaseline.of(source, subject).hasOtherEnvironment();
+        try (RunPool pool = new RunPool(listener);
+                PlanPlayer player = player(subject, members, null)) {
+            RunPool.Work work =
+                    handle -> {
+                        ReplayRun run =
+                                player.play(
+                                        restores ? Variation.RESTORED : Variation.EXACT, handle);
+                        return run == null ? null : run.saved();
+                    };
+            return pool.await(pool.start(work, _ -> {}), () -> false, "");
+        }
+    }
+
     /** In real time, a run takes as long as the original did. */
     private boolean hasTime(Deadline end, ExecutionMode mode) {
         SavedRun run = source.run();
@@ -129,7 +147,7 @@ public final class Replays {
                 > (isSlow ? Math.max(0, Objects.requireNonNull(run).results().seconds()) : 0);
     }
 
-    private List<String> members(Subject subject) throws IOException {
+    List<String> members(Subject subject) throws IOException {
         if (source.scenario() != null) {
             return Scenario.members(ScenarioFile.read(source.scenario()).options());
         }

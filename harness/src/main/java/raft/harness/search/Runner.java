@@ -9,6 +9,7 @@ import raft.harness.judge.FindingSignature;
 import raft.harness.plan.Scenario;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Set;
 
 /** Runs scenarios for a search. Each run has a new cluster and a new folder. Thread-safe. */
@@ -97,4 +98,9 @@ interface Runner {
 
     /** Removes what its runs have shared, and the clusters that did not end in time. */
     default void cleanUp() {}
+
+    /** Returns the reasons of a start that elected nobody, unless another start has worked. */
+    default List<String> stalledStart() {
+        return List.of();
+    }
 }

@@ -131,7 +131,7 @@ record SavedFailure(
             CampaignFolder.Parameters wanted,
             SearchListener listener)
             throws IOException {
-        Map<String, SavedFailure> all = new LinkedHashMap<>();
+        Map<List<Object>, SavedFailure> all = new LinkedHashMap<>();
         for (CampaignFolder search : CampaignFolder.newestFirst(options.root())) {
             Path record = search.path().resolve("campaign.json");
             try {
@@ -149,7 +149,7 @@ record SavedFailure(
                     scenarios.removeIf(one -> !fits(one, options, wanted, subject));
                     if (!scenarios.isEmpty()) {
                         all.putIfAbsent(
-                                failure.seed() + failure.finding().words(),
+                                List.of(failure.seed(), failure.finding()),
                                 new SavedFailure(
                                         failure.seed(),
                                         failure.finding(),

@@ -22,6 +22,15 @@ public interface SearchListener {
     default void progress(String line) {}
 
     /**
+     * The same for a line whose figures change.
+     *
+     * @param activity equal for all lines that are no news
+     */
+    default void progress(String activity, String line) {
+        progress(line);
+    }
+
+    /**
      * Takes a finding as soon as it is shrunk and saved.
      *
      * @param recorded null if the finding did not show when its run was recorded

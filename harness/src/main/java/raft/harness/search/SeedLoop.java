@@ -152,7 +152,7 @@ final class SeedLoop implements SearchLoop {
             workers.shutdown();
             try {
                 while (!workers.awaitTermination(PROGRESS_SECONDS, TimeUnit.SECONDS)) {
-                    listener.progress(progress(budget));
+                    listener.progress("seeds", progress(budget));
                 }
             } finally {
                 isOver = true;

@@ -50,6 +50,7 @@ final class SeedTrials {
                                 this::ended));
             }
             listener.progress(
+                    "other seeds",
                     "other seeds: failed in %d of %d runs".formatted(failed.size(), runCount()));
             pool.poll();
             jobs.removeIf(job -> !pool.isRunning(job));

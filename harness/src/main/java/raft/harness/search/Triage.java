@@ -139,6 +139,9 @@ final class Triage {
      */
     private static @Nullable Promise excuse(Finding finding) {
         Promise needed = neededPromise(finding);
+        if (needed == Promise.FRESH_READS) {
+            return finding.signature().isOnlyStale() ? needed : null;
+        }
         return needed != Promise.DURABILITY
                         || finding.showsFailedRestart()
                         || finding.showsForgetting()
@@ -231,7 +234,11 @@ final class Triage {
         pool.record(best);
         if (repeats && usual > 0 && sure.runCount() == 0 && best.isFirstOfRun()) {
             long seconds = Math.min(2 * usual, usual + 2 * (long) best.run().cost().seconds());
-            new Experiments(best, pool, observer, Duration.ofSeconds(seconds)).run();
+            best = new Experiments(best, pool, observer, Duration.ofSeconds(seconds)).run();
+            if (isReported(best)) {
+                observer.tell("its replays show an earlier finding");
+                return null;
+            }
         }
         findings.add(best);
         unshrunk.put(best, sure.scenario());

@@ -148,7 +148,9 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
         while (goesOn()) {
             time.look(budget());
             time.policy().adjust(this);
-            listener.progress(progress());
+            listener.progress(
+                    triage.isConfirming() ? "confirming" : hasStorm() ? "storms" : "start",
+                    progress());
             pool.poll();
             triage.advanceConfirmations(confirmationEnd());
             reportFindings();
@@ -163,7 +165,9 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
                 && (hasGivenUp() || pool.startSeconds() == 0)) {
             RunResult last = failures.getLast();
             pool.keepOnly(List.of(last));
-            List<String> reasons = last.results().reasons();
+            // A later start may only have run out of time.
+            List<String> reasons =
+                    pool.stalledStart().isEmpty() ? last.results().reasons() : pool.stalledStart();
             FirstWords.of(last.folder()).lines(reasons).forEach(listener::tell);
             throw new IOException(String.join("; ", reasons));
         }
@@ -369,11 +373,8 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
         for (Finding sure = triage.nextCertain(); sure != null; sure = triage.nextCertain()) {
             long sinceNanos = System.nanoTime();
             listener.tell(
-                    "found %s after %d s: %s"
-                            .formatted(
-                                    sure.title(),
-                                    Math.round(statistics.seconds()),
-                                    sure.words().lines().findFirst().orElse("")));
+                    "found %s after %d s"
+                            .formatted(sure.title(), Math.round(statistics.seconds())));
             double seconds = statistics.seconds();
             Finding reported =
                     triage.report(

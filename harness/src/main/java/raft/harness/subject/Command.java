@@ -37,6 +37,7 @@ import raft.harness.support.files.ShellWords;
 import raft.harness.support.os.OperatingSystem;
 import raft.harness.system.ImageSource;
 import raft.harness.traffic.messages.Names;
+import raft.harness.virtual.scheduled.Debugger;
 import raft.harness.virtual.scheduled.LocalPlaces;
 import raft.harness.virtual.scheduled.RestoredEnvironment;
 import raft.harness.virtual.scheduled.ScheduledCluster;
@@ -87,15 +88,22 @@ final class Command implements Subject {
     /** Null in real time. */
     private final @Nullable RestoredEnvironment restored;
 
+    private final @Nullable Debugger debugger;
+
     private @Nullable Program compiledClient;
 
     Command(Choice choice, String command, Installation lab) throws IOException {
-        this(choice, command, lab, null);
+        this(choice, command, lab, null, null);
     }
 
     private Command(
-            Choice choice, String command, Installation lab, @Nullable RestoredEnvironment restored)
+            Choice choice,
+            String command,
+            Installation lab,
+            @Nullable RestoredEnvironment restored,
+            @Nullable Debugger debugger)
             throws IOException {
+        this.debugger = debugger;
         this.restored = restored;
         this.isScheduled = restored != null;
         this.choice = choice;
@@ -246,7 +254,11 @@ final class Command implements Subject {
             return this;
         }
         return new Command(
-                choice, written(), lab, isScheduled ? restored : RestoredEnvironment.none());
+                choice,
+                written(),
+                lab,
+                isScheduled ? restored : RestoredEnvironment.none(),
+                debugger);
     }
 
     private ImageNodes imageNodes() {
@@ -277,7 +289,23 @@ final class Command implements Subject {
                         .max()
                         .orElse(0);
         return new Command(
-                choice, written(), lab, RestoredEnvironment.of(saved, workingFolder, levelsUp));
+                choice,
+                written(),
+                lab,
+                RestoredEnvironment.of(saved, workingFolder, levelsUp),
+                debugger);
+    }
+
+    @Override
+    public Subject debugged(Debugger other) throws IOException {
+        return new Command(choice, written(), lab, restored, other);
+    }
+
+    @Override
+    public void requireDebuggable() throws IOException {
+        if (!isScheduled) {
+            Subject.super.requireDebuggable();
+        }
     }
 
     @Override
@@ -454,6 +482,9 @@ final class Command implements Subject {
                             setup.simulation().seed(),
                             environment.date);
             opened = hosts;
+            if (debugger != null) {
+                hosts.attach(debugger);
+            }
             // The client's decoder belongs to the lab, so it stays outside the simulation.
             user.runInside(places.launcher(), ClientHost.MACHINE);
             Setup virtual =

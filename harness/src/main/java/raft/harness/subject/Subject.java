@@ -15,6 +15,7 @@ import raft.harness.plan.Settings;
 import raft.harness.real.docker.engine.Cleaner;
 import raft.harness.real.docker.engine.RunningCluster;
 import raft.harness.subject.follow.FollowedCluster;
+import raft.harness.virtual.scheduled.Debugger;
 import raft.harness.virtual.sim.NodeCode;
 
 import java.io.IOException;
@@ -155,6 +156,26 @@ public sealed interface Subject permits InContainers, Simulated, Programs, Comma
      */
     default Subject inEnvironment(NodeEnvironment saved) throws IOException {
         return this;
+    }
+
+    /** Returns this subject with a debugger for its next start. See {@link #requireDebuggable}. */
+    default Subject debugged(Debugger debugger) throws IOException {
+        return this;
+    }
+
+    /**
+     * @throws IOException with one sentence, if no debugger can reach its nodes
+     */
+    default void requireDebuggable() throws IOException {
+        throw new IOException(
+                mode().runsInMemory() || this instanceof Programs
+                        ? "--debug needs nodes of --run; these nodes can go back and forth in a"
+                                + " simulated session instead (docs/shell.md)"
+                        : needsEngine()
+                                ? "--debug cannot reach nodes in containers; start their programs"
+                                        + " with --run, without --image, and search again"
+                                : "--debug needs a run in virtual time, because no other repeats"
+                                        + " exactly; test or search again with --virtual-time");
     }
 
     /**

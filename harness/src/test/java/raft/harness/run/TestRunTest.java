@@ -249,10 +249,11 @@ final class TestRunTest {
                 lines::add,
                 () -> false);
 
+        // A log has a line only if the fault or the leader has changed.
         assertThat(lines)
-                .filteredOn(line -> line.endsWith("restart-rolling"))
-                .extracting(line -> line.substring(0, 5))
-                .containsExactly("  5 s", " 10 s");
+                .filteredOn(line -> line.contains(" unknown "))
+                .extracting(line -> line.substring(0, 5) + line.substring(line.lastIndexOf("  ")))
+                .containsExactly("  0 s  no fault", "  5 s  restart-rolling", " 15 s  no fault");
     }
 
     @Test

@@ -7,11 +7,13 @@ import java.util.function.LongSupplier;
 
 /**
  * Prints the progress of a long command on standard error. On a terminal, it keeps overwriting one
- * line, and erases that line at the end. Otherwise it prints a new line every ten seconds.
+ * line, and erases that line at the end. Otherwise it prints a new line only with news, or once a
+ * minute.
  */
 public final class ProgressLine implements Checker.Progress, AutoCloseable {
     private static final long QUIET_NANOS = 1_000_000_000;
-    private static final long PLAIN_NANOS = 10_000_000_000L;
+    private static final long FIRST_PLAIN_NANOS = 10_000_000_000L;
+    private static final long PLAIN_NANOS = 60_000_000_000L;
 
     /**
      * Longest file name that leaves room for the numbers in 80 columns. A line that wraps could not
@@ -26,6 +28,7 @@ public final class ProgressLine implements Checker.Progress, AutoCloseable {
     private final long startNanos;
     private long nextNanos;
     private boolean shown;
+    private String lastActivity = "";
 
     /**
      * @param nanoClock a monotonic clock in nanoseconds
@@ -39,7 +42,7 @@ public final class ProgressLine implements Checker.Progress, AutoCloseable {
         this.terminal = terminal;
         this.nanoClock = nanoClock;
         startNanos = nanoClock.getAsLong();
-        nextNanos = terminal ? QUIET_NANOS : PLAIN_NANOS;
+        nextNanos = terminal ? QUIET_NANOS : FIRST_PLAIN_NANOS;
     }
 
     public static ProgressLine onStandardError(PrintWriter err, String file) {
@@ -66,12 +69,20 @@ public final class ProgressLine implements Checker.Progress, AutoCloseable {
     }
 
     /**
-     * Shows a line at once.
+     * Shows a line at once, unless a log would only repeat itself.
      *
+     * @param activity equal for all lines that are no news
      * @param width columns of the terminal; longer lines are cut, but only on a terminal
      */
-    public synchronized void show(String line, int width) {
-        print(terminal && line.length() >= width ? line.substring(0, width - 2) + "…" : line);
+    public synchronized void show(String activity, String line, int width) {
+        long elapsedNanos = nanoClock.getAsLong() - startNanos;
+        if (terminal) {
+            print(line.length() >= width ? line.substring(0, width - 2) + "…" : line);
+        } else if (!activity.equals(lastActivity) || elapsedNanos >= nextNanos) {
+            lastActivity = activity;
+            nextNanos = elapsedNanos + PLAIN_NANOS;
+            print(line);
+        }
     }
 
     private void print(String line) {

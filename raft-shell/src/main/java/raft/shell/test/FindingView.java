@@ -6,8 +6,8 @@ import picocli.CommandLine;
 
 import raft.harness.explain.report.Explained;
 import raft.harness.explain.report.Results;
+import raft.harness.explain.why.Diagnosis;
 import raft.harness.explain.why.Inquiry;
-import raft.harness.judge.FindingKind;
 import raft.harness.plan.Scenario;
 import raft.harness.search.Finding;
 import raft.harness.search.Precondition;
@@ -18,13 +18,16 @@ import raft.shell.view.TextLines;
 
 import java.io.PrintWriter;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 
-/** Prints a finding of any search: what went wrong, the step, where to look, and two commands. */
+/**
+ * Prints a finding of any search: what went wrong, the step, the place and the next commands, on
+ * one screen.
+ */
 final class FindingView {
-    private static final int FAULTS_SHOWN_MAX = 12;
+    private static final int FAULTS_SHOWN_MAX = 4;
 
     private FindingView() {}
 
@@ -32,59 +35,71 @@ final class FindingView {
      * @param recorded null if the finding has no run, or is from a shard
      */
     static void print(SavedFinding saved, @Nullable Finding recorded, CommandLine command) {
-        PrintWriter out = command.getOut();
-        out.println();
-        SearchReport.say(out, "", "Finding: " + saved.title());
         // An explanation is about the first violation of a run.
         boolean isLater = recorded != null && !recorded.isFirstOfRun();
         Explained explained =
                 saved.hasRun() && !isLater
                         ? TestOutput.explained(saved.evidence(), command.getErr())
                         : null;
+        List<String> lines =
+                new ArrayList<>(
+                        TextLines.wrap("", "Finding: " + saved.title(), SearchReport.columns()));
+        List<String> end = new ArrayList<>(recorded == null ? List.of() : plan(recorded));
+        end.addAll(commands(saved, explained));
         if (explained == null) {
-            say(out, saved.words());
-            if (recorded != null && isLater) {
-                say(
-                        out,
-                        "Its run also has "
-                                + recorded.run().results().signatures().getFirst().words()
-                                + ". That may be the cause, so fix it first.");
-            }
-            if (recorded != null && recorded.isOfStart()) {
-                say(out, Inquiry.DURING_START);
-            }
+            lines.addAll(withoutDiagnosis(saved, recorded));
         } else {
-            DiagnosisView view =
-                    new DiagnosisView(explained.diagnosis(), SearchReport.columns() - 2);
-            Stream.concat(view.firstScreen().stream(), view.proof().stream())
-                    .forEach(line -> out.println(("  " + line).stripTrailing()));
-            out.println();
+            Diagnosis diagnosis = explained.diagnosis();
+            boolean hasNamedRule =
+                    saved.signature().diagnosis() != null && diagnosis.namesRuleOfStep();
+            int room = DiagnosisView.SCREEN_LINES - lines.size() - end.size() - 1;
+            new DiagnosisView(diagnosis, SearchReport.columns() - 2)
+                    .brief(true, !hasNamedRule, room)
+                    .forEach(line -> lines.add(("  " + line).stripTrailing()));
+            lines.add("");
         }
-        if (recorded != null) {
-            printFaults(recorded, out);
-            if (recorded.preconditions().contains(Precondition.WRONG_CLOCK)
-                    && recorded.kind() == FindingKind.STALE_READ) {
-                say(
-                        out,
-                        "One node's clock was wrong. Leases may assume a bound on that; if"
-                                + " yours do, add --waive wrong-clocks.");
-            }
-        }
-        if (Files.exists(saved.evidence())) {
-            out.println("  To explain: " + saved.explain());
-            out.println("  To repeat: " + saved.repeat());
-        }
+        lines.addAll(end);
+        PrintWriter out = command.getOut();
+        out.println();
+        lines.forEach(out::println);
         out.println();
         out.flush();
     }
 
-    private static void printFaults(Finding finding, PrintWriter out) {
+    private static List<String> withoutDiagnosis(SavedFinding saved, @Nullable Finding recorded) {
+        List<String> lines = new ArrayList<>(wrapped(saved.words()));
+        if (recorded != null && !recorded.isFirstOfRun()) {
+            String first = recorded.run().results().signatures().getFirst().words();
+            lines.addAll(
+                    wrapped(
+                            "Its run also has "
+                                    + first
+                                    + ". That may be the cause, so fix it first."));
+        }
+        if (recorded != null && recorded.isOfStart()) {
+            lines.addAll(wrapped(Inquiry.DURING_START));
+        }
+        return lines;
+    }
+
+    private static List<String> commands(SavedFinding saved, @Nullable Explained explained) {
+        if (!Files.exists(saved.evidence())) {
+            return List.of();
+        }
+        List<String> lines = new ArrayList<>(List.of("  To explain: " + saved.explain()));
+        if (explained != null && explained.trigger() != null) {
+            TestOutput.debugLine(saved.evidence()).forEach(line -> lines.add("  " + line));
+        }
+        lines.add("  To repeat: " + saved.repeat());
+        return lines;
+    }
+
+    private static List<String> plan(Finding finding) {
         Scenario scenario = finding.run().scenario();
+        boolean repeats = finding.run().mode().repeatsExactly();
         List<Results.FaultResult> begun = finding.faults();
         int count =
-                finding.failedCount() > 0
-                                && !begun.isEmpty()
-                                && !finding.run().mode().repeatsExactly()
+                finding.failedCount() > 0 && !begun.isEmpty() && !repeats
                         ? scenario.plan().faults().size() / finding.rounds()
                         : begun.size();
         String plan =
@@ -96,43 +111,55 @@ final class FindingView {
                         ? ", played " + finding.rounds() + " times in a row,"
                         : "";
         String failures =
-                finding.failedCount() > 0 && !finding.run().mode().repeatsExactly()
+                finding.failedCount() > 0 && !repeats
                         ? " in " + finding.failedCount() + " of " + finding.runCount() + " runs"
                         : "";
-        say(
-                out,
-                "%s on %s%s failed%s, %s."
-                        .formatted(
-                                plan,
-                                counted(scenario.options().nodeCount(), "node"),
-                                rounds,
-                                failures,
-                                clocks(finding.run())));
+        List<String> lines =
+                new ArrayList<>(
+                        wrapped(
+                                "%s on %s%s failed%s, %s."
+                                        .formatted(
+                                                plan,
+                                                counted(scenario.options().nodeCount(), "node"),
+                                                rounds,
+                                                failures,
+                                                clocks(finding.run()))));
+        lines.addAll(otherRuns(finding));
+        if (count <= FAULTS_SHOWN_MAX) {
+            begun.stream().limit(count).map(FindingView::line).forEach(lines::add);
+        }
+        if (finding.preconditions().contains(Precondition.WRONG_CLOCK)
+                && finding.signature().isOnlyStale()) {
+            lines.addAll(
+                    wrapped(
+                            "One node's clock was wrong. Leases may assume a bound on that; if"
+                                    + " yours do, add --waive wrong-clocks."));
+        }
+        return lines;
+    }
+
+    private static List<String> otherRuns(Finding finding) {
         if (finding.run().mode().repeatsExactly() && finding.runCount() > 0) {
-            say(
-                    out,
+            return wrapped(
                     "With other seeds, it failed in %d of %s."
                             .formatted(finding.failedCount(), counted(finding.runCount(), "run")));
-        } else if (finding.failedCount() == 0 && finding.runCount() > 0) {
-            say(
-                    out,
+        }
+        if (finding.failedCount() == 0 && finding.runCount() > 0) {
+            return wrapped(
                     "It did not happen again in "
                             + finding.runCount()
                             + (finding.runCount() == 1 ? " try" : " tries")
                             + " on new clusters, so it needs the long past of its cluster, or rare"
                             + " timing.");
         }
-        if (count <= FAULTS_SHOWN_MAX) {
-            for (Results.FaultResult fault : begun.stream().limit(count).toList()) {
-                String line =
-                        String.format(
-                                Locale.ROOT,
-                                "    %5.1f s  %s",
-                                fault.askedMillis() / 1e3,
-                                fault.action());
-                out.println(TextLines.fit(line, SearchReport.columns()));
-            }
-        }
+        return List.of();
+    }
+
+    private static String line(Results.FaultResult fault) {
+        return TextLines.fit(
+                String.format(
+                        Locale.ROOT, "    %5.1f s  %s", fault.askedMillis() / 1e3, fault.action()),
+                SearchReport.columns());
     }
 
     private static String clocks(RunResult run) {
@@ -148,7 +175,7 @@ final class FindingView {
         return count + " " + noun + (count == 1 ? "" : "s");
     }
 
-    private static void say(PrintWriter out, String text) {
-        SearchReport.say(out, "  ", text);
+    private static List<String> wrapped(String text) {
+        return TextLines.wrap("  ", text, SearchReport.columns());
     }
 }

@@ -308,7 +308,7 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
         @Override
         public void starts(Night.Now now, NightSummary soFar) {
             status = soFar.exitStatus();
-            line.show(now.toString(), histories.width());
+            line.show(now.toString(), now.toString(), histories.width());
         }
 
         @Override

@@ -57,7 +57,12 @@ import java.util.concurrent.Callable;
                     + " try other seeds, times and nodes.",
             "The last line is the result: CAME BACK, FIXED, NOT SHOWN or DIVERGED (docs/replay.md)."
         },
-        footer = {"Examples:", "  ./raft replay", "  ./raft replay double-vote.json --budget 5m"})
+        footer = {
+            "Examples:",
+            "  ./raft replay",
+            "  ./raft replay --debug",
+            "  ./raft replay double-vote.json --budget 5m"
+        })
 public final class ReplayCommand implements Callable<Integer>, InSession {
 
     private static final String LATEST = "latest";
@@ -77,6 +82,7 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
             description = "about how long to try (default: as many runs as can show a fix)")
     private @Nullable Duration budget;
 
+    @Mixin private DebugOptions debug = new DebugOptions();
     @Mixin private Consent consent = new Consent();
     @Mixin private Histories histories = new Histories();
 
@@ -105,11 +111,15 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        debug.check(session != null && session.isInteractive(), histories.json(), budget != null);
         ReplaySource source;
         try {
             Path found = find();
             Path journey = Files.isDirectory(found) ? found.resolve(RepeatCommand.JOURNEY) : found;
             if (ScenarioFile.hasField(journey, "decisions") && JourneyFile.isOne(journey)) {
+                if (debug.isWanted()) {
+                    throw new UsageException("a saved session has no debugger; leave --debug out");
+                }
                 return replaySession(journey);
             }
             source = source(found);
@@ -142,6 +152,9 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
                         project.load.asked(maelstrom, Math.max(1, nodes)),
                         nodes,
                         project.time.mode);
+        if (debug.isWanted()) {
+            return debug.run(subject, source, options, spec.commandLine());
+        }
         OutputForm form = histories.json() ? OutputForm.JSON : OutputForm.TEXT;
         try (Stopping stop = new Stopping(session, () -> status)) {
             ReplayResult result;

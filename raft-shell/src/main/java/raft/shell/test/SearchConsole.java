@@ -55,9 +55,14 @@ final class SearchConsole implements SearchListener, AutoCloseable {
 
     @Override
     public void progress(String line) {
+        progress(line, line);
+    }
+
+    @Override
+    public void progress(String activity, String line) {
         if (System.nanoTime() - nextProgressNanos >= 0) {
             nextProgressNanos = System.nanoTime() + PROGRESS_NANOS;
-            progress.show(line, SearchReport.columns());
+            progress.show(activity, line, SearchReport.columns());
         }
     }
 

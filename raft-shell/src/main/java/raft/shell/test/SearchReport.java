@@ -6,6 +6,7 @@ import raft.harness.explain.report.Summary;
 import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.Promise;
 import raft.harness.judge.CoverageTotals;
+import raft.harness.judge.Outcome;
 import raft.harness.plan.coverage.Coverage;
 import raft.harness.plan.coverage.CoverageSummary;
 import raft.harness.plan.episodes.EpisodeCoverage;
@@ -62,9 +63,11 @@ final class SearchReport {
             lines.addAll(
                     CoverageSummary.lines(
                             coverage,
-                            result.parameters().faults() == null
-                                    ? "search longer"
-                                    : "allow more --faults"));
+                            result.outcome() == Outcome.VIOLATION
+                                    ? "search again after the fix"
+                                    : result.parameters().faults() == null
+                                            ? "search longer"
+                                            : "allow more --faults"));
         }
         EpisodeCoverage episodes = result.episodes();
         if (episodes.playedOutlines() > 0) {

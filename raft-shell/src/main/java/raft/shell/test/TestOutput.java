@@ -33,6 +33,7 @@ import raft.shell.command.ExitStatus;
 import raft.shell.command.OutputForm;
 import raft.shell.live.Session;
 import raft.shell.subject.SavedSubject;
+import raft.shell.view.DiagnosisView;
 import raft.shell.view.ExplanationView;
 import raft.shell.view.TextLines;
 
@@ -44,6 +45,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What {@code ./raft test} prints: results on standard output, and all else on standard error.
@@ -55,6 +57,9 @@ record TestOutput(
         @Nullable Session session,
         OutputForm form,
         @Nullable SearchTime searchTime) {
+    /** What follows the explanation: the report, the next commands, and the prompt. */
+    private static final int COMMAND_LINES = 8;
+
     void tell(String line) {
         say(command.getErr(), line);
     }
@@ -151,8 +156,8 @@ record TestOutput(
                 }
                 out.println("To explain: " + RepeatCommand.explaining(run));
 
-                if (Boolean.TRUE.equals(results.onlyStaleReads())
-                        && results.brokenRules().isEmpty()
+                if (results.signatures().size() == 1
+                        && results.signatures().getFirst().isOnlyStale()
                         && isOfUser(test.request.subject())) {
                     say(
                             out,
@@ -197,14 +202,28 @@ record TestOutput(
     void printSummary(Results results) {
         Explained explained = explained(results, command.getErr());
         int width = columns();
+        int room =
+                DiagnosisView.SCREEN_LINES
+                        - COMMAND_LINES
+                        - Math.ceilDiv(Summary.verdictLine(results).length(), width);
         Summary.lines(
                         results,
                         explained == null
                                 ? List.of()
                                 : ExplanationView.brief(
-                                        explained, !Summary.tells(results, explained), width),
+                                        explained, !Summary.tells(results, explained), width, room),
                         lines -> TextLines.wrapEach(lines, width))
                 .forEach(line -> say(command.getOut(), line));
+        if (explained != null && explained.trigger() != null) {
+            debugLine(Path.of(results.run())).forEach(command.getOut()::println);
+        }
+    }
+
+    /** Returns nothing unless a debugger can reach the nodes of this run. */
+    static Stream<String> debugLine(Path run) {
+        return Stream.of(RepeatCommand.debugging(new SavedRun(run)))
+                .filter(words -> !words.isEmpty())
+                .map("To debug: "::concat);
     }
 
     ObjectNode json(Results results) {

@@ -14,6 +14,7 @@ public final class DiagnosisView {
 
     private static final int EXCEPTIONS_ON_SCREEN = 2;
     private static final int STACKS_ON_SCREEN = 3;
+    private static final int MESSAGES_KEPT = 3;
 
     /**
      * @param need 0 if the lines must stay. If the screen is full, the highest numbers go first
@@ -23,6 +24,7 @@ public final class DiagnosisView {
     private final Diagnosis diagnosis;
     private final int width;
     private final List<Block> blocks = new ArrayList<>();
+    private boolean isBrief;
 
     public DiagnosisView(Diagnosis diagnosis, int width) {
         this.diagnosis = diagnosis;
@@ -38,17 +40,32 @@ public final class DiagnosisView {
      * @param hasHeadline false if the caller has already said what went wrong
      */
     List<String> firstScreen(boolean hasHeadline) {
+        isBrief = false;
+        return screen(hasHeadline, true, SCREEN_LINES);
+    }
+
+    /**
+     * Returns what happened, the step and the place. The rest is left to 'why'.
+     *
+     * @param namesRule false if the caller has already named the rule of the step
+     */
+    public List<String> brief(boolean hasHeadline, boolean namesRule, int linesMax) {
+        isBrief = true;
+        return screen(hasHeadline, namesRule, linesMax);
+    }
+
+    private List<String> screen(boolean hasHeadline, boolean namesRule, int linesMax) {
         blocks.clear();
         say(0, "", hasHeadline ? diagnosis.words() : "");
-        say(1, "", diagnosis.others());
+        say(1, "", isBrief ? "" : diagnosis.others());
         Diagnosis.WrongStep step = diagnosis.step();
         if (step == null) {
             say(1, "", diagnosis.situation());
             blocks.add(new Block(6, List.of("")));
             say(0, "", diagnosis.withoutStep());
-            blocks.add(new Block(0, life().stream().skip(1).toList()));
+            blocks.add(new Block(isBrief ? 3 : 0, life().stream().skip(1).toList()));
         } else {
-            addStep(step);
+            addStep(step, namesRule);
         }
         List<Diagnosis.Trace> suspicious = suspicious();
         for (int i = 0; i < suspicious.size(); i++) {
@@ -57,7 +74,13 @@ public final class DiagnosisView {
         addDifferences();
         addStacks();
         addPointers();
-        while (blocks.stream().mapToInt(block -> block.lines.size()).sum() > SCREEN_LINES) {
+        // The first one says whether real time has confirmed a crash or a stall.
+        boolean mayBeOfSimulation =
+                List.of(Diagnosis.Kind.CRASH, Diagnosis.Kind.STALL).contains(diagnosis.kind());
+        if (isBrief && mayBeOfSimulation && !diagnosis.replays().isEmpty()) {
+            say(1, "", diagnosis.replays().getFirst());
+        }
+        while (blocks.stream().mapToInt(block -> block.lines.size()).sum() > linesMax) {
             Block least =
                     blocks.reversed().stream()
                             .max(Comparator.comparingInt(Block::need))
@@ -76,14 +99,22 @@ public final class DiagnosisView {
         }
     }
 
-    private void addStep(Diagnosis.WrongStep step) {
+    private void addStep(Diagnosis.WrongStep step, boolean namesRule) {
         blocks.add(new Block(6, List.of("")));
-        say(0, "", step.title());
+        say(0, "", step.title(namesRule));
         say(0, "  ", step.words());
         say(1, "  ", diagnosis.situation());
-        diagnosis.messages().stream()
-                .filter(Diagnosis.Message::isProof)
-                .forEach(message -> blocks.add(new Block(2, List.of(line(message)))));
+        // A full screen loses the oldest first.
+        List<Diagnosis.Message> proof =
+                diagnosis.messages().stream().filter(Diagnosis.Message::isProof).toList();
+        for (int i = 0; i < proof.size(); i++) {
+            blocks.add(
+                    new Block(
+                            i < proof.size() - MESSAGES_KEPT ? 4 : 2, List.of(line(proof.get(i)))));
+        }
+        if (isBrief) {
+            return;
+        }
         say(4, "  ", step.knew().isEmpty() ? "" : "Last known state: " + step.knew() + ".");
         say(
                 step.behaviour() == null ? 0 : 7,
@@ -111,7 +142,9 @@ public final class DiagnosisView {
     }
 
     private void addDifferences() {
-        List<Diagnosis.Difference> all = diagnosis.differences();
+        // A place in the source says more than a second kind of evidence.
+        boolean isNeeded = !isBrief || diagnosis.stacks().isEmpty();
+        List<Diagnosis.Difference> all = isNeeded ? diagnosis.differences() : List.of();
         if (!all.isEmpty()) {
             blocks.add(new Block(6, List.of("")));
             say(0, "", Diagnosis.Difference.TITLE + ":");
@@ -123,7 +156,10 @@ public final class DiagnosisView {
 
     private void addStacks() {
         List<String> lines = new ArrayList<>();
-        part("Its threads in your code:", stacks().limit(STACKS_ON_SCREEN).toList(), lines);
+        part(
+                "Its threads in your code:",
+                stacks().limit(isBrief ? 2 : STACKS_ON_SCREEN).toList(),
+                lines);
         blocks.add(new Block(0, lines));
     }
 

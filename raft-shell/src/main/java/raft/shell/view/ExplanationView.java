@@ -19,19 +19,32 @@ public final class ExplanationView {
 
     private ExplanationView() {}
 
-    /** Returns the first screen. If a client may be to blame, the store's own answers follow. */
-    public static List<String> brief(Explained explained, boolean hasHeadline, int width) {
+    /**
+     * Returns the short explanation. If a client may be to blame, the store's own answers follow.
+     *
+     * @param hasHeadline false if the caller has already said what went wrong, and named its rule
+     */
+    public static List<String> brief(
+            Explained explained, boolean hasHeadline, int width, int linesMax) {
         Diagnosis diagnosis = explained.diagnosis();
-        DiagnosisView view = new DiagnosisView(diagnosis, width);
-        List<String> lines = new ArrayList<>(view.firstScreen(hasHeadline));
-        lines.addAll(view.proof());
+        Diagnosis.WrongStep step = diagnosis.step();
         boolean mayBeClient =
-                diagnosis.step() == null
+                step == null
                         || diagnosis.kind() == Diagnosis.Kind.FAILED_WRITE
                         || diagnosis.kind() == Diagnosis.Kind.INVENTED_VALUE;
-        if (mayBeClient && explained.example() != null) {
-            lines.addAll(RawAnswers.lines(explained.example().answers()));
-        }
+        List<String> answers =
+                mayBeClient && explained.example() != null
+                        ? RawAnswers.lines(explained.example().answers())
+                        : List.of();
+        boolean namesRule =
+                hasHeadline
+                        || step == null
+                        || !step.rule().equals(explained.failures().getFirst().rule().name());
+        List<String> lines =
+                new ArrayList<>(
+                        new DiagnosisView(diagnosis, width)
+                                .brief(hasHeadline, namesRule, linesMax - answers.size()));
+        lines.addAll(answers);
         return lines;
     }
 

@@ -5,13 +5,14 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.Budget;
 import raft.checker.WrongAnswer;
 import raft.checker.WrongAnswers;
+import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryIndex;
 import raft.checker.model.Invariant;
 import raft.checker.model.Models;
+import raft.harness.cluster.Breakpoint;
 import raft.harness.cluster.ClusterKind;
-import raft.harness.cluster.Intervention;
 import raft.harness.cluster.ThreadDumps;
 import raft.harness.explain.why.Change;
 import raft.harness.explain.why.Diagnosis;
@@ -21,10 +22,14 @@ import raft.harness.explain.why.Failure;
 import raft.harness.explain.why.Inquiry;
 import raft.harness.explain.why.Role;
 import raft.harness.explain.why.Sent;
+import raft.harness.explain.why.Trigger;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultKind;
+import raft.harness.judge.FindingKind;
+import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
+import raft.harness.judge.StaleReads;
 import raft.harness.support.files.FileFormat;
 
 import java.io.IOException;
@@ -37,6 +42,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A failed run with its diagnosis. This class reads the run's files for the {@link Inquiry}.
@@ -44,12 +50,14 @@ import java.util.stream.IntStream;
  * @param failures what the judges found; the one that the diagnosis starts from comes first
  * @param example the operations that show a wrong answer, or null
  * @param breakpoint where a replay in virtual time should take a stack, or null
+ * @param trigger where a debugger should stop, or null
  */
 public record Explained(
         Diagnosis diagnosis,
         List<Failure> failures,
         @Nullable Counterexample example,
-        Intervention.@Nullable Breakpoint breakpoint) {
+        @Nullable Breakpoint breakpoint,
+        @Nullable Trigger trigger) {
     /** About what an event or a message takes in memory, with all that is derived from it. */
     private static final long ITEM_BYTES = 2_000;
 
@@ -96,7 +104,39 @@ public record Explained(
                 example != null && isOther
                         ? example.instead(first, inquiry.events(), history)
                         : example,
-                inquiry.breakpoint(NodeLane.beginUtcMicros(run.folder()) * 1000));
+                inquiry.breakpoint(run.beginUtcNanos()),
+                inquiry.trigger());
+    }
+
+    /**
+     * Returns the signatures of the run, beginning with the one that the diagnosis is about. That
+     * one has its name. A broken rule stays first, because it causes the wrong answers after it.
+     */
+    public List<FindingSignature> named(List<FindingSignature> signatures) {
+        Rule told = failures.getFirst().rule();
+        FindingSignature first = signatures.getFirst();
+        FindingSignature chief =
+                signatures.stream()
+                        .filter(one -> first.kind() != FindingKind.BROKEN_RULE)
+                        .filter(one -> isOf(told, Rules.named(one.rule())))
+                        .findFirst()
+                        .orElse(first);
+        // A signature knows more about a crash, a delivery or an anomaly than the diagnosis.
+        boolean isPrecise =
+                !chief.place().isEmpty()
+                        || !chief.anomaly().isEmpty()
+                        || chief.kind() == FindingKind.WRONG_DELIVERY;
+        var name =
+                new FindingSignature.Name(
+                        diagnosis.name(), diagnosis.kind() == Diagnosis.Kind.STALE_READ);
+        return Stream.concat(
+                        Stream.of(isPrecise ? chief : chief.named(name)),
+                        signatures.stream().filter(one -> !one.equals(chief)))
+                .toList();
+    }
+
+    private static boolean isOf(Rule told, Rule broken) {
+        return told.equals(Rules.NONE) ? broken.isOfHistory() : broken.equals(told);
     }
 
     /** Returns the checker's proof in words, or "" if the diagnosis has said as much. */
@@ -203,7 +243,7 @@ public record Explained(
         return new Facts(
                 failures,
                 events,
-                example == null ? List.of() : wrongAnswers(events, header),
+                example == null ? List.of() : wrongAnswers(run, events, header),
                 example == null ? null : example.wrongAnswer(),
                 run.faults(history),
                 withoutLeader(run),
@@ -242,6 +282,31 @@ public record Explained(
                         lanes.stream().allMatch(lane -> lane.logs().size() < NodeLane.LINES_MAX),
                         raw.isFull(messages)),
                 ProjectLocator.of(run));
+    }
+
+    /** If old reads do not explain the violation, the answers that remain without them do. */
+    private static List<WrongAnswer> wrongAnswers(
+            SavedRun run, List<HistoryEvent> events, HistoryHeader header) {
+        List<WrongAnswer> all = wrongAnswers(events, header);
+        if (!Boolean.FALSE.equals(run.results().onlyStaleReads())
+                || all.stream().anyMatch(one -> one.kind() != WrongAnswer.Kind.STALE_READ)) {
+            return all;
+        }
+        List<WrongAnswer> inexcusable =
+                wrongAnswers(StaleReads.without(new History(header, events)).events(), header);
+        return inexcusable.isEmpty()
+                ? all
+                : inexcusable.stream().map(Explained::asLasting).toList();
+    }
+
+    private static WrongAnswer asLasting(WrongAnswer wrong) {
+        if (wrong.kind() != WrongAnswer.Kind.STALE_READ) {
+            return wrong;
+        }
+        return wrong.as(
+                wrong.seenAgain() == null
+                        ? WrongAnswer.Kind.LOST_WRITE
+                        : WrongAnswer.Kind.DISAGREEMENT);
     }
 
     private static List<WrongAnswer> wrongAnswers(List<HistoryEvent> events, HistoryHeader header) {

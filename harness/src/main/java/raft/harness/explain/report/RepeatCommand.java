@@ -40,6 +40,18 @@ public final class RepeatCommand {
                 || Files.exists(folder.resolve(JOURNEY));
     }
 
+    /** Returns "" unless a debugger can reach the run's nodes. */
+    public static String debugging(SavedRun run) {
+        Parameters.Source source = run.parameters().source();
+        boolean isLocal =
+                source != null
+                        && source.variableLengths() != null
+                        && !source.variableLengths().isEmpty();
+        return isLocal && canReplay(run)
+                ? ShellWords.lab("replay --debug ") + ShortPath.argument(run.folder())
+                : "";
+    }
+
     public static String explaining(Path saved) {
         return ShellWords.lab("why ") + ShortPath.argument(saved);
     }

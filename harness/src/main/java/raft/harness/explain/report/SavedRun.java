@@ -359,4 +359,9 @@ public final class SavedRun {
             return "";
         }
     }
+
+    /** Returns the moment from which its times count, since 1970. */
+    public long beginUtcNanos() {
+        return NodeLane.beginUtcMicros(folder()) * 1000;
+    }
 }

@@ -54,6 +54,7 @@ public final class Summary {
             lines.add("The last operations of the self-test:");
             lines.addAll(results.selfTest());
         }
+        lines.addAll(wrap.apply(results.stuckNodes().stream().map("  "::concat).toList()));
         if (!lines.isEmpty()) {
             lines.add("");
         }
@@ -68,7 +69,6 @@ public final class Summary {
         } else {
             addDiagnosis(results, diagnosis, lines);
         }
-        lines.addAll(wrap.apply(results.stuckNodes().stream().map("  "::concat).toList()));
         if (results.system() != null) {
             lines.add("Tested: " + results.system());
         }
@@ -85,6 +85,11 @@ public final class Summary {
         return gate.name().equals(FindingSignature.GATE) ? wrap.apply(line) : line;
     }
 
+    /** Returns the first line of the verdict. */
+    public static String verdictLine(Results results) {
+        return verdict(results).lines().findFirst().orElse("") + neverTested(results);
+    }
+
     /** Returns whether the line with the verdict says what the diagnosis starts from. */
     public static boolean tells(Results results, Explained explained) {
         return namesReason(results)
@@ -93,7 +98,7 @@ public final class Summary {
 
     private static void addDiagnosis(Results results, List<String> diagnosis, List<String> lines) {
         // The diagnosis shows the messages that a reason quotes in its other lines.
-        lines.add(verdict(results).lines().findFirst().orElse("") + neverTested(results));
+        lines.add(verdictLine(results));
         lines.addAll(diagnosis);
         List<String> broken =
                 results.brokenRules().stream().map(Results.BrokenRule::words).toList();

@@ -229,7 +229,10 @@ final class ClientSteps {
         return null;
     }
 
-    /** A deposed leader may have taken its successor's commit index for its own entries. */
+    /**
+     * A deposed leader may have taken its successor's commit index for its own entries, if it has
+     * not got the successor's entries yet.
+     */
     private @Nullable Step answeredAtHigherCommit(Call write, String fate) {
         long at = write.end().timeNanos();
         Exchanges.Exchange accepted =
@@ -240,10 +243,12 @@ final class ClientSteps {
                                                 && one.request().arrivedNanos()
                                                         > write.invocation().timeNanos()
                                                 && one.request().arrivedNanos() <= at)
-                        .findFirst()
+                        .reduce((_, last) -> last)
                         .orElse(null);
         Sent append = accepted == null ? null : accepted.request();
+        Sent entries = evidence.messages().lastReceived(write.node(), at, Sent::carriesData);
         if (append == null
+                || (entries != null && entries.arrivedNanos() > write.invocation().timeNanos())
                 || append.end() == Sent.NONE
                 || !append.isHeartbeat()
                 || append.commit() <= append.end()) {

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.annotation.JsonValue;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.judge.FindingKind;
+
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -12,6 +14,7 @@ import java.util.stream.Collectors;
  * The explanation of a violation, as the field "diagnosis" of JSON output. Times are seconds since
  * the start of the run. A text is "" and a list is empty if the records say nothing.
  *
+ * @param name that of the finding, on every screen and page
  * @param words what went wrong first, among the failures of the worst kind
  * @param others counts the other failures
  * @param step null if the records do not show who is to blame
@@ -30,6 +33,7 @@ import java.util.stream.Collectors;
  */
 public record Diagnosis(
         Kind kind,
+        String name,
         String words,
         String others,
         @Nullable WrongStep step,
@@ -47,18 +51,24 @@ public record Diagnosis(
         List<Claim> claims) {
     /** The kinds of failures. */
     public enum Kind {
-        LOST_WRITE,
-        FAILED_WRITE,
-        INVENTED_VALUE,
-        APPLIED_TWICE,
-        DISAGREEMENT,
-        STALE_READ,
+        LOST_WRITE("a lost write"),
+        FAILED_WRITE("a failed write that took effect"),
+        INVENTED_VALUE("an invented value"),
+        APPLIED_TWICE("a write that was applied twice"),
+        DISAGREEMENT("nodes that disagree"),
+        STALE_READ(FindingKind.STALE_READ.words()),
         /** Any other answer that the model does not allow. */
-        WRONG_ANSWER,
-        /** No client has got a wrong answer. */
-        BROKEN_RULE,
-        CRASH,
-        STALL;
+        WRONG_ANSWER(FindingKind.WRONG_ANSWER.words()),
+        /** Clients have got stale reads at most. */
+        BROKEN_RULE(FindingKind.BROKEN_RULE.words()),
+        CRASH(FindingKind.CRASH.words()),
+        STALL(FindingKind.STALL.words());
+
+        final String words;
+
+        Kind(String words) {
+            this.words = words;
+        }
 
         @JsonValue
         public String label() {
@@ -83,6 +93,19 @@ public record Diagnosis(
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
+    }
+
+    /** Returns whether {@link #name} ends with the rule of the step. */
+    public boolean namesRuleOfStep() {
+        return step != null && isNamed(kind, step);
+    }
+
+    /** A likely cause is no part of a name, and neither is the rule of a crash or a stall. */
+    static boolean isNamed(Kind kind, WrongStep step) {
+        return step.isProven
+                && kind != Kind.CRASH
+                && kind != Kind.STALL
+                && kind != Kind.FAILED_WRITE;
     }
 
     /** Returns the sentence that stands in for a missing step, or "". */
@@ -114,18 +137,25 @@ public record Diagnosis(
             @Nullable Behaviour behaviour) {
         /** Names the node, the time and the rule. */
         public String title() {
+            return title(true);
+        }
+
+        /**
+         * @param namesRule false if the reader has just seen the rule's name
+         */
+        public String title(boolean namesRule) {
             if (behaviour != null) {
                 return "The cluster waits for %s, which %s".formatted(node, behaviour.words);
             }
             if (requirement.isEmpty()) {
                 return "Its last step: " + node + " at " + time(seconds);
             }
-            return "%s: %s at %s, %s"
+            return "%s: %s at %s%s"
                     .formatted(
                             isProven ? "First wrong step" : "Likely cause",
                             node,
                             time(seconds),
-                            rule);
+                            namesRule ? ", " + rule : "");
         }
     }
 

@@ -51,12 +51,6 @@ final class EntryLife {
                                                 && (event.deed() != Deed.COMMITS
                                                         || event.equals(commit)))
                         .toList();
-        for (int from = 0, to = 1; from < told.size(); from = to++) {
-            while (to < told.size() && told.get(to).deed() == told.get(from).deed()) {
-                to++;
-            }
-            lines.add(line(told.subList(from, to)));
-        }
         Call write = evidence.writes().in(entry);
         if (write != null && write.isAcknowledged()) {
             lines.add(
@@ -70,6 +64,7 @@ final class EntryLife {
                 .forEach(rival -> addRival(logs, rival, lines));
         addSnapshots(evidence, entry, failureNanos, lines);
         addMembers(evidence, entry, failureNanos, lines);
+        lines.addAll(merged(told, lines));
         String decoded = Writes.readable(logs.content(entry));
         String content = decoded.contains("\uFFFD") ? "" : Words.harmless(decoded);
         return new Diagnosis.Life(
@@ -83,6 +78,29 @@ final class EntryLife {
                         .sorted(Comparator.comparingDouble(Line::seconds))
                         .limit(LINES_MAX)
                         .toList());
+    }
+
+    /** Joins events of one kind, but not across another line. */
+    private static List<Line> merged(List<Event> events, List<Line> others) {
+        List<Line> lines = new ArrayList<>();
+        for (int from = 0, to = 1; from < events.size(); from = to++) {
+            Event first = events.get(from);
+            while (to < events.size()
+                    && events.get(to).deed() == first.deed()
+                    && !isAnyBetween(others, first, events.get(to))) {
+                to++;
+            }
+            lines.add(line(events.subList(from, to)));
+        }
+        return lines;
+    }
+
+    private static boolean isAnyBetween(List<Line> lines, Event first, Event last) {
+        return lines.stream()
+                .anyMatch(
+                        line ->
+                                line.seconds() > first.nanos() / 1e9
+                                        && line.seconds() <= last.nanos() / 1e9);
     }
 
     /** Adds the first snapshot of each node that may cover the entry. */

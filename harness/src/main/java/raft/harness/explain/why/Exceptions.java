@@ -222,10 +222,11 @@ public final class Exceptions {
                                                                         "is further up its stack")))
                                 .toList()
                         : own;
+        // The folders in a stack are those of a build or a container, and may not exist here.
         String place =
                 !places.isEmpty()
                         ? places.getFirst().file() + ":" + places.getFirst().line()
-                        : Objects.toString(inner, "");
+                        : Objects.toString(inner, "").replaceFirst(".*/", "");
         Double seconds = first.nanos() == Thrown.UNKNOWN_TIME ? null : first.nanos() / 1e9;
         return new Found(
                 new Trace(

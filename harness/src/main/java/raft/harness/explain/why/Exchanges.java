@@ -6,6 +6,7 @@ import raft.harness.cluster.Gist;
 import raft.harness.cluster.Gist.Kind;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -140,6 +141,37 @@ final class Exchanges {
             }
         }
         return last;
+    }
+
+    /** Returns the messages that reached a node between two moments, in that order. */
+    Stream<Sent> received(String node, long fromNanos, long toNanos) {
+        return all.stream()
+                .filter(sent -> sent.to().equals(node))
+                .filter(sent -> sent.arrivedNanos() >= fromNanos && sent.arrivedNanos() <= toNanos)
+                .sorted(Comparator.comparingLong(Sent::arrivedNanos));
+    }
+
+    /** Returns all answers, of any term, that a leader got during the candidacy for its term. */
+    List<Sent> votesBefore(Sent append) {
+        long since =
+                all.stream()
+                        .filter(sent -> sent.from().equals(append.from()))
+                        .filter(sent -> sent.is(Kind.VOTE_REQUEST) && sent.term() == append.term())
+                        .mapToLong(Sent::nanos)
+                        .findFirst()
+                        .orElse(Long.MAX_VALUE);
+        return received(append.from(), since, append.nanos())
+                .filter(sent -> sent.is(Kind.VOTE_ANSWER))
+                .toList();
+    }
+
+    /** Returns when the message before this one was sent on the same link, or Long.MIN_VALUE. */
+    long previousNanos(Sent sent) {
+        return all.stream()
+                .takeWhile(other -> !other.equals(sent))
+                .filter(other -> other.isOn(sent.from(), sent.to()))
+                .mapToLong(Sent::nanos)
+                .reduce(Long.MIN_VALUE, Math::max);
     }
 
     /** Returns the last fitting message that a node had sent by a moment, or null. */

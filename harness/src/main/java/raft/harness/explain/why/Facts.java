@@ -148,6 +148,15 @@ public record Facts(
                                         && event.process() != HistoryEvent.NEMESIS);
     }
 
+    /** Returns the operation of a completion, or null if the history lacks its invocation. */
+    WrongAnswer.@Nullable Call callOf(HistoryEvent end) {
+        return events.reversed().stream()
+                .filter(event -> event.index() < end.index() && event.process() == end.process())
+                .findFirst()
+                .map(invocation -> new WrongAnswer.Call(invocation, end))
+                .orElse(null);
+    }
+
     static boolean isRead(HistoryEvent event) {
         return Outcomes.isRead(event.f()) || TxnStep.onlyReads(event.f(), event.value());
     }

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.WrongAnswer.Call;
 import raft.checker.history.HistoryEvent;
-import raft.harness.cluster.Intervention;
+import raft.harness.cluster.Breakpoint;
 import raft.harness.explain.why.Diagnosis.Message;
 import raft.harness.explain.why.Diagnosis.Pointer;
 import raft.harness.judge.Rules;
@@ -40,6 +40,7 @@ public final class Inquiry {
 
     private final Background background;
     private final ReplayFindings replays;
+    private final @Nullable Trigger trigger;
 
     /**
      * @param facts must have a failure
@@ -58,7 +59,8 @@ public final class Inquiry {
                 failure.rule().isLiveness() ? new Standstill(evidence, failure.toNanos()) : null;
         this.step = findStep();
         this.background = new Background(evidence, failure, step);
-        this.replays = new ReplayFindings(facts, failure, step, background.ending());
+        this.replays = new ReplayFindings(evidence, failure, step, background.ending());
+        this.trigger = findTrigger();
     }
 
     /** Returns the failure that the diagnosis starts from. */
@@ -99,7 +101,24 @@ public final class Inquiry {
             earlier =
                     new CommitSteps(evidence, broken.toNanos()).falseAcknowledgement(broken.node());
         }
-        return earlier != null ? earlier : RuleSteps.of(evidence, broken);
+        // The members are compared at rest, long after the step that set them apart.
+        boolean isAtRest = broken.rule().equals(Rules.SAME_STATE) && !facts.coverage().reportsLog();
+        return earlier != null || isAtRest ? earlier : RuleSteps.of(evidence, broken);
+    }
+
+    private @Nullable Trigger findTrigger() {
+        if (!facts.roles().containsKey(node())) {
+            return null;
+        }
+        Triggers triggers = new Triggers(evidence, node());
+        return step == null
+                ? triggers.withoutStep(symptom.answer(), failure.toNanos())
+                : triggers.of(step, replays.suspect());
+    }
+
+    /** Returns where a debugger should stop, or null. */
+    public @Nullable Trigger trigger() {
+        return trigger;
     }
 
     /**
@@ -124,7 +143,7 @@ public final class Inquiry {
      *
      * @param beginNanos when the run began, since 1970
      */
-    public Intervention.@Nullable Breakpoint breakpoint(long beginNanos) {
+    public @Nullable Breakpoint breakpoint(long beginNanos) {
         return replays.breakpoint(beginNanos);
     }
 
@@ -142,11 +161,13 @@ public final class Inquiry {
                 leads == null
                         ? List.of()
                         : leads.best(exceptions, account.blocked(), account.differences());
+        Diagnosis.WrongStep wrongStep = step == null ? null : wrongStep(step);
         return new Diagnosis(
                 symptom.kind(),
+                name(wrongStep),
                 symptom.words(),
                 (symptom.others() + " " + otherRules()).strip(),
-                step == null ? null : wrongStep(step),
+                wrongStep,
                 Stream.of(background.words(), replays.files(), account.situation())
                         .filter(part -> !part.isEmpty())
                         .collect(Collectors.joining(" ")),
@@ -167,6 +188,15 @@ public final class Inquiry {
                                 account.claims().stream())
                         .distinct()
                         .toList());
+    }
+
+    private String name(Diagnosis.@Nullable WrongStep wrongStep) {
+        Diagnosis.Kind kind = symptom.kind();
+        String rule =
+                wrongStep != null && Diagnosis.isNamed(kind, wrongStep)
+                        ? wrongStep.rule()
+                        : kind == Diagnosis.Kind.BROKEN_RULE ? failure.rule().name() : "";
+        return kind.words + (rule.isEmpty() ? "" : ": " + rule);
     }
 
     /**
@@ -246,7 +276,13 @@ public final class Inquiry {
     /** Returns the messages that show the step, and the node's last ones before it. */
     private List<Message> messages(long nanos) {
         String node = node();
-        List<Sent> proof = step == null ? List.of() : step.messages();
+        Stream<Sent> cause =
+                Stream.ofNullable(
+                        step == null || trigger == null || stall != null
+                                ? null
+                                : trigger.message());
+        List<Sent> proof =
+                step == null ? List.of() : Stream.concat(cause, step.messages().stream()).toList();
         Set<String> seen = new HashSet<>();
         Stream<Sent> before =
                 facts.messages().reversed().stream()

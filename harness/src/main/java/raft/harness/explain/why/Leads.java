@@ -14,8 +14,7 @@ import java.util.List;
 
 /**
  * Ranks the places in the source. What was observed comes first: stacks, exceptions, and the
- * statements that printed an error. A guess from names follows, and a second one only if it is
- * clear and nothing was observed.
+ * statements that printed an error. One guess from names follows.
  */
 final class Leads {
     private static final int POINTERS_MAX = 3;
@@ -88,14 +87,9 @@ final class Leads {
         List<Pointer> errors =
                 printed.stream().filter(place -> OwnWords.isAlarming(place.text())).toList();
         List<Pointer> changed = replays.placesOfChange(source);
-        // The place of a crash is often only where a wrong value was used.
-        boolean isObserved =
-                !((thrown.isEmpty() || failure.isOfProcess())
-                        && errors.isEmpty()
-                        && changed.isEmpty());
         List<Pointer> guessed =
                 blocked.isEmpty() && !(replays.blamesMissingSync() && !changed.isEmpty())
-                        ? guesses(printed, isObserved ? 1 : 2)
+                        ? guess(printed)
                         : List.of();
         List<List<Pointer>> ranked =
                 List.of(
@@ -128,7 +122,7 @@ final class Leads {
         return step != null && step.concerns().contains(Concern.ELECTION_TIMER);
     }
 
-    private List<Pointer> guesses(List<Pointer> printed, int countMax) {
+    private List<Pointer> guess(List<Pointer> printed) {
         if (step == null) {
             return List.of();
         }
@@ -164,10 +158,8 @@ final class Leads {
                     (!usesLibrary || OF_SERVERS.contains(concern))
                             && !(concern == Concern.UNSYNCED && replays.excludesMissingSync());
             Pointers.Guess guess =
-                    isPossible && places.size() < countMax ? source.of(concern, observed) : null;
-            if (guess != null
-                    && (guess.isClear()
-                            || ((places.isEmpty() || failure.isOfProcess()) && !usesLibrary))) {
+                    isPossible && places.isEmpty() ? source.of(concern, observed) : null;
+            if (guess != null && (guess.isClear() || !usesLibrary)) {
                 places.add(guess.place().because("probably " + guess.place().reason()));
             }
         }

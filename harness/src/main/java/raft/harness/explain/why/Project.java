@@ -125,6 +125,11 @@ public record Project(Path folder, List<Path> named, List<Path> clients, boolean
         return hasOnlyNamed ? texts : LiveCode.built(texts, named);
     }
 
+    /** Returns false if the source seems to wrap a library. */
+    public boolean hasRaft() {
+        return new Pointers(this, Map.of()).hasRaft();
+    }
+
     boolean mayHoldRaft(String text) {
         return hasOnlyNamed || OF_RAFT.matcher(text).find();
     }

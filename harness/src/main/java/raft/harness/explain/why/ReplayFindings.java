@@ -2,8 +2,8 @@ package raft.harness.explain.why;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.Breakpoint;
 import raft.harness.cluster.FileChange;
-import raft.harness.cluster.Intervention;
 import raft.harness.cluster.LossSeverity;
 import raft.harness.explain.why.Diagnosis.Pointer;
 
@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -28,6 +29,7 @@ final class ReplayFindings {
     private static final Pattern SENDER = Pattern.compile("(?i)_*(?:send|write|flush|call|encode)");
 
     private final Facts facts;
+    private final Exchanges messages;
     private final @Nullable Step step;
 
     /** Those of one end of one node, oldest first. Minor ones come last. */
@@ -36,8 +38,10 @@ final class ReplayFindings {
     /**
      * @param ending the fault after which a node may have forgotten something
      */
-    ReplayFindings(Facts facts, Failure failure, @Nullable Step step, @Nullable FaultSpan ending) {
-        this.facts = facts;
+    ReplayFindings(
+            Evidence evidence, Failure failure, @Nullable Step step, @Nullable FaultSpan ending) {
+        this.facts = evidence.facts();
+        this.messages = evidence.messages();
         this.step = step;
         long untilNanos = step == null ? failure.toNanos() : step.nanos();
         List<FileChange> relevant =
@@ -112,7 +116,7 @@ final class ReplayFindings {
     }
 
     /** Returns the change whose stack would tell most, or null. */
-    private @Nullable FileChange suspect() {
+    @Nullable FileChange suspect() {
         return changes.stream()
                 .filter(change -> change.fate() != FileChange.Fate.BEGUN)
                 .findFirst()
@@ -120,14 +124,19 @@ final class ReplayFindings {
     }
 
     /** Returns where a replay should take a stack, or null. */
-    Intervention.@Nullable Breakpoint breakpoint(long beginNanos) {
+    @Nullable Breakpoint breakpoint(long beginNanos) {
         FileChange change = suspect();
         if (change != null) {
             // A write to mapped memory is no call, so nothing can stop at it.
             return change.number() == 0
                     ? null
-                    : new Intervention.Breakpoint(
-                            change.node(), "", change.number(), change.micros() * 1000);
+                    : new Breakpoint(
+                            change.node(),
+                            Set.of(Breakpoint.Call.CHANGE),
+                            Breakpoint.ANY_NODE,
+                            0,
+                            change.number(),
+                            change.micros() * 1000);
         }
         Sent sent = wrongMessage();
         // The start of a cluster is over before it takes an intervention.
@@ -135,16 +144,16 @@ final class ReplayFindings {
             return null;
         }
         // The lab stamps a message a little late, so only one that is alone can be found again.
-        long earlierNanos =
-                facts.messages().stream()
-                        .takeWhile(other -> !other.equals(sent))
-                        .filter(other -> other.isOn(sent.from(), sent.to()))
-                        .mapToLong(Sent::nanos)
-                        .reduce(sent.nanos() - MILLI, Math::max);
+        long earlierNanos = Math.max(sent.nanos() - MILLI, messages.previousNanos(sent));
         return earlierNanos >= sent.nanos()
                 ? null
-                : new Intervention.Breakpoint(
-                        sent.from(), sent.to(), beginNanos + earlierNanos + 1_000, earlierNanos);
+                : new Breakpoint(
+                        sent.from(),
+                        Set.of(Breakpoint.Call.SEND),
+                        sent.to(),
+                        beginNanos + earlierNanos + 1_000,
+                        0,
+                        earlierNanos);
     }
 
     private @Nullable Sent wrongMessage() {

@@ -181,13 +181,17 @@ final class RuleSteps {
                     null,
                     List.of());
         }
+        List<Sent> cut = forgot ? List.of() : truncation();
+        if (!cut.isEmpty()) {
+            return truncatedBy(cut);
+        }
         return new Step(
                 node,
                 at,
                 forgot ? Rules.PERSISTENT_STATE : failure.rule(),
                 failure.claim(),
                 true,
-                shown,
+                withVotes(),
                 forgot
                         ? ofForgetting(ending)
                         : mayHaveLost
@@ -197,6 +201,48 @@ final class RuleSteps {
                 forgot || failure.rule().equals(Rules.UP_TO_DATE) ? ending : null,
                 null,
                 List.of());
+    }
+
+    /** Returns the message that has cut the node's log and its answer, or nothing. */
+    private List<Sent> truncation() {
+        boolean showsLoss =
+                List.of(Rules.ACKNOWLEDGED_ARE_KEPT, Rules.UP_TO_DATE).contains(failure.rule())
+                        && !shown.isEmpty()
+                        && shown.getFirst().is(Kind.APPEND)
+                        && shown.getFirst().to().equals(node);
+        return showsLoss ? new Truncations(messages, shown.getFirst()).find(nanos) : List.of();
+    }
+
+    private Step truncatedBy(List<Sent> cut) {
+        Sent message = cut.getFirst();
+        String words =
+                "%s had index %d until it got this %s; its later messages show the loss."
+                        .formatted(
+                                node,
+                                shown.getFirst().end(),
+                                message.is(Kind.SNAPSHOT) ? "snapshot" : "shorter append");
+        return Step.likely(
+                        node,
+                        message.arrivedNanos(),
+                        Rules.ACKNOWLEDGED_ARE_KEPT,
+                        words,
+                        message.is(Kind.SNAPSHOT) ? Concern.INSTALL_SNAPSHOT : Concern.TRUNCATE)
+                .proven()
+                .shownBy(Stream.concat(shown.stream().limit(2), cut.stream()).toList())
+                .about(entry());
+    }
+
+    /** A wrong count of votes shows only with the answers that should not have counted. */
+    private List<Sent> withVotes() {
+        boolean isOfCount =
+                List.of(Rules.ELECTION, Rules.ONE_LEADER).contains(failure.rule())
+                        && !shown.isEmpty()
+                        && shown.getLast().is(Kind.APPEND);
+        return isOfCount
+                ? Stream.concat(messages.votesBefore(shown.getLast()).stream(), shown.stream())
+                        .distinct()
+                        .toList()
+                : shown;
     }
 
     /**

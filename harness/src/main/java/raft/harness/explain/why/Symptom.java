@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * What went wrong in a run, as its clients or its judges saw it.
@@ -36,16 +37,26 @@ record Symptom(
     static Symptom of(Evidence evidence) {
         Facts facts = evidence.facts();
         if (!facts.wrongAnswers().isEmpty() && facts.failures().getFirst().isOfHistory()) {
-            return ofRegisters(evidence);
+            Symptom ofAnswers = ofRegisters(evidence);
+            List<Failure> worse =
+                    facts.failures().stream()
+                            .filter(one -> !one.isOfHistory() && !one.rule().equals(Rules.READS))
+                            .toList();
+            return ofAnswers.kind != Kind.STALE_READ || worse.isEmpty()
+                    ? ofAnswers
+                    : worstOf(facts, worse.stream(), "Also: stale reads.");
         }
+        return worstOf(facts, facts.failures().stream(), "");
+    }
+
+    private static Symptom worstOf(Facts facts, Stream<Failure> failures, String others) {
         Failure first =
-                facts.failures().stream()
-                        .min(
+                failures.min(
                                 Comparator.comparingInt(Symptom::rank)
                                         .thenComparingLong(Failure::toNanos))
                         .orElseThrow();
         Call answer = first.isOfHistory() ? call(facts) : null;
-        return new Symptom(kind(first, answer), first.claim(), "", first, answer, null);
+        return new Symptom(kind(first, answer), first.claim(), others, first, answer, null);
     }
 
     private static int rank(Failure failure) {
@@ -77,16 +88,7 @@ record Symptom(
 
     private static @Nullable Call call(Facts facts) {
         HistoryEvent end = facts.wrongAnswer();
-        return end == null
-                ? null
-                : facts.events().reversed().stream()
-                        .filter(
-                                event ->
-                                        event.index() < end.index()
-                                                && event.process() == end.process())
-                        .findFirst()
-                        .map(invocation -> new Call(invocation, end))
-                        .orElse(null);
+        return end == null ? null : facts.callOf(end);
     }
 
     private static Symptom ofRegisters(Evidence evidence) {

@@ -58,11 +58,15 @@ final class EarlierNights {
     /** Returns when an earlier night first had the failure of this test, or null. */
     @Nullable Sighting firstSighting(NightRun run) {
         Finding failure = run.failure();
-        Sighting.Span span =
-                failure == null
-                        ? null
-                        : failures.getOrDefault(OlderNight.named(failure), failures.get(failure));
-        return span == null ? null : span.firstSeen();
+        if (failure == null) {
+            return null;
+        }
+        Finding older = OlderNight.named(failure);
+        return failures.entrySet().stream()
+                .filter(one -> one.getKey().equals(older) || failure.repeats(one.getKey()))
+                .map(one -> one.getValue().firstSeen())
+                .findFirst()
+                .orElse(null);
     }
 
     /** Returns the earlier violations that these tests have not shown. */
@@ -72,7 +76,8 @@ final class EarlierNights {
                 .filter(
                         one ->
                                 one.getKey() instanceof Finding.Violation
-                                        && !seen.contains(one.getKey()))
+                                        && seen.stream()
+                                                .noneMatch(now -> now.repeats(one.getKey())))
                 .map(Map.Entry::getValue)
                 .toList();
     }

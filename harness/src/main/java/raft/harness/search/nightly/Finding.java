@@ -15,6 +15,11 @@ sealed interface Finding {
     /** Returns what is wrong, in a few words. */
     String title();
 
+    /** Returns whether an earlier night has had this failure under that key. */
+    default boolean repeats(Finding earlier) {
+        return equals(earlier);
+    }
+
     /**
      * A violation, which is the same in every {@link Cell}.
      *
@@ -24,6 +29,14 @@ sealed interface Finding {
         @Override
         public String title() {
             return signature.words(preconditions);
+        }
+
+        /** Replays may have shown by now that a precondition was not needed. */
+        @Override
+        public boolean repeats(Finding earlier) {
+            return earlier instanceof Violation(FindingSignature then, List<String> needed)
+                    && signature.equals(then)
+                    && needed.containsAll(preconditions);
         }
     }
 

@@ -69,10 +69,7 @@ public final class ScheduledCluster extends HostCluster {
                     nodes().forEach(node -> hosts.host(node).power.keepUnsyncedData());
             case Intervention.MilderLoss(var worst) ->
                     nodes().forEach(node -> hosts.host(node).power.limitTo(worst));
-            case Intervention.Breakpoint at when at.peer().isEmpty() ->
-                    hosts.host(at.node()).breakAtChange(at.position());
-            case Intervention.Breakpoint at ->
-                    hosts.host(at.node()).breakAtSend(hosts.host(at.peer()), at.position());
+            case Intervention.StackDump(var at) -> hosts.breakAt(at, hosts.date());
         }
     }
 

@@ -118,16 +118,9 @@ final class ScheduledHost implements NodeHost {
         }
     }
 
-    void breakAtSend(ScheduledHost peer, long utcNanos) {
-        scheduler.send(
-                Request.BREAK,
-                number,
-                utcNanos - scheduler.timeline.startNanos,
-                peer.number + " " + place.depth());
-    }
-
-    void breakAtChange(long change) {
-        scheduler.send(Request.BREAK, number, change, "-1 " + place.depth());
+    /** Returns how many processes of the lab are above the node's own. */
+    int depth() {
+        return place.depth();
     }
 
     /** The scheduler takes the same requests as a launcher. */

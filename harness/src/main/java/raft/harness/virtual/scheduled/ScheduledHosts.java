@@ -3,6 +3,7 @@ package raft.harness.virtual.scheduled;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.clients.program.ClientHost;
+import raft.harness.cluster.Breakpoint;
 import raft.harness.cluster.Timeline;
 import raft.harness.faults.FaultAction;
 import raft.harness.real.host.Eavesdropper;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -106,6 +108,37 @@ public final class ScheduledHosts implements Hosts, ClientHost {
                         return startupMillis;
                     }
                 });
+    }
+
+    /** Call it before the start. */
+    public void attach(Debugger debugger) {
+        scheduler.attach(debugger, number -> places.all().get(number).name());
+        Breakpoint at = debugger.breakpoint();
+        if (at != null) {
+            breakAt(at, Objects.requireNonNullElse(debugger.originalDate(), date()));
+        }
+    }
+
+    /**
+     * @param date the start of the run that the breakpoint's time is from
+     */
+    void breakAt(Breakpoint at, Instant date) {
+        int peer =
+                switch (at.peer()) {
+                    case Breakpoint.CLIENTS -> clientHost;
+                    case Breakpoint.ANY_NODE -> DebuggerLink.ANY_NODE;
+                    case Breakpoint.ANYONE -> DebuggerLink.ANY_HOST;
+                    default -> host(at.peer()).number;
+                };
+        scheduler.send(
+                SchedulerPipes.Request.BREAK,
+                host(at.node()).number,
+                at.utcNanos() - TimeUnit.SECONDS.toNanos(date.getEpochSecond()),
+                DebuggerLink.text(at.calls(), peer, at.number(), host(at.node()).depth()));
+    }
+
+    Instant date() {
+        return Instant.ofEpochSecond(0, scheduler.timeline.startNanos);
     }
 
     ScheduledHost host(String node) {

@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -42,6 +43,7 @@ final class Scheduler implements AutoCloseable {
     private final List<Consumer<Event>> hosts = new ArrayList<>();
     private final Map<Integer, ScheduledProcess> programs = new ConcurrentHashMap<>();
     private int programCount;
+    private Consumer<Event> debugging = _ -> {};
 
     Scheduler(Places places, long seed, Instant date) throws IOException {
         this.process = places.startScheduler(seed, date);
@@ -56,6 +58,16 @@ final class Scheduler implements AutoCloseable {
 
     void send(Request request, int subject, long number, String text) {
         pipes.send(request, subject, number, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * From now on, breakpoints are for this debugger.
+     *
+     * @param names of each host
+     */
+    void attach(Debugger debugger, IntFunction<String> names) {
+        debugging = new DebuggerLink(debugger, pipes, names)::hear;
+        send(Request.DEBUG, 0, 0);
     }
 
     void feed(int program, byte[] bytes) {
@@ -136,6 +148,7 @@ final class Scheduler implements AutoCloseable {
                 }
                 case NOTICE -> notices.add(new String(event.bytes(), StandardCharsets.UTF_8));
                 case PORT, COUNTS, POWER, CHANGE -> hosts.get(event.subject()).accept(event);
+                case STOP, HANDED_OVER, TERMINAL, PROMPT -> debugging.accept(event);
             }
         }
     }

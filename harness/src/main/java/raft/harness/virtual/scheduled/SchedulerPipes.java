@@ -27,7 +27,9 @@ final class SchedulerPipes {
         FLUSH,
         POWER,
         BREAK,
-        CUT
+        CUT,
+        DEBUG,
+        REPLY
     }
 
     enum Kind {
@@ -40,7 +42,11 @@ final class SchedulerPipes {
         COUNTS,
         POWER,
         CHANGE,
-        NOTICE
+        NOTICE,
+        STOP,
+        HANDED_OVER,
+        TERMINAL,
+        PROMPT
     }
 
     /**
@@ -75,7 +81,7 @@ final class SchedulerPipes {
             OutputStream requests = process.requests();
             requests.write(header);
             requests.write(bytes);
-            if (request == Request.RUN) {
+            if (request == Request.RUN || request == Request.REPLY) {
                 requests.flush();
             }
         } catch (IOException e) {

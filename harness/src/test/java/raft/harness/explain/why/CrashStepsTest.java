@@ -78,10 +78,10 @@ func (rf *Raft) onAnswer() {
     }
 
     @Test
-    void aBadIndexMayComeFromTheRestartOrFromAnAnswer() throws IOException {
+    void aBadIndexMayComeFromTheRestart() throws IOException {
         send(8, Kind.APPEND, null);
 
-        assertThat(functions(BAD_INDEX)).containsExactly("advance", "readPersist", "onAnswer");
+        assertThat(functions(BAD_INDEX)).containsExactly("advance", "readPersist");
     }
 
     @Test

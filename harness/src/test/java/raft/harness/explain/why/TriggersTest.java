@@ -1,0 +1,106 @@
+package raft.harness.explain.why;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+import raft.harness.cluster.Breakpoint;
+import raft.harness.cluster.Gist.Kind;
+import raft.harness.judge.Rule;
+import raft.harness.judge.Rules;
+
+import java.util.List;
+
+/** The step is where the harm was done, and a debugger stops just before it. */
+final class TriggersTest {
+    private final RunFacts run = new RunFacts("n1", "n2", "n3");
+
+    private Inquiry broken(Rule rule, String node, Long... proof) {
+        return new Inquiry(
+                run.facts(new Failure(rule, "broken", node, run.now, run.now, List.of(proof))));
+    }
+
+    private void heartbeat(long index) {
+        run.send("n1", "n2", Kind.APPEND, "'term': 1, 'index': %d, 'commit': 0".formatted(index));
+    }
+
+    private void stand(String node, int term, int lastIndex) {
+        run.send(
+                node,
+                "n3",
+                Kind.VOTE_REQUEST,
+                "'term': %d, 'index': %d, 'indexTerm': 1".formatted(term, lastIndex));
+    }
+
+    @Test
+    void aLossLeadsToTheShortAppendAfterTheLastSignOfTheEntry() {
+        run.replicate("n2", 5);
+        heartbeat(1); // Harmless, as the next one shows.
+        run.answer(Kind.APPEND_ANSWER, true);
+        heartbeat(5);
+        run.answer(Kind.APPEND_ANSWER, true);
+        heartbeat(0);
+        Sent cut = run.messages.getLast();
+        run.answer(Kind.APPEND_ANSWER, true);
+        heartbeat(5);
+        run.answer(Kind.APPEND_ANSWER, false);
+        heartbeat(2);
+        stand("n2", 2, 0);
+
+        Inquiry inquiry = broken(Rules.ACKNOWLEDGED_ARE_KEPT, "n2", 0L, 1L, 11L);
+
+        assertThat(inquiry.trigger().message()).isEqualTo(cut);
+        assertThat(inquiry.diagnosis().step().seconds()).isEqualTo(cut.nanos() / 1e9);
+        assertThat(inquiry.diagnosis().messages())
+                .filteredOn(Diagnosis.Message::isProof)
+                .anyMatch(message -> message.words().contains("no entries after 0"));
+    }
+
+    @Test
+    void aWrongVoteIsNotBlamedOnAHeartbeat() {
+        run.replicate("n2", 5);
+        heartbeat(0);
+        run.answer(Kind.APPEND_ANSWER, true);
+        run.send("n3", "n2", Kind.VOTE_REQUEST, "'term': 2, 'index': 1, 'indexTerm': 1");
+        Sent request = run.messages.getLast();
+        run.answer(Kind.VOTE_ANSWER, true);
+
+        Inquiry inquiry = broken(Rules.UP_TO_DATE, "n2", 0L, 1L, 4L, 5L);
+
+        assertThat(inquiry.trigger().message()).isEqualTo(request);
+        assertThat(inquiry.diagnosis().name()).endsWith(Rules.UP_TO_DATE.name());
+    }
+
+    @Test
+    void aWrongCountShowsTheVotesThatShouldNotHaveCounted() {
+        stand("n1", 2, 0);
+        run.send("n2", "n1", Kind.VOTE_ANSWER, "'term': 1, 'yes': true");
+        Sent late = run.messages.getLast();
+        run.send("n1", "n2", Kind.APPEND, "'term': 2, 'index': 0");
+
+        Inquiry inquiry = broken(Rules.ELECTION, "n1", 2L);
+
+        assertThat(inquiry.trigger().message()).isEqualTo(late);
+        assertThat(inquiry.diagnosis().messages())
+                .filteredOn(Diagnosis.Message::isProof)
+                .anyMatch(message -> message.words().contains("yes, term 1"));
+    }
+
+    @Test
+    void aCrashLeadsToTheLastReadBeforeIt() {
+        run.replicate("n2", 1);
+
+        Trigger trigger = broken(Rules.CRASH, "n2").trigger();
+
+        assertThat(trigger.isLast()).isTrue();
+        assertThat(trigger.peer()).isEqualTo(Breakpoint.ANYONE);
+    }
+
+    @Test
+    void membersThatDifferAtRestBlameNoHeartbeat() {
+        run.replicate("n2", 1);
+        heartbeat(1);
+
+        assertThat(broken(Rules.SAME_STATE, "n2").diagnosis().step()).isNull();
+    }
+}
