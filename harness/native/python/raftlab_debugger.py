@@ -70,7 +70,8 @@ class Debugger(pdb.Pdb):
         if self.has_prompt or frame.f_code.co_filename.startswith(HOOKS):
             return None
         if not self.is_seeking:
-            return self.trace_dispatch(frame, event, argument) and self.trace
+            follower: Any = self.trace_dispatch(frame, event, argument)
+            return None if follower is None else self.trace
         if threading.get_native_id() == self.awaited_thread:
             self.awaited_thread = None
         if event == "line" and self.awaited_thread is None and self.is_own(frame):

@@ -1,8 +1,9 @@
 /*
- * Ends a replay by giving one process to a debugger. All other processes stand still, and so do the clocks.
+ * Ends a replay by giving one process to a debugger. All other processes stand still.
  *
  * A process has only one tracer, and its filter fails each call that no tracer takes. So it gets a second filter, which asks the scheduler
- * through a descriptor. Most calls then go to the kernel. Sockets still give what has arrived, and no sleep or timed futex runs out.
+ * through a descriptor. Most calls then go to the kernel. Sockets still give what has arrived, and no long wait runs out.
+ * A handler may sleep briefly, so the clocks creep while the process runs, but only by a fraction of any timeout.
  */
 #include "scheduler.h"
 
@@ -29,8 +30,10 @@ struct added_descriptor {
 
 #define WAITING_MAX 4096
 #define RETRY_MILLIS 5
-/* Runtimes wait for their own threads with such sleeps. */
-#define NAP_MAX (2 * MILLISECOND)
+/* Runtimes wait for their own threads with such sleeps, so they run out. */
+#define NAP_MAX (5 * MILLISECOND)
+#define CREEP_MAX (20 * MILLISECOND)
+#define CREEP_DIVISOR 25
 
 static struct process *process;
 static int listener;
@@ -109,16 +112,25 @@ static long accept_or_connect(struct thread *thread, uint64_t id) {
   return call_of(thread) == SYS_connect || waits_may_block(thread, 0) ? BLOCKED : -EAGAIN;
 }
 
-static long wait_for_futex(const struct thread *thread) {
-  int operation = argument(thread, 1) & FUTEX_CMD_MASK;
-  uint32_t value = 0;
-  bool is_timed = (operation == FUTEX_WAIT || operation == FUTEX_WAIT_BITSET) && argument(thread, 3);
-  return is_timed && LOAD(thread, argument(thread, 0), value) && value == (uint32_t)argument(thread, 2) ? BLOCKED : PASS;
-}
-
 static long nap(const struct thread *thread, int index) {
   struct timespec time;
   return LOAD(thread, argument(thread, index), time) && from_timespec(time) > NAP_MAX ? BLOCKED : PASS;
+}
+
+static long wait_for_futex(const struct thread *thread) {
+  int operation = argument(thread, 1) & FUTEX_CMD_MASK;
+  uint32_t value = 0;
+  struct timespec time;
+  bool is_timed = (operation == FUTEX_WAIT || operation == FUTEX_WAIT_BITSET) && LOAD(thread, argument(thread, 3), time);
+  if (!is_timed || !LOAD(thread, argument(thread, 0), value) || value != (uint32_t)argument(thread, 2)) {
+    return PASS;
+  }
+  if (operation == FUTEX_WAIT) {
+    return nap(thread, 3);
+  }
+  const struct shared_page *page = process->page;
+  int64_t shown = page->monotonic + (argument(thread, 1) & FUTEX_CLOCK_REALTIME ? page->wall_offset : 0);
+  return from_timespec(time) <= shown ? -ETIMEDOUT : BLOCKED;
 }
 
 static long handle(struct thread *thread, uint64_t id) {
@@ -196,11 +208,26 @@ static void receive(void) {
   }
 }
 
+/* While the user thinks, the process makes no call and waits in none. An agent does both, so its clocks stand still. */
+static void creep(bool has_called) {
+  static int64_t last_look;
+  static int64_t running_time;
+  struct timespec time;
+  syscall(SYS_clock_gettime, CLOCK_MONOTONIC, &time);
+  if (phase == ALL_RUN && !agent_port && (has_called || waiting_count > 0) && running_time < CREEP_MAX * CREEP_DIVISOR) {
+    int64_t span = MIN(from_timespec(time) - last_look, RETRY_MILLIS * MILLISECOND);
+    running_time += span;
+    process->page->monotonic += span / CREEP_DIVISOR;
+  }
+  last_look = from_timespec(time);
+}
+
 /* The lab lets the first thread of a process with an agent go on by any reply. */
 static _Noreturn void serve(void) {
   struct pollfd watched[] = {{.fd = listener, .events = POLLIN}, {.fd = STDIN_FILENO, .events = POLLIN}};
   for (;;) {
-    if (poll(watched, COUNT_OF(watched), RETRY_MILLIS) > 0) {
+    bool has_news = poll(watched, COUNT_OF(watched), RETRY_MILLIS) > 0;
+    if (has_news) {
       if (watched[0].revents & POLLIN) {
         receive();
       } else if (watched[0].revents) {
@@ -218,6 +245,7 @@ static _Noreturn void serve(void) {
       }
     }
     waiting_count = left;
+    creep(has_news);
   }
 }
 

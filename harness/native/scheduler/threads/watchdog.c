@@ -1,4 +1,4 @@
-/* Ends the scheduler if a turn does not end, or if the lab is gone. This is the only file that uses the true time. */
+/* Ends the scheduler if a turn does not end, or if the lab is gone. No other file uses the true time during a run. */
 #include "threads.h"
 
 #define SPIN_SECONDS_MAX 10

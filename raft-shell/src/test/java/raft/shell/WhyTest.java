@@ -200,8 +200,7 @@ TypeError: expected str\
         operation(1_100, "n1", "write", "5");
         operation(1_600, "n2", "read", "null");
 
-        assertThat(why())
-                .contains("n1 at 1.102 s, commit index", "just after it got a snapshot of n2");
+        assertThat(why()).contains("n1 at 1.102 s, answers", "just after it got a snapshot of n2");
     }
 
     @Test

@@ -67,6 +67,17 @@ final class Triage {
     /** Takes the violation of a run. */
     void saw(Finding seen, Deadline budget) throws IOException {
         stalls.learn(seen);
+        // A finding with this signature has had a worse diagnosis, and so no waiver.
+        if (seen.signature().isOnlyStale()
+                && findings.stream()
+                        .anyMatch(one -> one.isSame(seen) && !one.signature().isOnlyStale())
+                && waiver(seen, Promise.FRESH_READS) == Promise.FRESH_READS
+                && seen.isCertain()
+                && waived.add(Promise.FRESH_READS)) {
+            observer.tell(
+                    "it has stale reads too, so the search goes on as with --waive "
+                            + Promise.labels(waived));
+        }
         // An abort can look like a crash or a stall.
         if (!isNews(seen)
                 || (seen.run().wasAborted()

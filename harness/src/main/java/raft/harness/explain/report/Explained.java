@@ -126,9 +126,7 @@ public record Explained(
                 !chief.place().isEmpty()
                         || !chief.anomaly().isEmpty()
                         || chief.kind() == FindingKind.WRONG_DELIVERY;
-        var name =
-                new FindingSignature.Name(
-                        diagnosis.name(), diagnosis.kind() == Diagnosis.Kind.STALE_READ);
+        var name = new FindingSignature.Name(diagnosis.name(), diagnosis.blamesOnlyReads());
         return Stream.concat(
                         Stream.of(isPrecise ? chief : chief.named(name)),
                         signatures.stream().filter(one -> !one.equals(chief)))

@@ -107,13 +107,7 @@ final class ClientSteps {
         String words =
                 "%s %s just after it got a snapshot of %s, or a part of one. That message says nothing about the entries that %1$s had before."
                         .formatted(call.node(), deed, snapshot.from());
-        return Step.likely(
-                        call.node(),
-                        at,
-                        Rules.COMMIT_INDEX,
-                        words,
-                        Concern.FOLLOWER_COMMIT,
-                        Concern.INSTALL_SNAPSHOT)
+        return Step.likely(call.node(), at, Rules.ANSWERS_AFTER_COMMIT, words)
                 .shownBy(List.of(snapshot));
     }
 

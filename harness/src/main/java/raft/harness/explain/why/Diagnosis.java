@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.judge.FindingKind;
+import raft.harness.judge.Rules;
 
 import java.util.List;
 import java.util.Locale;
@@ -93,6 +94,11 @@ public record Diagnosis(
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
+    }
+
+    /** Returns whether a store that promises no fresh reads has done nothing wrong. */
+    public boolean blamesOnlyReads() {
+        return kind == Kind.STALE_READ && (step == null || step.rule.equals(Rules.READS.name()));
     }
 
     /** Returns whether {@link #name} ends with the rule of the step. */

@@ -159,7 +159,7 @@ final class Leads {
                             && !(concern == Concern.UNSYNCED && replays.excludesMissingSync());
             Pointers.Guess guess =
                     isPossible && places.isEmpty() ? source.of(concern, observed) : null;
-            if (guess != null && (guess.isClear() || !usesLibrary)) {
+            if (guess != null && guess.isClear()) {
                 places.add(guess.place().because("probably " + guess.place().reason()));
             }
         }

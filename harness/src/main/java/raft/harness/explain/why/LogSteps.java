@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.cluster.Gist.Kind;
 import raft.harness.explain.why.Logs.Deed;
 import raft.harness.explain.why.Logs.Event;
+import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
 
 import java.util.Comparator;
@@ -18,6 +19,12 @@ import java.util.stream.Stream;
  * suspects.
  */
 final class LogSteps {
+    /** The side of {@link Rules#TERMS} that is about a sender's term. */
+    private static final Rule OLDER_TERM =
+            new Rule(
+                    Rules.TERMS.name(),
+                    "A node must reject a request of an older term (Raft paper, section 5.1).",
+                    false);
 
     private final Evidence evidence;
     private final Facts facts;
@@ -39,12 +46,42 @@ final class LogSteps {
                         new RestartSteps(evidence, untilNanos).suspects(),
                         Stream.of(
                                         committedUnchecked(),
+                                        acceptedOlderTerm(),
                                         votedForOlderLog(),
                                         new CommitSteps(evidence, untilNanos).find())
                                 .filter(Objects::nonNull))
                 .filter(evidence.checker()::confirms)
                 .min(Comparator.comparingLong(Step::nanos))
                 .orElse(null);
+    }
+
+    /** A deposed leader's append may overwrite a committed entry. A later vote is then right. */
+    private @Nullable Step acceptedOlderTerm() {
+        Entry entry = logs.firstContradicted();
+        if (entry == null) {
+            return null;
+        }
+        for (Sent answer :
+                messages.stream()
+                        .filter(sent -> sent.is(Kind.APPEND_ANSWER) && sent.isYes())
+                        .toList()) {
+            Sent append = messages.requestOf(answer);
+            if (append != null
+                    && append.carriesData()
+                    && answer.nanos() < untilNanos
+                    && append.term() != Sent.NONE
+                    && append.term() < entry.term()
+                    && append.index() < entry.index()
+                    && logs.has(answer.from(), entry, append.arrivedNanos())) {
+                String words =
+                        "%s had %s, but accepted entries of %s, a leader of the older term %d."
+                                .formatted(answer.from(), entry, append.from(), append.term());
+                return Step.likely(answer.from(), answer.nanos(), OLDER_TERM, words)
+                        .shownBy(List.of(append, answer))
+                        .about(entry);
+            }
+        }
+        return null;
     }
 
     /** A node has a committed entry, and elects a leader that lacks it. */

@@ -185,9 +185,15 @@ final class ReadSteps {
                 || (isStaleRead() && (role == null || !role.isLeader()))) {
             return null;
         }
+        FaultSpan ending = facts.ending(snapshot.from(), write.end().timeNanos(), snapshot.nanos());
         String words =
-                "%s got a snapshot of %s after that write, but its answer lacks the effect."
-                        .formatted(node, snapshot.from());
+                "%s got a snapshot of %s after that write, but its answer lacks the effect. Either the snapshot lacked it, or %1$s has installed it wrongly.%s"
+                        .formatted(
+                                node,
+                                snapshot.from(),
+                                ending == null
+                                        ? ""
+                                        : " " + snapshot.from() + " had restarted in between.");
         return Step.likely(
                         node,
                         nanos,

@@ -19,8 +19,10 @@ import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /** Turns a rule that a judge found broken into a step, and decides where such mistakes are made. */
@@ -205,21 +207,64 @@ final class RuleSteps {
 
     /** Returns the message that has cut the node's log and its answer, or nothing. */
     private List<Sent> truncation() {
-        boolean showsLoss =
-                List.of(Rules.ACKNOWLEDGED_ARE_KEPT, Rules.UP_TO_DATE).contains(failure.rule())
-                        && !shown.isEmpty()
-                        && shown.getFirst().is(Kind.APPEND)
-                        && shown.getFirst().to().equals(node);
-        return showsLoss ? new Truncations(messages, shown.getFirst()).find(nanos) : List.of();
+        Sent longest = acknowledged();
+        if (longest == null) {
+            return List.of();
+        }
+        // The judge may have seen it already. A node can handle two appends in either order.
+        return shown.stream()
+                .filter(sent -> sent.is(Kind.APPEND) && sent.to().equals(node))
+                .filter(
+                        sent ->
+                                sent.end() < longest.end()
+                                        && failure.rule().equals(Rules.ACKNOWLEDGED_ARE_KEPT))
+                .filter(
+                        sent ->
+                                shown.stream()
+                                        .noneMatch(
+                                                answer ->
+                                                        answer.isNo()
+                                                                && sent.equals(
+                                                                        messages.requestOf(
+                                                                                answer))))
+                .findFirst()
+                .map(List::of)
+                .orElseGet(() -> new Truncations(messages, longest).find(nanos));
+    }
+
+    /** Returns the append whose entries the node has lost or disregarded, or null. */
+    private @Nullable Sent acknowledged() {
+        return List.of(Rules.ACKNOWLEDGED_ARE_KEPT, Rules.UP_TO_DATE).contains(failure.rule())
+                ? shown.stream()
+                        .filter(sent -> sent.to().equals(node) && sent.carriesData())
+                        .filter(
+                                sent ->
+                                        shown.stream()
+                                                .anyMatch(
+                                                        answer ->
+                                                                answer.isYes()
+                                                                        && sent.equals(
+                                                                                messages.requestOf(
+                                                                                        answer))))
+                        .max(Comparator.comparingLong(Sent::end))
+                        .orElse(null)
+                : null;
     }
 
     private Step truncatedBy(List<Sent> cut) {
         Sent message = cut.getFirst();
+        Sent longest = Objects.requireNonNull(acknowledged());
+        Stream<Sent> promise =
+                shown.stream()
+                        .filter(
+                                sent ->
+                                        sent.equals(longest)
+                                                || longest.equals(messages.requestOf(sent)));
         String words =
-                "%s had index %d until it got this %s; its later messages show the loss."
+                "%s had index %d until it handled this %s; its later messages show the loss."
                         .formatted(
                                 node,
-                                shown.getFirst().end(),
+                                longest.end(),
                                 message.is(Kind.SNAPSHOT) ? "snapshot" : "shorter append");
         return Step.likely(
                         node,
@@ -228,7 +273,7 @@ final class RuleSteps {
                         words,
                         message.is(Kind.SNAPSHOT) ? Concern.INSTALL_SNAPSHOT : Concern.TRUNCATE)
                 .proven()
-                .shownBy(Stream.concat(shown.stream().limit(2), cut.stream()).toList())
+                .shownBy(Stream.concat(promise, cut.stream()).toList())
                 .about(entry());
     }
 

@@ -87,10 +87,13 @@ final class Triggers {
      */
     private Trigger aroundRestart(Step step, FaultSpan ending) {
         Sent promise =
-                lastOwn(
-                        step.messages().stream()
-                                .filter(sent -> sent.nanos() <= ending.installedNanos() + MILLI)
-                                .toList());
+                step.messages().stream()
+                        .filter(
+                                sent ->
+                                        sent.from().equals(node)
+                                                && sent.nanos() <= ending.installedNanos() + MILLI)
+                        .findFirst()
+                        .orElse(null);
         boolean isEmpty =
                 step.messages().stream()
                         .filter(sent -> sent.from().equals(node) && sent.is(Kind.VOTE_REQUEST))
@@ -101,7 +104,7 @@ final class Triggers {
         if (promise == null || (isEmpty && !ending.isPowerLoss())) {
             return restart(ending);
         }
-        Trigger made = promise.to().equals(node) ? reading(promise) : before(promise, step);
+        Trigger made = before(promise, step);
         return made.saying(
                 "%s To see what it loads after its restart, add --at %.3fs."
                         .formatted(made.words(), restart(ending).nanos() / 1e9));

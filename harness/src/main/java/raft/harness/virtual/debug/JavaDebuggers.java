@@ -1,7 +1,5 @@
 package raft.harness.virtual.debug;
 
-import com.google.common.collect.Iterables;
-
 import raft.harness.virtual.scheduled.Debugger.Stop;
 
 import java.io.IOException;
@@ -52,16 +50,17 @@ record JavaDebuggers(Terminal terminal, Path scripts) {
         command.add(Long.toString(process.thread(stop.thread()).own()));
         command.addAll(LIBRARIES);
         stop.handOver(0);
-        var frames = new ProcessBuilder(command).redirectOutput(ProcessBuilder.Redirect.INHERIT);
+        var frames = new ProcessBuilder(command).redirectErrorStream(true);
         frames.environment().remove("JAVA_TOOL_OPTIONS");
         Process reader = frames.start();
         // It warns of each thread whose registers it seeks in the wrong namespace, and needs none.
-        List<String> errors =
-                reader.errorReader().lines().filter(line -> !line.startsWith("WARNING")).toList();
+        reader.inputReader()
+                .lines()
+                .filter(line -> !line.startsWith("WARNING"))
+                .forEach(terminal.out()::println);
         if (reader.waitFor() != 0) {
             throw new IOException(
-                    "this JVM does not show its frames (%s); start it with Java's agent, as in docs/debug.md"
-                            .formatted(Iterables.getFirst(errors, "no reason")));
+                    "this JVM does not show its frames; give it Java's agent, as in docs/debug.md");
         }
         terminal.say(
                 "To step through the handler in jdb or an IDE, add this to the nodes' options, let"

@@ -17,7 +17,7 @@ import java.util.List;
  * @param folders those with the node's own code; see {@link DebugSession.Target#folders}
  */
 record NativeDebuggers(Terminal terminal, Path scripts, List<String> folders) {
-    /** gdb.py has the same number. */
+    /** gdb_start.py has the same number. */
     private static final int STATUS_WITHOUT_SYMBOLS = 3;
 
     private static final String LIMIT =
@@ -35,7 +35,7 @@ record NativeDebuggers(Terminal terminal, Path scripts, List<String> folders) {
                         // That library would look for the threads in the lab's namespace.
                         "-iex=set libthread-db-search-path none",
                         "-iex=set sysroot " + process.folder().resolve("root"),
-                        "-ex=source " + scripts.resolve("gdb.py"),
+                        "-ex=source " + scripts.resolve("gdb_start.py"),
                         process.folder().resolve("exe").toString());
         gdb.environment().put("RAFT_PROCESS", Long.toString(process.pid()));
         gdb.environment().put("RAFT_THREAD", Long.toString(process.thread(stop.thread()).outer()));
@@ -59,38 +59,38 @@ record NativeDebuggers(Terminal terminal, Path scripts, List<String> folders) {
         }
         Path script = Files.createTempFile("raftlab-", ".star");
         Path commands = Files.createTempFile("raftlab-", ".dlv");
-        try {
-            Files.writeString(
-                    script,
-                    "THREAD = %d\nFOLDERS = %s\n%s"
-                            .formatted(
-                                    process.thread(stop.thread()).outer(),
-                                    JsonMapper.shared().writeValueAsString(folders),
-                                    Files.readString(scripts.resolve("dlv.star"))));
-            Files.writeString(commands, "source " + script + "\n");
-            var dlv =
-                    new ProcessBuilder(
-                            "dlv",
-                            "attach",
-                            Long.toString(process.pid()),
-                            "--check-go-version=false",
-                            "--allow-non-terminal-interactive",
-                            "--init=" + commands);
-            terminal.say(
-                    "In dlv, try 'next', 'print', or 'break FUNCTION' and 'continue'." + LIMIT);
-            stop.handOver(0);
-            run(dlv, "'go install github.com/go-delve/delve/cmd/dlv@latest'");
-        } finally {
-            Files.delete(script);
-            Files.delete(commands);
-        }
+        script.toFile().deleteOnExit();
+        commands.toFile().deleteOnExit();
+        Files.writeString(
+                script,
+                "THREAD = %d\nFOLDERS = %s\n%s"
+                        .formatted(
+                                process.thread(stop.thread()).outer(),
+                                JsonMapper.shared().writeValueAsString(folders),
+                                Files.readString(scripts.resolve("dlv.star"))));
+        Files.writeString(commands, "source " + script + "\n");
+        var dlv =
+                new ProcessBuilder(
+                        "dlv",
+                        "attach",
+                        Long.toString(process.pid()),
+                        "--check-go-version=false",
+                        "--allow-non-terminal-interactive",
+                        "--init=" + commands);
+        terminal.say("In dlv, try 'next', 'print', or 'break FUNCTION' and 'continue'." + LIMIT);
+        stop.handOver(0);
+        run(dlv, "'go install github.com/go-delve/delve/cmd/dlv@latest'");
     }
 
     private int run(ProcessBuilder debugger, String installation)
             throws IOException, InterruptedException {
         try {
             terminal.lending().run();
-            return debugger.inheritIO().start().waitFor();
+            Process running = debugger.inheritIO().start();
+            // A tracer would keep the killed nodes from ending.
+            Runtime.getRuntime()
+                    .addShutdownHook(new Thread(running::destroyForcibly, "end-debugger"));
+            return running.waitFor();
         } catch (IOException e) {
             throw new IOException(
                     "%s is not on the PATH; install it, for example with %s"

@@ -57,6 +57,17 @@ final class TriggersTest {
     }
 
     @Test
+    void aShorterAppendMayHaveBeenHandledLate() {
+        run.send("n1", "n2", Kind.APPEND, "'term': 1, 'index': 3, 'indexTerm': 1, 'terms': [1]");
+        Sent shorter = run.messages.getLast();
+        run.replicate("n2", 5);
+        stand("n2", 2, 4);
+
+        assertThat(broken(Rules.ACKNOWLEDGED_ARE_KEPT, "n2", 0L, 1L, 2L, 3L).trigger().message())
+                .isEqualTo(shorter);
+    }
+
+    @Test
     void aWrongVoteIsNotBlamedOnAHeartbeat() {
         run.replicate("n2", 5);
         heartbeat(0);

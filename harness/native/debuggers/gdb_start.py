@@ -9,7 +9,8 @@ import os
 import re
 from typing import Any
 
-import gdb  # type: ignore[import]
+# Only gdb itself has this module.
+gdb: Any = __import__("gdb")
 
 # NativeDebuggers.java has the same number.
 STATUS_WITHOUT_SYMBOLS = 3
@@ -45,13 +46,17 @@ def run_to_own_code() -> None:
     sources = own_sources()
     if not sources:
         gdb.execute(f"quit {STATUS_WITHOUT_SYMBOLS}")
-    for thread in gdb.selected_inferior().threads():
-        if thread.ptid[1] == int(os.environ["RAFT_THREAD"]):
-            thread.switch()
     users = set(gdb.breakpoints())
-    frame = innermost_frame(sources)
-    if frame:
-        gdb.execute(f"break *{frame.pc()}", to_string=True)
+    returns = {}
+    for thread in gdb.selected_inferior().threads():
+        thread.switch()
+        frame = innermost_frame(sources)
+        if frame:
+            returns[thread.ptid[1]] = frame.pc()
+    # A library may pass the message to a thread that waits for it.
+    first = returns.get(int(os.environ["RAFT_THREAD"]))
+    for address in [first] if first else set(returns.values()):
+        gdb.execute(f"break *{address}", to_string=True)
     for path in sources:
         gdb.execute(f"rbreak {path}:.", to_string=True)
     own = set(gdb.breakpoints()) - users
