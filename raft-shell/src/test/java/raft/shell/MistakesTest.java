@@ -188,7 +188,7 @@ final class MistakesTest {
         assertThat(new DiagnosisView(diagnosis, 80).firstScreen())
                 .hasSizeLessThanOrEqualTo(DiagnosisView.SCREEN_LINES)
                 .allMatch(line -> line.length() <= 80);
-        assertThat(test.out()).containsIgnoringWhitespaces(diagnosis.step().title());
+        assertThat(test.out()).containsIgnoringWhitespaces(diagnosis.step().title(false));
         return told;
     }
 }
