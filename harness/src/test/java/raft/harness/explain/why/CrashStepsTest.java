@@ -89,7 +89,7 @@ func (rf *Raft) onAnswer() {
         send(5, Kind.APPEND_ANSWER, true);
         send(8, Kind.APPEND, null);
 
-        assertThat(functions(BAD_INDEX)).containsExactly("advance", "onAnswer");
+        assertThat(functions(BAD_INDEX)).containsExactly("advance");
     }
 
     @Test
