@@ -2,24 +2,14 @@ package raft.shell.init;
 
 import com.google.common.collect.Maps;
 
-import org.jspecify.annotations.Nullable;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
-import org.snakeyaml.engine.v2.schema.CoreSchema;
-
 import raft.harness.real.compose.ComposeFile;
+import raft.harness.real.compose.OverrideFiles;
 
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.MissingNode;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,48 +21,88 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The services of a Compose file that look like the nodes of one cluster. The file is read without
- * Compose, which may not be installed yet.
+ * The services of a Compose file that look like the nodes of one cluster.
  *
  * @param nodes by name
  * @param hasOthers whether the file has further services
  */
 record ComposeCluster(String file, SortedMap<String, JsonNode> nodes, boolean hasOthers) {
-    /** Each alias of YAML can double the number of values. */
-    private static final int SIZE_MAX = 100_000;
-
     private static final String FOUNDER = "(?i).*(leader|master|primary|seed|bootstrap).*";
 
     /** The images of stores that a project uses, or compares itself with. */
     private static final String OTHER_STORE = "(.*/)?(redis|postgres|mysql|mongo|etcd)(:.*)?";
 
-    /** Returns the first file with a cluster. Those that Compose finds itself come first. */
-    static Optional<ComposeCluster> find(Project project) {
+    /** Returns the project's Compose files. Those that Compose finds itself come first. */
+    static List<String> files(Project project) {
         return Stream.of("(docker-)?compose\\.ya?ml", ".*compose.*\\.ya?ml")
                 .flatMap(name -> project.files(name).stream())
-                .flatMap(file -> in(project, file).stream())
-                .findFirst();
+                .map(file -> withOverride(project, file))
+                .distinct()
+                .toList();
     }
 
-    static Optional<ComposeCluster> in(Project project, String file) {
-        JsonNode services = read(project.text(file)).path("services");
-        List<String> candidates =
+    private static String withOverride(Project project, String file) {
+        String folder = Project.folder(file);
+        return Project.join(
+                folder,
+                OverrideFiles.complete(
+                        Project.name(file), name -> project.isFile(Project.join(folder, name))));
+    }
+
+    /**
+     * @param acceptsOtherStores whether the nodes may be those of a well-known store
+     * @throws IOException with a clause that says why the file has no cluster
+     */
+    static ComposeCluster in(Project project, String file, boolean acceptsOtherStores)
+            throws IOException {
+        JsonNode services = ComposeReader.services(project, file, System.getenv());
+        List<String> all =
                 services.propertyNames().stream()
-                        .filter(name -> mayBeNode(name, services.path(name)))
+                        .filter(name -> !MainProgram.isTool(name))
                         .toList();
-        // Nodes have numbered names, or else the same image.
+        List<String> names =
+                nodes(
+                        services,
+                        all.stream()
+                                .filter(
+                                        name ->
+                                                !services.path(name)
+                                                        .path("image")
+                                                        .asString("")
+                                                        .matches(OTHER_STORE))
+                                .toList());
+        if (names.isEmpty()) {
+            names = nodes(services, all);
+            if (names.isEmpty()) {
+                throw new IOException("it has no two similar services that could be nodes");
+            }
+            if (!acceptsOtherStores) {
+                throw new IOException(
+                        "its similar services run another store; to test them, add --compose "
+                                + file);
+            }
+        }
+        return new ComposeCluster(
+                file,
+                new TreeMap<>(Maps.toMap(names, services::path)),
+                names.size() < services.size());
+    }
+
+    /** Nodes have numbered names, or else the same image, or they are replicas of one service. */
+    private static List<String> nodes(JsonNode services, List<String> candidates) {
         List<String> names = largest(candidates, name -> name.replaceAll("\\d+|[-_][a-g]$", ""));
         if (names.size() < 2) {
             names = largest(candidates, name -> image(name, services.path(name)));
         }
         if (names.size() < 2) {
-            return Optional.empty();
+            return candidates.stream()
+                    .filter(name -> ComposeFile.replicas(services.path(name)) > 1)
+                    .toList();
         }
-        SortedMap<String, JsonNode> nodes = new TreeMap<>(Maps.toMap(names, services::path));
-        candidates.stream()
-                .filter(name -> name.matches(FOUNDER))
-                .forEach(name -> nodes.put(name, services.path(name)));
-        return Optional.of(new ComposeCluster(file, nodes, nodes.size() < services.size()));
+        return Stream.concat(
+                        names.stream(), candidates.stream().filter(name -> name.matches(FOUNDER)))
+                .distinct()
+                .toList();
     }
 
     private static List<String> largest(List<String> names, Function<String, String> kind) {
@@ -88,38 +118,6 @@ record ComposeCluster(String file, SortedMap<String, JsonNode> nodes, boolean ha
         return service.has("image") || service.has("build")
                 ? service.path("image") + " " + service.path("build")
                 : name;
-    }
-
-    private static boolean mayBeNode(String name, JsonNode service) {
-        return !MainProgram.isTool(name)
-                && !service.path("image").asString("").matches(OTHER_STORE);
-    }
-
-    private static JsonNode read(String yaml) {
-        try {
-            // The schema allows merge keys.
-            LoadSettings settings = LoadSettings.builder().setSchema(new CoreSchema()).build();
-            Object tree =
-                    new Load(settings)
-                            .loadFromString(yaml.replaceAll("\\$\\{\\w+:?-([^}\n]*)}", "$1"));
-            return size(tree, 0) > SIZE_MAX
-                    ? MissingNode.getInstance()
-                    : JsonMapper.shared().valueToTree(tree);
-        } catch (YamlEngineException | JacksonException | StackOverflowError e) {
-            return MissingNode.getInstance();
-        }
-    }
-
-    /** Counts the values, and stops above the limit. */
-    private static int size(@Nullable Object tree, int before) {
-        int count = before + 1;
-        if ((tree instanceof Map<?, ?> map ? map.values() : tree)
-                instanceof Collection<?> children) {
-            for (Iterator<?> child = children.iterator(); child.hasNext() && count <= SIZE_MAX; ) {
-                count = size(child.next(), count);
-            }
-        }
-        return count;
     }
 
     /** Returns why the lab would refuse these services, or "". */

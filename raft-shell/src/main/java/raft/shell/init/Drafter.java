@@ -1,10 +1,15 @@
 package raft.shell.init;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.shell.init.Draft.Setting;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -22,6 +27,7 @@ public final class Drafter {
     private final List<MainProgram> programs;
     private final Launchers launchers;
     private final ClientPort ports;
+    private final Map<String, String> skipped = new LinkedHashMap<>();
 
     public Drafter(Path folder) {
         this.project = new Project(folder);
@@ -32,7 +38,7 @@ public final class Drafter {
 
     public Draft draft() {
         Optional<StartLines> lines = StartLines.find(project, launchers);
-        ComposeCluster cluster = ComposeCluster.find(project).orElse(null);
+        ComposeCluster cluster = findCluster(programs.isEmpty() && lines.isEmpty());
         if (cluster == null) {
             return lines.map(this::ofLines).orElseGet(this::ofMainProgram);
         }
@@ -70,6 +76,22 @@ public final class Drafter {
                 .orElse(new Draft(settings, ""));
     }
 
+    private @Nullable ComposeCluster findCluster(boolean acceptsOtherStores) {
+        for (String file : ComposeCluster.files(project)) {
+            try {
+                return ComposeCluster.in(project, file, acceptsOtherStores);
+            } catch (IOException e) {
+                skipped.put(file, String.valueOf(e.getMessage()));
+            }
+        }
+        return null;
+    }
+
+    /** Returns the Compose files that {@link #draft} has passed over, each with the reason. */
+    public Map<String, String> skipped() {
+        return skipped;
+    }
+
     /** Returns the draft for the user's own command. */
     public static Draft ofCommand(String run) {
         return new Draft(
@@ -82,8 +104,13 @@ public final class Drafter {
 
     /** Returns the draft for the user's own file. Guesses are only offered, as it may need none. */
     public Draft ofComposeFile(String file) {
-        List<Setting> guesses =
-                ComposeCluster.in(project, file).map(this::services).orElse(List.of());
+        List<Setting> guesses;
+        try {
+            guesses = services(ComposeCluster.in(project, file, true));
+        } catch (IOException e) {
+            // A test gives the file to Compose, which names its mistakes.
+            guesses = List.of();
+        }
         return new Draft(
                 List.of(new Setting("--compose", file, "")),
                 "",

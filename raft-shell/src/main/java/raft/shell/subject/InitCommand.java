@@ -55,6 +55,7 @@ public final class InitCommand implements Callable<Integer> {
     private static final String CLIENT = "client.py";
     private static final String JAVA_CLIENT = "LabClient.java";
     private static final String GO_CLIENT = "raftlab_client.go";
+    private static final int SKIPPED_MAX = 5;
     private static final Path LATEST = Path.of("histories", "latest");
 
     @Option(
@@ -120,6 +121,12 @@ public final class InitCommand implements Callable<Integer> {
                         + "\n",
                 StandardOpenOption.CREATE_NEW);
         tell(draft, out);
+        drafter.skipped().entrySet().stream()
+                .limit(SKIPPED_MAX)
+                .forEach(
+                        file ->
+                                out.println(
+                                        "Skipped " + file.getKey() + ": " + file.getValue() + "."));
         drafter.oldState()
                 .ifPresent(
                         file ->

@@ -267,7 +267,81 @@ final class DrafterTest {
             })
     void aComposeFileWithoutAClusterIsIgnored(String text) throws IOException {
         writeGo("compose.yml", text);
-        assertThat(options()).startsWith("--run", "./bin/server {index}");
+        var drafter = new Drafter(folder);
+        assertThat(ShellWords.split(drafter.draft().text()))
+                .startsWith("--run", "./bin/server {index}");
+        assertThat(drafter.skipped()).containsOnlyKeys("compose.yml");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "services:\\n  a:\\n\\tbuild: . | line 3 is not valid YAML",
+                "include: [gone.yml] | gone.yml is not in this folder",
+                "include: [compose.yml] | goes round in a circle",
+                "services: {a: {extends: a}} | goes round in a circle",
+                "services: {e1: {image: etcd}, e2: {image: etcd}} | add --compose compose.yml"
+            })
+    void aSkippedComposeFileHasItsReason(String text, String reason) throws IOException {
+        writeGo("compose.yml", text.translateEscapes());
+        var drafter = new Drafter(folder);
+        drafter.draft();
+        assertThat(drafter.skipped().get("compose.yml")).contains(reason);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"WEB=9090", "export WEB='9090' # ours", "A=90\r\nWEB=\"${A}90\"\r\n"})
+    void composeVariablesComeFromDotEnvButSecretsStayThere(String variables) throws IOException {
+        writeGo(
+                "deploy/compose.yml",
+                COMPOSE.replace("--http-port=8080", "'--http-port=${WEB:-1}'")
+                        .replace("\"8080\"", "$WEB")
+                        .replace("build: .", "build: .\n  environment: {LOGIN: $DB_PASSWORD}"));
+        write("deploy/.env", "DB_PASSWORD=sesame\n" + variables);
+        assertThat(options()).endsWith("--port", "9090");
+        assertThat(draft().text()).contains("--http-port=").doesNotContain("sesame");
+    }
+
+    @Test
+    void includedAndExtendedServicesAreNodes() throws IOException {
+        writeGo("compose.yml", "include: [{path: parts/nodes.yml}]");
+        write(
+                "parts/base.yml",
+                "services: {node: {image: kv, ports: ['${P}'], command: '--http ${P}'}}");
+        write("parts/.env", "P=8123");
+        write(
+                "parts/nodes.yml",
+                "services: {a: &a {extends: {file: base.yml, service: node}}, b: *a}");
+        assertThat(options()).containsExactly("--compose", "compose.yml", "--port", "8123");
+    }
+
+    @Test
+    void anOverrideFileChangesItsBase() throws IOException {
+        writeGo("compose.yml", COMPOSE.replace("build: .", "network_mode: host"));
+        write(
+                "compose.override.yml",
+                """
+                x-ours: &ours
+                  network_mode: !reset null
+                  ports: !override ["8181"]
+                  command: [--http-port=8181]
+                services: {grafana: !reset null, kv-1: *ours, kv-2: *ours, kv-3: {<<: *ours}}
+                """);
+        assertThat(options())
+                .containsExactly("--compose", "compose.override.yml", "--port", "8181");
+    }
+
+    @Test
+    void aWellKnownStoreIsTestedIfTheProjectHasNoOwn() throws IOException {
+        write("compose.yml", COMPOSE.replace("build: .", "image: bitnami/etcd:3"));
+        assertThat(options()).startsWith("--compose", "compose.yml");
+    }
+
+    @Test
+    void replicasAreExplained() throws IOException {
+        write("compose.yml", "services: {node: {image: kv, deploy: {replicas: 3}}}");
+        assertThat(draft().remark()).contains("one service for each node");
     }
 
     @ParameterizedTest

@@ -59,7 +59,19 @@ final class Compose {
 
     /** Returns a file as Compose reads it, with the services of all profiles. */
     String config(Path file) throws IOException {
-        return run(Map.of(PROFILES, "*"), List.of("-f", file.toString(), "config"));
+        return run(Map.of(PROFILES, "*"), on(file, "config"));
+    }
+
+    private static List<String> on(Path file, String... command) {
+        List<String> words = new ArrayList<>();
+        for (String name :
+                OverrideFiles.withBase(
+                        String.valueOf(file.getFileName()),
+                        other -> Files.isRegularFile(file.resolveSibling(other)))) {
+            words.addAll(List.of("-f", file.resolveSibling(name).toString()));
+        }
+        words.addAll(List.of(command));
+        return words;
     }
 
     /**
@@ -73,10 +85,7 @@ final class Compose {
         }
         if (!isVersionOne) {
             try {
-                return Set.copyOf(
-                        run(List.of("-f", file.toString(), "config", "--services"))
-                                .lines()
-                                .toList());
+                return Set.copyOf(run(on(file, "config", "--services")).lines().toList());
             } catch (IOException e) {
                 // A service depends on one whose profile is off. The lab starts dependencies
                 // anyway.

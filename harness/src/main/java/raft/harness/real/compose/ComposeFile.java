@@ -258,8 +258,7 @@ public final class ComposeFile {
                             + " is privileged, so it could undo faults; replace 'privileged' by the"
                             + " capabilities that it needs (cap_add)");
         }
-        int replicas = service.path("deploy").path("replicas").asInt(1);
-        if (service.path("scale").asInt(replicas) != 1) {
+        if (replicas(service) != 1) {
             throw new IOException(
                     name + " has several replicas; the lab needs one service for each node");
         }
@@ -274,6 +273,10 @@ public final class ComposeFile {
                                 + " other by their names");
             }
         }
+    }
+
+    public static int replicas(JsonNode service) {
+        return service.path("scale").asInt(service.path("deploy").path("replicas").asInt(1));
     }
 
     private Deployment.Host host(String name, int port) {
