@@ -84,6 +84,10 @@ answered_with_text: set[str] = set()
 leaders: set[str] = set()
 
 
+class UnknownError(LeadershipLost):
+    """Followers refuse in many words, and a deposed leader may use the same for a write that is in its log."""
+
+
 def excerpt(answer: str) -> str:
     return answer if len(answer) <= 200 else answer[:200] + "…"
 
@@ -159,7 +163,7 @@ def require_success(answer: str, is_error: bool, is_value: bool = False) -> None
     else:
         advice = "that looks like an error; if it is a success, say so with --http-ok" if is_error else ""
     if advice:
-        raise OSError(f"the node answered {excerpt(answer).strip()} ({advice})")
+        raise UnknownError(f"the node answered {excerpt(answer).strip()} ({advice})")
 
 
 def field(text: str, path: str) -> object:
@@ -254,7 +258,7 @@ def redis(node: Node, *command: str) -> str | None:
     line = node.receive_line()
     if line.startswith("-"):
         require_leader(node, line[1:])
-        raise (NotSupported if "unknown command" in line.lower() else OSError)(line[1:])
+        raise (NotSupported if "unknown command" in line.lower() else UnknownError)(line[1:])
     if line.startswith("$"):
         return None if line == "$-1" else node.receive(int(line[1:]) + 2)[:-2].decode()
     if line != "_" and (len(line) < 2 or line[0] not in "+:"):

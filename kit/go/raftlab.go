@@ -592,7 +592,8 @@ func (line message) reply(result answer) {
 	}
 	writing.Lock()
 	defer writing.Unlock()
-	_, _ = answers.Write(append(text, '\n'))
+	// A library may have printed the start of a line.
+	_, _ = answers.WriteString("\n" + string(text) + "\n")
 }
 
 // Serve answers the lab's requests until the lab ends.

@@ -56,6 +56,12 @@ final class ClientProbes {
 
     private static final long PAUSE_MILLIS = 100;
 
+    /** The start ends if all reads fail for this long while writes succeed. */
+    private static final long UNREADABLE_NANOS = 2_000_000_000L;
+
+    /** Added to a node's key for a write that must leave that key without a value. */
+    private static final long SPARE_KEY_OFFSET = 50;
+
     /** Each node's probes use this key plus the node's index. No workload uses these keys. */
     private static final long FIRST_KEY = 1_000_000_000;
 
@@ -247,6 +253,8 @@ final class ClientProbes {
     private void probe(String node, long begin, long deadline) throws IOException {
         long crashingSince = 0;
         long timeoutNanos = PROBE_NANOS;
+        long checked = begin;
+        boolean tookWrite = false;
         for (Probe probe : probes(node)) {
             while (mayHave(probe.f())) {
                 long asked = timeline.nanoTime();
@@ -292,6 +300,17 @@ final class ClientProbes {
                     throw givenUp(
                             node, probe, String.valueOf(answer.error()), timedOut, now - asked);
                 }
+                if (!timedOut && isUnreadable(probe, answer) && now - checked > UNREADABLE_NANOS) {
+                    boolean tookWriteBefore = tookWrite;
+                    tookWrite = takesSpareWrite(node);
+                    checked = timeline.nanoTime();
+                    if (tookWriteBefore && tookWrite && served.isEmpty()) {
+                        throw onlyReadsFail(
+                                failure(node, probe, String.valueOf(answer.error())),
+                                "writes succeed, so check how the client reads a key that has no"
+                                        + " value");
+                    }
+                }
                 if (crash == null) {
                     errors.note(
                             probe.f(),
@@ -315,10 +334,34 @@ final class ClientProbes {
         }
     }
 
-    private Completion.Operation ask(String node, Probe probe, long timeoutNanos) {
+    /** Returns whether a node has answered a read with an error, and none has ever served one. */
+    private boolean isUnreadable(Probe probe, Completion.Operation answer) {
+        return probe.kind().equals("read")
+                && served.isEmpty()
+                && Ending.UNKNOWN.isIn(answer.error());
+    }
+
+    /** A write shows that the cluster is up, so that waiting cannot mend the reads. */
+    private boolean takesSpareWrite(String node) {
+        long key = FIRST_KEY + SPARE_KEY_OFFSET + pool.names().indexOf(node);
+        for (Probe write : Probe.of(functions, key)) {
+            if (write.kind().equals("write") && mayHave(write.f())) {
+                return pool.names().stream()
+                        .anyMatch(
+                                _ -> send(node, write, PROBE_NANOS).type() == HistoryEvent.Type.OK);
+            }
+        }
+        return false;
+    }
+
+    private Completion.Operation send(String node, Probe probe, long timeoutNanos) {
         CompletableFuture<Completion.Operation> result = new CompletableFuture<>();
         clients.accept(probe.at(node, timeoutNanos), result::complete);
-        Completion.Operation answer = timeline.join(result);
+        return timeline.join(result);
+    }
+
+    private Completion.Operation ask(String node, Probe probe, long timeoutNanos) {
+        Completion.Operation answer = send(node, probe, timeoutNanos);
         if (answer.type() == HistoryEvent.Type.OK) {
             served.add(node);
         }
@@ -329,19 +372,13 @@ final class ClientProbes {
             String node, Probe probe, String error, boolean timedOut, long waitedNanos) {
         String failure = failure(node, probe, error);
         if (probe.kind().equals("read") && succeeds(node, "write")) {
-            boolean readsNow = succeeds(node, "read");
-            var found =
-                    new UnservedException(
-                            failure,
-                            readsNow
-                                    ? "a write then succeeded, and so did the next read; check"
-                                            + " whether reads wait for a first write or fail for a"
-                                            + " missing key"
-                                    : "a write succeeded, so only reads fail; check how the node"
-                                            + " and the client read",
-                            UnservedException.Obstacle.OTHER);
-            ofReadsOnly = found;
-            return found;
+            return onlyReadsFail(
+                    failure,
+                    succeeds(node, "read")
+                            ? "a write then succeeded, and so did the next read; check whether"
+                                    + " reads wait for a first write or fail for a missing key"
+                            : "a write succeeded, so only reads fail; check how the node and the"
+                                    + " client read");
         }
         boolean mayLackLeader =
                 timedOut || waitedNanos > WAITED_NANOS || Ending.REFUSED.isIn(error);
@@ -351,6 +388,12 @@ final class ClientProbes {
                 mayLackLeader
                         ? UnservedException.Obstacle.MAYBE_NO_LEADER
                         : UnservedException.Obstacle.OTHER);
+    }
+
+    private UnservedException onlyReadsFail(String failure, String advice) {
+        var found = new UnservedException(failure, advice, UnservedException.Obstacle.OTHER);
+        ofReadsOnly = found;
+        return found;
     }
 
     /** After a refusal, the next attempt asks another node. */

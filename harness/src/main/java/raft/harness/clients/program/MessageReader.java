@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.function.Consumer;
 
 /** Reads the messages that a program prints. */
 public final class MessageReader {
@@ -24,8 +25,21 @@ public final class MessageReader {
     /** Messages of the current line that were not returned yet. */
     private final ArrayDeque<Message> more = new ArrayDeque<>();
 
+    /** Takes the lines that are no messages. Null if such a line is an error. */
+    private @Nullable Consumer<String> log;
+
+    private boolean isGreeted;
+
     MessageReader(InputStream in) {
         this.in = in;
+    }
+
+    /**
+     * Sends other lines to a log, because a client's libraries may print. That ends with the first
+     * message, unless this comes from a kit, whose own messages are always right.
+     */
+    void divertTo(Consumer<String> otherLines) {
+        log = otherLines;
     }
 
     /** Returns a clause for the message about a missing answer, or "". */
@@ -42,9 +56,21 @@ public final class MessageReader {
             if (line == null) {
                 return null;
             }
-            more.addAll(Message.read(line));
+            try {
+                more.addAll(Message.read(line));
+            } catch (Message.NotAMessageException e) {
+                if (log == null || line.contains("init_ok")) {
+                    throw e;
+                }
+                log.accept(line);
+            }
         }
-        return more.removeFirst();
+        Message message = more.removeFirst();
+        if (!isGreeted && !message.body().path("kit").asBoolean(false)) {
+            log = null;
+        }
+        isGreeted = true;
+        return message;
     }
 
     /**

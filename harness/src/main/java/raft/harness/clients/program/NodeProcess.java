@@ -10,6 +10,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -57,8 +58,25 @@ public final class NodeProcess {
     /** Starts a client program for a node. It runs in the lab's working directory. */
     static NodeProcess client(ClientHost host, Program program, String node, Path folder)
             throws IOException {
-        return new NodeProcess(
-                host, program, node, folder, Path.of("").toAbsolutePath(), clientLog(folder, node));
+        var client =
+                new NodeProcess(
+                        host,
+                        program,
+                        node,
+                        folder,
+                        Path.of("").toAbsolutePath(),
+                        clientLog(folder, node));
+        client.output.divertTo(client::appendToLog);
+        return client;
+    }
+
+    private void appendToLog(String line) {
+        try {
+            Files.writeString(
+                    log, line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        } catch (IOException e) {
+            // The client works without its log.
+        }
     }
 
     /** Returns the file with everything that the clients of a node print on standard error. */

@@ -194,6 +194,7 @@ final class BuiltInClientsTest {
     @CsvSource({
         "--redis,                    MOVED 0 a:1, 13",
         "--redis,                    CLUSTERDOWN, 13",
+        "--redis,                    ERR NOTLEADER, 13",
         "--redis,                    READONLY,    11",
         "--redis --not-leader MOVED, MOVED 0 a:1, 11",
         "--redis --not-leader MOVED, READONLY,    13"

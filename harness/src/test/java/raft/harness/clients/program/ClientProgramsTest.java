@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import raft.checker.history.HistoryEvent.Type;
@@ -171,6 +172,37 @@ final class ClientProgramsTest {
             assertThatThrownBy(() -> clients.awaitAnswers(20_000))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("debug; print log text to standard error");
+        }
+    }
+
+    @Test
+    void whatALibraryPrintsBeforeTheFirstAnswerGoesToTheLog() throws Exception {
+        try (ClientPrograms clients = clients("if kind == 'init': print('library started')")) {
+            clients.awaitAnswers(20_000);
+        }
+        assertThat(folder.resolve("db1.log")).content().contains("library started");
+    }
+
+    @Test
+    void whatALibraryPrintsBesideAKitGoesToTheLog() throws Exception {
+        try (ClientPrograms clients =
+                clients("answer['kit'] = True; print('{\"saw\": \"%s\"}' % kind)")) {
+            clients.awaitAnswers(20_000);
+            assertThat(run(clients, "write", 1, 5).type()).isEqualTo(Type.OK);
+        }
+        assertThat(folder.resolve("db1.log")).content().contains("{\"saw\": \"write\"}");
+    }
+
+    @Test
+    @Tag("slow")
+    @Timeout(120)
+    void startEndsEarlyIfOnlyReadsFail() throws Exception {
+        try (ClientPrograms clients =
+                clients(
+                        "if kind == 'read': answer.update(type='error', code=13, text='code:"
+                                + " 2')")) {
+            assertThatThrownBy(() -> clients.awaitAnswers(3_600_000))
+                    .hasMessageContainingAll("code: 2", "writes succeed");
         }
     }
 
