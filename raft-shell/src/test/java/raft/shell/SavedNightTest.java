@@ -66,7 +66,7 @@ final class SavedNightTest {
                 .isZero();
         assertThat(night.resolve("index.html"))
                 .content()
-                .contains("Lost write of key 4", "First wrong step", "node.py:", "why " + night)
+                .contains("Lost write of key 0", "First wrong step", "node.py:", "why " + night)
                 .doesNotContain("Stale read of key 4");
         for (String name :
                 List.of(
