@@ -65,6 +65,12 @@ final class JepsenCheckersTest extends HistoryChecks {
                     0 read nil -> {1 4}; 0 read nil -> {2 4} | | 1 | Unexpected account
                     0 read nil -> {1 4}; 0 transfer {:from 1 :to 2}; 0 read nil -> {2 4} | | 0 | bank
                     0 transfer {:from 1 :to 2}; 0 read nil -> {} | | 2 | no read returned a balance
+                    0 read nil -> {1 4}; 0 transfer nil -> {:from 1 :to 9}; 0 read nil -> {9 4} | | 0 | bank
+                    0 enqueue 1; 0 enqueue 2; 1 dequeue nil -> 1 | | 0 | 2 went into the queue
+                    0 enqueue 1; 0 enqueue 2; 1 dequeue nil -> 1 | --model total-queue | 1 | Lost element
+                    0 enqueue 1; 1 dequeue nil -> 1; 1 dequeue nil -> 1 | --model total-queue | 0 | again: 1
+                    0 enqueue 1; 1 dequeue nil -> 1; 1 dequeue nil -> 1 | | 1 | weaker --model total-queue
+                    0 enqueue 1 -> info; 1 dequeue nil -> 7 | --model total-queue | 1 | Unexpected element
                     """)
     void everyCommandGivesTheVerdict(String operations, String options, int status, String words)
             throws IOException {

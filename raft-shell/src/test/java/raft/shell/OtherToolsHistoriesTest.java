@@ -551,12 +551,12 @@ final class OtherToolsHistoriesTest extends HistoryChecks {
             })
     void changeIsCalledLostOnlyIfNoLaterAnswerHasIt(String operations, String name)
             throws IOException {
-        assertThat(check(VIOLATION, edn(operations)))
-                .contains(name + ":", ": not linearizable")
-                .contains(
-                        operations.contains("enqueue")
-                                ? "Jepsen demands less"
-                                : "with the weaker --model");
+        String said = check(VIOLATION, edn(operations));
+
+        assertThat(said).contains(name + ":", ": not linearizable");
+        // Jepsen's checker forbids a lost element too.
+        assertThat(said.contains("with the weaker --model"))
+                .isEqualTo(!name.equals("Lost element"));
     }
 
     @ParameterizedTest

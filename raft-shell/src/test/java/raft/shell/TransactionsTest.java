@@ -208,15 +208,24 @@ final class TransactionsTest {
     }
 
     @Test
+    void registersHaveTheLevelsOfListsAndSayWhatTheyHide() throws IOException {
+        Path registers =
+                file("registers.edn", WRITE_SKEW.replace(":append", ":w").replace("[]", "nil"));
+
+        assertThat(check(1, registers.toString()))
+                .contains("G2-item", "--model snapshot-isolation");
+        assertThat(check(0, "--model snapshot-isolation " + registers))
+                .contains("Registers do not show");
+    }
+
+    @Test
     void otherKindsAreRefusedByName() throws IOException {
-        Path registers = file("registers.edn", WRITE_SKEW.replace(":append", ":w"));
         Path bank =
                 file(
                         "bank.edn",
                         "{:type :invoke, :f :transfer, :value {:from 1, :to 2, :amount 3}, :process"
                                 + " 0}");
 
-        assertThat(check(254, registers.toString())).contains("rw-register");
         assertThat(check(254, "--model serializable " + bank)).contains("--model bank");
         assertThat(run(254, "test --cluster sim -w bank").err()).contains("accounts (bank)");
         assertThat(run(254, "test --cluster sim -w txn-rw-register").err())

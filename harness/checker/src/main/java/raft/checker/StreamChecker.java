@@ -148,8 +148,12 @@ public final class StreamChecker {
             checker.invariant = null;
             verdict = checker.unknown("because the heap is too small");
         }
+        List<String> remarks =
+                checker.transactions != null && verdict instanceof Verdict.Valid
+                        ? checker.transactions.remarks()
+                        : List.of();
         return new Result(
-                verdict, checker.model == null ? "" : checker.model.name(), List.of(), false);
+                verdict, checker.model == null ? "" : checker.model.name(), remarks, false);
     }
 
     private Verdict unknown(String where) {

@@ -59,6 +59,10 @@ final class TransactionCheck {
                         .toList());
     }
 
+    List<String> remarks() {
+        return checker.remarks();
+    }
+
     private Checker.Linearization unknown(String where) {
         return new Checker.Linearization(
                 new Verdict.Unknown(checker.count(), meter.ended(where)), List.of());

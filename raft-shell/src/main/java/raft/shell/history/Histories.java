@@ -239,7 +239,11 @@ public final class Histories implements InSession {
                             file,
                             file.toString(),
                             options.meaning(model == null ? null : Models.named(model)),
-                            new Budget(timeout, Runtime.getRuntime().maxMemory() / 2),
+                            new Budget(
+                                    timeout,
+                                    Math.max(
+                                            Budget.DEFAULT.memoryBytes(),
+                                            Runtime.getRuntime().maxMemory() / 2)),
                             warning -> warn(file, warning),
                             Checker.Progress.NONE)
                     .run(false);

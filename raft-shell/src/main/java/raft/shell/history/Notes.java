@@ -13,7 +13,6 @@ import raft.checker.model.Isolation;
 import raft.checker.model.Model;
 import raft.checker.model.Models;
 import raft.checker.txn.Anomaly;
-import raft.checker.txn.Dependency;
 import raft.harness.support.files.ShellWords;
 
 import java.io.IOException;
@@ -82,7 +81,6 @@ final class Notes {
             notes.add(excerpt(guess));
             notes.add(level(guess));
             notes.add(session(guess));
-            notes.add(weakerCheckers());
             notes.add(readOfNil());
             notes.add(doubt(guess));
             notes.addAll(guess.assumed());
@@ -137,9 +135,6 @@ final class Notes {
             return null;
         }
         String assumed = "The store is assumed to be strictly serializable";
-        if (why.anomaly() == null && !model.equals(Models.LIST_APPEND)) {
-            return assumed + "; the lab checks no weaker level for transactions on registers.";
-        }
         for (Isolation level : WEAKER) {
             if (mayBeValid(level)) {
                 List<String> names =
@@ -167,23 +162,9 @@ final class Notes {
 
     private @Nullable String session(Guess guess) {
         Anomaly anomaly = why.anomaly();
-        return guess.anonymous()
-                        && anomaly != null
-                        && anomaly.cycle().stream()
-                                .anyMatch(link -> link.dependency() == Dependency.PROCESS)
+        return guess.anonymous() && anomaly != null && anomaly.order() == Isolation.Order.SESSION
                 ? "Transactions without a process are assumed to be one session; if several clients"
                         + " ran them, record the process of each."
-                : null;
-    }
-
-    private @Nullable String weakerCheckers() {
-        boolean isQueue =
-                model.shape() == Model.Shape.FIFO_QUEUE
-                        || model.shape() == Model.Shape.UNORDERED_QUEUE;
-        return isQueue && format.isJepsen()
-                ? "The store is assumed to be linearizable, and this history is not. Jepsen demands"
-                        + " less of queues, often only that each acknowledged element comes out in"
-                        + " the end, so the test may have passed there."
                 : null;
     }
 

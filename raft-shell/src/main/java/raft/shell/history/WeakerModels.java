@@ -30,26 +30,51 @@ record WeakerModels(List<String> passed, List<String> failed) {
         Model model = result.meaning().model();
         boolean isOpen =
                 result.outcome() == Outcome.VIOLATION || result.outcome() == Outcome.UNKNOWN;
+        if (model != null && isQueue(model) && result.outcome() != Outcome.INSUFFICIENT_EVIDENCE) {
+            weaker.addTotalQueue(
+                    check.again(
+                            result.meaning().with(Invariant.TOTAL_QUEUE.model()),
+                            atLeastBrief(left.get())),
+                    isOpen,
+                    check);
+        }
         // The lab's own tests do promise linearizability.
         if (model == null || !isOpen || !(check.mayBeOfJepsen() || Invariant.of(model) != null)) {
             return weaker;
         }
         for (Invariant invariant : Invariant.weakerThan(model)) {
-            Budget budget = left.get();
             try {
                 weaker.add(
                         invariant,
                         check.again(
-                                result.meaning().with(invariant.model()),
-                                new Budget(
-                                        Collections.max(List.of(TIME_MIN, budget.time())),
-                                        budget.memoryBytes())),
+                                result.meaning().with(invariant.model()), atLeastBrief(left.get())),
                         result.verdict());
             } catch (IllegalArgumentException e) {
                 // The weaker model lacks an operation of this history.
             }
         }
         return weaker;
+    }
+
+    private static Budget atLeastBrief(Budget budget) {
+        return new Budget(Collections.max(List.of(TIME_MIN, budget.time())), budget.memoryBytes());
+    }
+
+    private static boolean isQueue(Model model) {
+        return model.shape() == Model.Shape.FIFO_QUEUE
+                || model.shape() == Model.Shape.UNORDERED_QUEUE;
+    }
+
+    /** That model allows more orders, but demands that the test empties the queue. */
+    private void addTotalQueue(Verdict verdict, boolean isOpen, HistoryCheck check)
+            throws IOException {
+        if (verdict instanceof Verdict.Violation(long _, Verdict.Explanation why) && !isOpen) {
+            failed.add(
+                    "If the test should have emptied the queue, it fails --model total-queue. "
+                            + why.summary().replace('\n', ' '));
+        } else if (verdict instanceof Verdict.Valid && isOpen && check.mayBeOfJepsen()) {
+            add(Invariant.TOTAL_QUEUE, verdict, verdict);
+        }
     }
 
     private void add(Invariant invariant, Verdict verdict, Verdict strict) {

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.stream.Stream;
 
-/** The kinds of transaction that the lab recognises, but neither runs nor checks for isolation. */
+/** The kinds of transaction that the lab checks in files, but has no workload for. */
 public enum OtherTransactions {
     REGISTERS(
             "transactions on registers (rw-register, long-fork)",
@@ -36,8 +36,8 @@ public enum OtherTransactions {
                     + words
                     + "; record them with Jepsen, and use 'raft check --model bank'";
         }
-        return "the lab does not check "
+        return "the lab has no workload for "
                 + words
-                + "; use Jepsen for them, or record appends and reads on lists (txn-list-append)";
+                + "; use txn-list-append, or record them with Jepsen for 'raft check'";
     }
 }

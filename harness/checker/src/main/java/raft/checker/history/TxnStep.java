@@ -7,18 +7,31 @@ import java.util.stream.Collectors;
 /**
  * One step of a transaction on lists. A transaction is an operation "txn" whose value lists its
  * steps, as in Elle: {@code [["append", key, element], ["r", key, list]]}. The list of a read is
- * nil until the answer arrives.
+ * nil until the answer arrives. A transaction on registers has {@code ["w", key, value]} instead of
+ * appends.
  *
  * @param value the element to append, or the list that was read. In an answer, nil is the empty
  *     list
+ * @param isWrite whether it sets a register
  */
-public record TxnStep(boolean isRead, Value key, Value value) {
+public record TxnStep(boolean isRead, Value key, Value value, boolean isWrite) {
 
     /** The name of a transaction in a history. */
     public static final String FUNCTION = "txn";
 
     private static final Value APPEND = Value.of("append");
     private static final Value READ = Value.of("r");
+    private static final Value WRITE = Value.of("w");
+
+    /** A step on a list. */
+    public TxnStep(boolean isRead, Value key, Value value) {
+        this(isRead, key, value, false);
+    }
+
+    /** Returns false for a read without an answer, which may be of either. */
+    public boolean isOfRegister() {
+        return isWrite || (isRead && !(value instanceof Value.Seq || value instanceof Value.Nil));
+    }
 
     public static TxnStep append(Value key, Value element) {
         return new TxnStep(false, key, element);
@@ -43,7 +56,12 @@ public record TxnStep(boolean isRead, Value key, Value value) {
     public static Value value(List<TxnStep> steps) {
         return new Value.Seq(
                 steps.stream()
-                        .map(step -> Value.of(step.isRead ? READ : APPEND, step.key, step.value))
+                        .map(
+                                step ->
+                                        Value.of(
+                                                step.isRead ? READ : step.isWrite ? WRITE : APPEND,
+                                                step.key,
+                                                step.value))
                         .toList());
     }
 
@@ -53,12 +71,16 @@ public record TxnStep(boolean isRead, Value key, Value value) {
      * @throws IllegalArgumentException if the operation is not a transaction on lists
      */
     public static List<TxnStep> of(String f, Value key, Value value) {
+        return onLists(ofAnyKind(f, key, value));
+    }
+
+    /** As {@link #of(String, Value, Value)}, but the steps may also be on registers. */
+    public static List<TxnStep> ofAnyKind(String f, Value key, Value value) {
         return switch (f) {
-            case FUNCTION -> of(value);
+            case FUNCTION -> parsed(value);
             case "append" -> List.of(append(key, value));
-            case "read" -> List.of(read(key, value));
-            case "write" ->
-                    throw new IllegalArgumentException(OtherTransactions.REGISTERS.refusal());
+            case "read" -> List.of(new TxnStep(true, key, value));
+            case "write" -> List.of(new TxnStep(false, key, value, true));
             case "transfer" -> throw new IllegalArgumentException(OtherTransactions.BANK.refusal());
             default ->
                     throw new IllegalArgumentException(
@@ -75,6 +97,21 @@ public record TxnStep(boolean isRead, Value key, Value value) {
      * @throws IllegalArgumentException if the value has anything but appends and reads on lists
      */
     public static List<TxnStep> of(Value transaction) {
+        return onLists(parsed(transaction));
+    }
+
+    private static List<TxnStep> onLists(List<TxnStep> steps) {
+        for (TxnStep step : steps) {
+            if (step.isOfRegister()) {
+                throw new IllegalArgumentException(
+                        "the step \"%s\" is not on a list; a read must return one, and only appends may change it"
+                                .formatted(Value.shortened(step.toString())));
+            }
+        }
+        return steps;
+    }
+
+    private static List<TxnStep> parsed(Value transaction) {
         if (!(transaction instanceof Value.Seq(List<Value> all))) {
             throw malformed(transaction);
         }
@@ -82,34 +119,13 @@ public record TxnStep(boolean isRead, Value key, Value value) {
         for (Value one : all) {
             List<Value> parts = Json.elements(one);
             Value value = parts.size() == 3 ? parts.get(2) : Value.NIL;
-            steps.add(
-                    switch (function(one)) {
-                        case "read" -> read(parts.get(1), value);
-                        case "append" -> {
-                            if (parts.size() < 3) {
-                                throw malformed(one);
-                            }
-                            yield append(parts.get(1), value);
-                        }
-                        case "write" ->
-                                throw new IllegalArgumentException(
-                                        OtherTransactions.REGISTERS.refusal());
-                        default -> throw malformed(one);
-                    });
+            String f = function(one);
+            if (f.isEmpty() || (parts.size() < 3 && !f.equals("read"))) {
+                throw malformed(one);
+            }
+            steps.add(new TxnStep(f.equals("read"), parts.get(1), value, f.equals("write")));
         }
         return steps;
-    }
-
-    private static TxnStep read(Value key, Value list) {
-        if (!(list instanceof Value.Seq || list instanceof Value.Nil)) {
-            throw new IllegalArgumentException(
-                    "key %s is read as %s, which is not a list; %s"
-                            .formatted(
-                                    Value.shown(key),
-                                    Value.shown(list),
-                                    OtherTransactions.REGISTERS.refusal()));
-        }
-        return new TxnStep(true, key, list);
     }
 
     private static IllegalArgumentException malformed(Value value) {
@@ -163,7 +179,7 @@ public record TxnStep(boolean isRead, Value key, Value value) {
     public static String shown(Value transaction) {
         try {
             return Value.shortened(
-                    of(transaction).stream()
+                    parsed(transaction).stream()
                             .map(TxnStep::toString)
                             .collect(Collectors.joining(", ")));
         } catch (IllegalArgumentException e) {
@@ -175,6 +191,6 @@ public record TxnStep(boolean isRead, Value key, Value value) {
     public String toString() {
         return isRead
                 ? "read " + key + (value instanceof Value.Nil ? "" : " " + value)
-                : "append " + value + " to " + key;
+                : (isWrite ? "write " : "append ") + value + " to " + key;
     }
 }

@@ -34,6 +34,8 @@ final class Bank implements Judge {
     private long wrongCount;
     private boolean hasBalances;
     private boolean transfersNameAccounts = true;
+    private boolean choosesAccounts;
+    private final Set<Call> unanswered = new HashSet<>();
     private Finding.@Nullable Broken wrongTotal;
     private Finding.@Nullable Broken overdraft;
 
@@ -47,18 +49,27 @@ final class Bank implements Judge {
         if (call.isRead()) {
             return;
         }
-        List<String> sides =
-                entries(call.argument()).stream()
-                        .filter(entry -> List.of("from", "to").contains(entry.getKey()))
-                        .map(entry -> Value.plain(entry.getValue()))
-                        .toList();
+        List<String> sides = sides(call.argument());
         accounts.addAll(sides);
+        unanswered.add(call);
         transfersNameAccounts &= sides.size() == 2;
+    }
+
+    private static List<String> sides(Value transfer) {
+        return entries(transfer).stream()
+                .filter(entry -> List.of("from", "to").contains(entry.getKey()))
+                .filter(entry -> !(entry.getValue() instanceof Value.Nil))
+                .map(entry -> Value.plain(entry.getValue()))
+                .toList();
     }
 
     @Override
     public void succeeded(Call call) {
         if (!call.isRead()) {
+            // The client may have chosen other accounts than those that it was asked for.
+            unanswered.remove(call);
+            accounts.addAll(sides(call.result()));
+            choosesAccounts |= !sides(call.argument()).containsAll(sides(call.result()));
             return;
         }
         if (!(call.result() instanceof Value.Seq || call.result() instanceof Value.Nil)) {
@@ -151,7 +162,9 @@ final class Bank implements Judge {
                     "no read returned a balance, so nothing shows the bank's total");
         }
         newAccounts.keySet().removeAll(accounts);
-        if (transfersNameAccounts && !newAccounts.isEmpty()) {
+        boolean mayHideAccount =
+                choosesAccounts && unanswered.stream().anyMatch(call -> !call.hasFailed());
+        if (transfersNameAccounts && !mayHideAccount && !newAccounts.isEmpty()) {
             Map.Entry<String, Call> first = newAccounts.entrySet().iterator().next();
             return new Finding.Broken(
                     "Unexpected account",

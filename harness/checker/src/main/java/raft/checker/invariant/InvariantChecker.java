@@ -47,6 +47,7 @@ public final class InvariantChecker {
             case BANK -> new Bank(total, false);
             case BANK_OVERDRAFT -> new Bank(total, true);
             case UNIQUE_IDS -> new UniqueIds();
+            case TOTAL_QUEUE -> new TotalQueue();
             case ETCD -> new EtcdRevisions(limits);
         };
     }

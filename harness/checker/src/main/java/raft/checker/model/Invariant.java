@@ -21,7 +21,8 @@ public enum Invariant {
     BANK("free of wrong totals and negative balances", "transfer read"),
     BANK_OVERDRAFT("free of wrong totals", "transfer read"),
     UNIQUE_IDS("free of duplicate IDs", "generate"),
-    ETCD("consistent with etcd's revisions", String.join(" ", EtcdTxn.FUNCTIONS));
+    ETCD("consistent with etcd's revisions", String.join(" ", EtcdTxn.FUNCTIONS)),
+    TOTAL_QUEUE("free of lost and unexpected elements", "enqueue dequeue");
 
     private static final Model WITHOUT_STEPS =
             Model.of(

@@ -14,12 +14,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * How well transactions on lists are kept apart. The definitions are those of Adya (1999), and the
- * names those of Elle. A level forbids the anomalies of its {@link #base}, and may demand an {@link
- * Order} too. Each level has a model. Its {@link Model#step} runs one transaction after the other;
- * the checker knows what else the level allows.
+ * How well transactions on lists or registers are kept apart. The definitions are those of Adya
+ * (1999), and the names those of Elle. A level forbids the anomalies of its {@link #base}, and may
+ * demand an {@link Order} too. Each level has a model. Its {@link Model#step} runs one transaction
+ * after the other; the checker knows what else the level allows.
  */
 public enum Isolation {
+    /** No transaction overwrites the appends of one that has not committed. */
+    READ_UNCOMMITTED("read-uncommitted", "read uncommitted", null, Order.ANY),
     /** No transaction sees or overwrites the appends of one that has not committed. */
     READ_COMMITTED("read-committed", "read committed", null, Order.ANY),
     /** Read committed, and each client's transactions commit in their order. */
@@ -90,7 +92,7 @@ public enum Isolation {
         this.order = order;
     }
 
-    /** Returns this level without its order: read committed, snapshot isolation or serializable. */
+    /** Returns this level without its order. */
     public Isolation base() {
         return base;
     }

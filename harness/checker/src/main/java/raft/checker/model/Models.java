@@ -2,7 +2,6 @@ package raft.checker.model;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.checker.history.OtherTransactions;
 import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
 import raft.checker.model.Operation.Outcome;
@@ -154,7 +153,7 @@ public final class Models {
         add(ECHO, "echo");
         add(STORE, StoreModel.FUNCTIONS);
         for (Isolation level : Isolation.values()) {
-            add(level.model(), TxnStep.FUNCTION, "append", "read");
+            add(level.model(), TxnStep.FUNCTION, "append", "read", "write");
         }
         for (Invariant invariant : Invariant.values()) {
             add(invariant.model(), invariant.functions());
@@ -164,6 +163,10 @@ public final class Models {
         NAMED.put("g-counter", Invariant.EVENTUAL_COUNTER.model());
         NAMED.put("pn-counter", Invariant.EVENTUAL_COUNTER.model());
         NAMED.put("txn-list-append", Isolation.STRICT_SERIALIZABLE.model());
+        NAMED.put("rw-register", Isolation.STRICT_SERIALIZABLE.model());
+        NAMED.put("txn-rw-register", Isolation.STRICT_SERIALIZABLE.model());
+        // Each key is written once, so snapshot isolation forbids nothing but long forks.
+        NAMED.put("long-fork", Isolation.SNAPSHOT_ISOLATION.model());
         NAMED.put("etcd-register", CAS_REGISTER);
         NAMED.put("kv", KEY_VALUE);
         NAMED.put("kv-reg", KEY_VALUE);
@@ -189,10 +192,6 @@ public final class Models {
      */
     public static Model named(String name) {
         Model model = NAMED.get(name);
-        OtherTransactions refused = OtherTransactions.named(name);
-        if (model == null && refused != null) {
-            throw new IllegalArgumentException(refused.refusal());
-        }
         if (model == null) {
             throw new IllegalArgumentException(
                     "there is no model \""

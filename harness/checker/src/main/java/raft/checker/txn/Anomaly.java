@@ -10,7 +10,7 @@ import java.util.List;
 /**
  * Something that transactions did, although their level of isolation forbids it.
  *
- * @param realTime whether the cycle needs the order of transactions in real time
+ * @param order the order of transactions that it needs
  * @param sentence names the anomaly in plain words
  * @param transactions the transactions that prove it
  * @param cycle why each transaction must precede the next; empty if the anomaly needs no cycle
@@ -18,7 +18,7 @@ import java.util.List;
  */
 public record Anomaly(
         Kind kind,
-        boolean realTime,
+        Isolation.Order order,
         String sentence,
         List<Party> transactions,
         List<Link> cycle,
@@ -29,17 +29,36 @@ public record Anomaly(
         cycle = List.copyOf(cycle);
     }
 
+    /** Takes the order of sessions from the cycle. */
+    public Anomaly(
+            Kind kind,
+            boolean realTime,
+            String sentence,
+            List<Party> transactions,
+            List<Link> cycle,
+            @Nullable HistoryEvent wrongAnswer) {
+        this(
+                kind,
+                realTime
+                        ? Isolation.Order.REAL_TIME
+                        : orderOf(cycle.stream().map(Link::dependency).toList()),
+                sentence,
+                transactions,
+                cycle,
+                wrongAnswer);
+    }
+
     /**
      * The kinds of anomaly, with the names of Adya and Elle, and the weakest level that forbids
      * each.
      */
     public enum Kind {
-        UNKNOWN_ELEMENT("unknown-element", Isolation.READ_COMMITTED),
-        DUPLICATE_APPEND("duplicate-append", Isolation.READ_COMMITTED),
+        UNKNOWN_ELEMENT("unknown-element", Isolation.READ_UNCOMMITTED),
+        DUPLICATE_APPEND("duplicate-append", Isolation.READ_UNCOMMITTED),
         INCOMPATIBLE_ORDER("incompatible-order", Isolation.READ_COMMITTED),
-        FUTURE_READ("future-read", Isolation.READ_COMMITTED),
+        FUTURE_READ("future-read", Isolation.READ_UNCOMMITTED),
         LOST_APPEND("lost-append", Isolation.READ_COMMITTED),
-        G0("G0", Isolation.READ_COMMITTED),
+        G0("G0", Isolation.READ_UNCOMMITTED),
         G1A("G1a", Isolation.READ_COMMITTED),
         G1B("G1b", Isolation.READ_COMMITTED),
         G1C("G1c", Isolation.READ_COMMITTED),
@@ -47,7 +66,8 @@ public record Anomaly(
         LOST_UPDATE("lost-update", Isolation.SNAPSHOT_ISOLATION),
         G_SINGLE("G-single", Isolation.SNAPSHOT_ISOLATION),
         G_NONADJACENT("G-nonadjacent", Isolation.SNAPSHOT_ISOLATION),
-        G2_ITEM("G2-item", Isolation.SERIALIZABLE);
+        G2_ITEM("G2-item", Isolation.SERIALIZABLE),
+        CYCLIC_VERSIONS("cyclic-versions", Isolation.SNAPSHOT_ISOLATION);
 
         private final String label;
         private final Isolation forbiddenFrom;
@@ -111,10 +131,9 @@ public record Anomaly(
         return kind.breaks(level) && level.order().compareTo(order()) >= 0;
     }
 
-    private Isolation.Order order() {
-        return realTime
-                ? Isolation.Order.REAL_TIME
-                : orderOf(cycle.stream().map(Link::dependency).toList());
+    /** Returns whether it needs the order of transactions in real time. */
+    public boolean realTime() {
+        return order == Isolation.Order.REAL_TIME;
     }
 
     /** Returns the order that a cycle with these dependencies needs. */

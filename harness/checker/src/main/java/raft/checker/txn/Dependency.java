@@ -2,7 +2,7 @@ package raft.checker.txn;
 
 /** Why one transaction must precede another. */
 public enum Dependency {
-    /** The second appended to a list after the first. */
+    /** The second appended to a list, or wrote a register, after the first. */
     WRITE_WRITE("ww"),
     /** The second read an append of the first. */
     WRITE_READ("wr"),

@@ -80,10 +80,14 @@ final class ReadChecks {
         if (Anomaly.Kind.INTERNAL.breaks(level)) {
             checks.add(reads(this::internal));
         }
-        checks.add(reads(this::incompatibleOrder));
-        checks.add(appends(this::ownOrder));
+        if (Anomaly.Kind.INCOMPATIBLE_ORDER.breaks(level)) {
+            checks.add(reads(this::incompatibleOrder));
+            checks.add(appends(this::ownOrder));
+        }
         checks.add(appends(this::futureRead));
-        checks.add(reads(this::intermediateRead));
+        if (Anomaly.Kind.G1B.breaks(level)) {
+            checks.add(reads(this::intermediateRead));
+        }
         if (Anomaly.Kind.LOST_UPDATE.breaks(level)) {
             checks.add(appends(this::lostUpdate));
         }
@@ -125,7 +129,7 @@ final class ReadChecks {
             if (append == NONE) {
                 return say.unknownElement(read, position);
             }
-            if (txns.failed(txns.owner(append))) {
+            if (txns.failed(txns.owner(append)) && Anomaly.Kind.G1A.breaks(level)) {
                 return say.abortedRead(read, position, append);
             }
             if (met == null ? versions.position(append) != position : !met.add(append)) {

@@ -1,6 +1,5 @@
 package raft.checker.txn;
 
-import raft.checker.history.HistoryEvent;
 import raft.checker.history.Value;
 import raft.checker.model.Isolation.Order;
 import raft.checker.txn.Anomaly.Kind;
@@ -8,11 +7,12 @@ import raft.checker.txn.Anomaly.Kind;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.stream.IntStream;
 
-/** Puts each anomaly into words. The parameters are steps, unless they are called position. */
+/**
+ * Puts each anomaly of lists into words. The parameters are steps, unless they are called position.
+ */
 final class Sentences {
 
     /** A long list is shown with this many elements on each side of those that matter. */
@@ -20,10 +20,12 @@ final class Sentences {
 
     private final Transactions txns;
     private final Versions versions;
+    private final CycleSentences cycles;
 
     Sentences(Transactions txns, Versions versions) {
         this.txns = txns;
         this.versions = versions;
+        this.cycles = new CycleSentences(txns, "an", "append");
     }
 
     Anomaly unknownElement(int read, int position) {
@@ -144,12 +146,12 @@ final class Sentences {
                         .formatted(
                                 name(append),
                                 element(append),
-                                gap(txns.owner(append), txns.owner(later)),
+                                cycles.gap(txns.owner(append), txns.owner(later)),
                                 name(later),
                                 element(later),
                                 read(read, versions.position(later)),
                                 element(append));
-        return anomaly(Kind.LOST_APPEND, true, sentence, List.of(), read, append, later);
+        return anomaly(Kind.LOST_APPEND, Order.REAL_TIME, sentence, List.of(), read, append, later);
     }
 
     Anomaly futureRead(int read, int append) {
@@ -189,7 +191,7 @@ final class Sentences {
                                 new CycleSearch.Hop(txns.owner(first), Dependency.READ_WRITE),
                                 new CycleSearch.Hop(txns.owner(second), Dependency.READ_WRITE)),
                         false);
-        return anomaly(Kind.LOST_UPDATE, false, sentence, cycle, second, first);
+        return anomaly(Kind.LOST_UPDATE, Order.ANY, sentence, cycle, second, first);
     }
 
     Anomaly cycle(List<Proof> cycle) {
@@ -206,79 +208,20 @@ final class Sentences {
                                         name(assumed.fromStep()),
                                         name(assumed.toStep()),
                                         key(assumed.fromStep()))
-                        : sentence(kind, order, cycle);
+                        : cycles.sentence(kind, order, cycle);
         return anomaly(
                 kind,
-                order == Order.REAL_TIME,
+                order,
                 sentence,
                 cycle,
                 cycle.stream().mapToInt(proof -> txns.firstStep(proof.from())).toArray());
-    }
-
-    private String sentence(Kind kind, Order order, List<Proof> cycle) {
-        String label = kind.label(order);
-        boolean temporal = order != Order.ANY;
-        String time =
-                order == Order.SESSION ? "the order in which each process ran them" : "real time";
-        String andTime = temporal ? " and with " + time : "";
-        Proof first = cycle.getFirst();
-        return switch (kind) {
-            case G0 ->
-                    temporal
-                            ? "Appends out of order (%s): the order of the appends of %d transactions contradicts %s."
-                                    .formatted(label, cycle.size(), time)
-                            : "Write cycle (%s): the appends of %d transactions are mixed, so none of them can be the first."
-                                    .formatted(label, cycle.size());
-            case G1C ->
-                    temporal
-                            ? "Circular information flow (%s): a transaction depends on an append that began only after it had ended."
-                                    .formatted(label)
-                            : "Circular information flow (%s): each of %d transactions depends on an append of another, so none of them can be the first."
-                                    .formatted(label, cycle.size());
-            case G_SINGLE ->
-                    "%s (%s): %s missed an append of %s, %s."
-                            .formatted(
-                                    temporal ? "Stale read" : "Read skew",
-                                    label,
-                                    txns.name(first.from()),
-                                    txns.name(first.to()),
-                                    whyNotToMiss(first, cycle.size() == 2 ? order : Order.ANY));
-            case G_NONADJACENT ->
-                    "Long fork (%s): transactions saw some appends and missed others, and no order agrees with all of them%s."
-                            .formatted(label, andTime);
-            default ->
-                    "Write skew (%s): transactions missed each other's appends, and no order agrees with all of them%s."
-                            .formatted(label, andTime);
-        };
-    }
-
-    /**
-     * @param order the order that by itself puts the missed transaction first, or ANY
-     */
-    private String whyNotToMiss(Proof miss, Order order) {
-        return switch (order) {
-            case ANY -> "although " + txns.name(miss.to()) + " must come first";
-            case SESSION -> "an earlier transaction of the same client";
-            case REAL_TIME -> "which had ended " + gap(miss.to(), miss.from()) + " earlier";
-        };
     }
 
     private String why(Proof proof) {
         int first = proof.fromStep();
         int second = proof.toStep();
         return switch (proof.dependency()) {
-            case REAL_TIME ->
-                    "%s ended %s before %s began."
-                            .formatted(
-                                    txns.name(proof.from()),
-                                    gap(proof.from(), proof.to()),
-                                    txns.name(proof.to()));
-            case PROCESS ->
-                    "process %d ran %s and then %s."
-                            .formatted(
-                                    txns.process(proof.from()),
-                                    txns.name(proof.from()),
-                                    txns.name(proof.to()));
+            case REAL_TIME, PROCESS -> throw new IllegalArgumentException("no step shows this");
             case WRITE_READ ->
                     "%s, with the %s that %s appended."
                             .formatted(
@@ -317,14 +260,14 @@ final class Sentences {
     }
 
     private Anomaly direct(Kind kind, String sentence, int... steps) {
-        return anomaly(kind, false, sentence, List.of(), steps);
+        return anomaly(kind, Order.ANY, sentence, List.of(), steps);
     }
 
     /**
      * @param steps one step of each transaction to show; the first is the one with the wrong answer
      */
     private Anomaly anomaly(
-            Kind kind, boolean realTime, String sentence, List<Proof> cycle, int... steps) {
+            Kind kind, Order order, String sentence, List<Proof> cycle, int... steps) {
         IntStream witnesses =
                 cycle.stream()
                         .filter(
@@ -337,38 +280,16 @@ final class Sentences {
                                                 versions.position(proof.toStep()) == Versions.UNSEEN
                                                         ? proof.fromStep()
                                                         : proof.toStep()));
-        List<Anomaly.Party> parties =
-                IntStream.concat(IntStream.of(steps), witnesses)
-                        .map(txns::owner)
-                        .distinct()
-                        .mapToObj(txns::party)
-                        .toList();
-        List<Anomaly.Link> links =
-                cycle.stream()
-                        .map(
-                                proof ->
-                                        new Anomaly.Link(
-                                                txns.name(proof.from()),
-                                                txns.name(proof.to()),
-                                                proof.dependency(),
-                                                why(proof)))
-                        .toList();
-        HistoryEvent wrong =
-                parties.stream()
-                        .map(Anomaly.Party::completion)
-                        .filter(end -> end != null && end.type() == HistoryEvent.Type.OK)
-                        .findFirst()
-                        .orElse(null);
-        return new Anomaly(kind, realTime, sentence, parties, links, wrong);
+        return cycles.anomaly(
+                kind,
+                order,
+                sentence,
+                IntStream.concat(IntStream.of(steps), witnesses).map(txns::owner),
+                cycle.stream().map(proof -> cycles.link(proof, () -> why(proof))).toList());
     }
 
     private int firstRead(int append) {
         return versions.firstRead(txns.key(append), versions.position(append));
-    }
-
-    private String gap(int ended, int began) {
-        return Objects.requireNonNull(txns.party(ended).completion())
-                .apartFrom(txns.party(began).invocation());
     }
 
     private String read(int read, int... positions) {

@@ -7,6 +7,7 @@ import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
 import raft.checker.model.Isolation;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,6 +31,7 @@ public final class TransactionChecker {
     private final Isolation level;
     private final Limits limits;
     private final Transactions txns;
+    private final List<String> remarks = new ArrayList<>();
     private final Map<Long, Open> open = new LinkedHashMap<>();
 
     /** Whether a transaction succeeded whose invocation was not recorded. */
@@ -45,7 +47,7 @@ public final class TransactionChecker {
      * Takes the next event. Events of faults are ignored.
      *
      * @throws IllegalArgumentException if the event does not belong to a well-formed history of
-     *     transactions on lists
+     *     transactions
      */
     public void add(HistoryEvent event) {
         if (event.process() == HistoryEvent.NEMESIS) {
@@ -91,7 +93,7 @@ public final class TransactionChecker {
         lacksRealTime |= begun.invocation.isImplied() && event.type() == HistoryEvent.Type.OK;
         List<TxnStep> steps = begun.steps;
         boolean plainAppend =
-                event.f().equals("append")
+                List.of("append", "write").contains(event.f())
                         || (event.value() instanceof Value.Nil
                                 && steps.stream().noneMatch(TxnStep::isRead));
         if (event.type() == HistoryEvent.Type.OK && !plainAppend) {
@@ -106,7 +108,7 @@ public final class TransactionChecker {
     }
 
     private static List<TxnStep> steps(HistoryEvent event) {
-        return TxnStep.of(event.f(), event.key(), event.value());
+        return TxnStep.ofAnyKind(event.f(), event.key(), event.value());
     }
 
     /** Returns how many transactions have begun. */
@@ -143,14 +145,65 @@ public final class TransactionChecker {
         open.clear();
         long bytes = txns.sizeBytes() + (long) BYTES_PER_STEP * txns.stepCount();
         limits.holds(bytes);
+        Result result = txns.isOfRegisters() ? ofRegisters(bytes) : ofLists(bytes, withOrder);
+        if (result.anomaly == null && lacksRealTime && level.order() == Isolation.Order.REAL_TIME) {
+            throw new IllegalArgumentException(
+                    "the history has no invocations, so it cannot show the real-time order that %s demands; record them, or add --model %s"
+                            .formatted(level.label(), level.base().label()));
+        }
+        return result;
+    }
+
+    /** Returns what a valid verdict has assumed or could not see, one sentence each. */
+    public List<String> remarks() {
+        return List.copyOf(remarks);
+    }
+
+    /** No order is given, because that of the versions is known only in part. */
+    private Result ofRegisters(long heldBytes) {
+        var registers = new Registers(txns, limits);
+        Anomaly anomaly = new RegisterChecks(txns, registers).first(level, limits);
+        if (anomaly == null) {
+            limits.holds(heldBytes + Graph.sizeBytes(txns));
+            anomaly = new RegisterCycles(txns, registers, level, limits).find();
+        }
+        remarks.add(
+                level == Isolation.READ_UNCOMMITTED
+                        ? "Registers do not show the order of their writes, so this level only"
+                                + " demands that each value was written."
+                        : "Registers do not show the order of their writes. The check infers what"
+                              + " the level guarantees, and misses anomalies that need more; lists"
+                              + " show it all.");
+        IntStream.range(0, txns.lists().keyCount())
+                .map(registers::initialRead)
+                .filter(read -> read != Transactions.NONE && txns.value(read) != Transactions.NIL)
+                .findFirst()
+                .ifPresent(
+                        read ->
+                                remarks.add(
+                                        "A value that nobody wrote is taken for the initial one, such as %s of key %s."
+                                                .formatted(
+                                                        Value.shown(txns.registerValue(read)),
+                                                        Value.shown(
+                                                                txns.lists()
+                                                                        .keyName(
+                                                                                txns.key(read))))));
+        return new Result(anomaly, List.of());
+    }
+
+    private Result ofLists(long heldBytes, boolean withOrder) {
         var versions = new Versions(txns, limits);
         Anomaly direct = new ReadChecks(txns, versions, level, limits).first();
         if (direct != null) {
             return new Result(direct, List.of());
         }
-        bytes += Graph.sizeBytes(txns);
+        long bytes = heldBytes + Graph.sizeBytes(txns);
         limits.holds(bytes);
-        var graph = new Graph(txns, versions, level, Set.of(), limits);
+        var graph =
+                new Graph(
+                        txns,
+                        new ListDependencies(txns, versions, level, Set.of(), limits),
+                        level.order());
         var all = new Components(graph, CycleKind.ANY, null, limits);
         List<CycleSearch.Hop> cycle = CycleSearch.worst(graph, all, level, limits);
         boolean assumes = cycle.isEmpty() && level.base() == Isolation.SNAPSHOT_ISOLATION;
@@ -161,11 +214,6 @@ public final class TransactionChecker {
             return new Result(
                     new Sentences(txns, versions).cycle(Proof.of(txns, versions, cycle, assumes)),
                     List.of());
-        }
-        if (lacksRealTime && level.order() == Isolation.Order.REAL_TIME) {
-            throw new IllegalArgumentException(
-                    "the history has no invocations, so it cannot show the real-time order that %s demands; record them, or add --model %s"
-                            .formatted(level.label(), level.base().label()));
         }
         if (!withOrder || !level.isAtLeast(Isolation.SERIALIZABLE)) {
             return new Result(null, List.of());

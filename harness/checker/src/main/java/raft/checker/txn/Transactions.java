@@ -19,12 +19,15 @@ import java.util.Map;
 /**
  * The transactions of a history and their steps, in arrays of numbers. A history of objects would
  * need ten times the memory. Transactions are numbered in the order of their ends, and steps in the
- * order of their transactions.
+ * order of their transactions. A write of a register counts as an append here.
  */
 final class Transactions {
 
     /** Stands for a step that does not exist. */
     static final int NONE = LongIntMap.NONE;
+
+    /** The value of a read of a register that has returned nil. */
+    static final int NIL = -1;
 
     private static final int FRAME_BYTES = 88;
 
@@ -56,6 +59,12 @@ final class Transactions {
     private final Map<String, String> texts = new HashMap<>();
     private long textBytes;
 
+    /** The first step that has shown whether the keys have lists or registers, or null. */
+    private @Nullable TxnStep typical;
+
+    /** The reads of nil, or without an answer. They fit both. */
+    private final BitSet nils = new BitSet();
+
     private final IntList owners = new IntList();
     private final IntList keys = new IntList();
     private final BitSet reads = new BitSet();
@@ -77,7 +86,7 @@ final class Transactions {
      * their place in the list. They are then cut off the lists that the transaction read.
      */
     Transactions(Isolation level) {
-        hidesOwnAppends = level.base() == Isolation.READ_COMMITTED;
+        hidesOwnAppends = !level.isAtLeast(Isolation.SNAPSHOT_ISOLATION);
     }
 
     /**
@@ -116,17 +125,52 @@ final class Transactions {
             keys.add(key);
             previous.add(lastStepOfKey.at(key) >= firstStep(txn) ? lastStepOfKey.at(key) : NONE);
             lastStepOfKey.set(key, step);
-            if (given.isRead()) {
-                addRead(step, isOk(txn) ? given.elements() : List.of());
+            noteKind(given);
+            nils.set(step, given.isRead() && (!isOk(txn) || given.value() instanceof Value.Nil));
+            if (given.isRead() && (nils.get(step) || !isOfRegisters())) {
+                addRead(step, nils.get(step) ? List.of() : given.elements());
+            } else if (given.isRead()) {
+                reads.set(step);
+                values.add(lists.element(given.value()));
+                hidden.add(0);
             } else {
                 addAppend(step, lists.element(given.value()));
             }
         }
     }
 
+    private void noteKind(TxnStep step) {
+        if (step.isRead() && step.value() instanceof Value.Nil) {
+            return;
+        }
+        if (typical == null) {
+            typical = step;
+        }
+        if (step.isOfRegister() != typical.isOfRegister()) {
+            throw new IllegalArgumentException(
+                    "the history has steps on lists and on registers (%s; %s); check each kind in a file of its own"
+                            .formatted(
+                                    Value.shortened(typical.toString()),
+                                    Value.shortened(step.toString())));
+        }
+        if (step.isWrite() && step.value() instanceof Value.Nil) {
+            throw new IllegalArgumentException(
+                    "a write of nil cannot be told from the initial value; write unique values");
+        }
+    }
+
+    boolean isOfRegisters() {
+        return typical != null && typical.isOfRegister();
+    }
+
+    /** Returns what a step has written to a register, or read from it. */
+    Value registerValue(int step) {
+        return nils.get(step) ? Value.NIL : lists.elementName(value(step));
+    }
+
     private void addRead(int step, List<Value> list) {
         int length = list.size();
-        if (hidesOwnAppends) {
+        if (hidesOwnAppends && !isOfRegisters()) {
             for (int own = previousAppend(step);
                     own != NONE && length > 0 && value(own) == lists.element(list.get(length - 1));
                     own = previousAppend(own)) {
@@ -147,7 +191,12 @@ final class Transactions {
             appends.put(pair(key(step), element), step);
         } else if (!failed(owner(step))) {
             throw new IllegalArgumentException(
-                    "%s was already appended to key %s at event %d; the check needs unique elements, so append each only once to a key"
+                    (isOfRegisters()
+                                    ? "%s was already written to key %s at event %d; the check"
+                                          + " needs unique values, so write each only once to a key"
+                                    : "%s was already appended to key %s at event %d; the check"
+                                          + " needs unique elements, so append each only once to a"
+                                          + " key")
                             .formatted(
                                     Value.shown(lists.elementName(element)),
                                     Value.shown(lists.keyName(key(step))),
@@ -236,10 +285,10 @@ final class Transactions {
 
     /**
      * Returns the element of an append, or the version of the list that a read returned; see {@link
-     * Lists}.
+     * Lists}. A read of a register has its element, or {@link #NIL}.
      */
     int value(int step) {
-        return values.at(step);
+        return isOfRegisters() && nils.get(step) ? NIL : values.at(step);
     }
 
     /** Returns the step before this one that has the same transaction and the same key, or NONE. */
@@ -317,7 +366,15 @@ final class Transactions {
         List<TxnStep> steps = new ArrayList<>();
         for (int step = firstStep(txn); step < firstStep(txn + 1); step++) {
             Value key = lists.keyName(key(step));
-            if (isAppend(step)) {
+            if (isOfRegisters()) {
+                boolean hasValue = answered || isAppend(step);
+                steps.add(
+                        new TxnStep(
+                                !isAppend(step),
+                                key,
+                                hasValue ? registerValue(step) : Value.NIL,
+                                isAppend(step)));
+            } else if (isAppend(step)) {
                 steps.add(TxnStep.append(key, lists.elementName(value(step))));
             } else {
                 steps.add(answered ? TxnStep.read(key).answered(list(step)) : TxnStep.read(key));

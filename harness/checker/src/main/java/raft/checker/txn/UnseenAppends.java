@@ -87,7 +87,13 @@ final class UnseenAppends {
         }
         List<CycleSearch.Hop> cycle =
                 CycleSearch.worst(
-                        new Graph(txns, versions, level, assumed, limits), all, level, limits);
+                        new Graph(
+                                txns,
+                                new ListDependencies(txns, versions, level, assumed, limits),
+                                level.order()),
+                        all,
+                        level,
+                        limits);
         List<Pair> open = open(cycle);
         for (Pair pair : open) {
             assumed.remove(pair);

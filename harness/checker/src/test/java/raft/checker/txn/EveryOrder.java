@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -23,15 +24,26 @@ final class EveryOrder {
     private record Txn(long process, long begin, long end, boolean ok, List<TxnStep> steps) {}
 
     private final Isolation level;
+    private final boolean isOfRegisters;
 
     /** The transactions that have committed in the order that is being tried. */
     private final List<Txn> done = new ArrayList<>();
 
-    private EveryOrder(Isolation level) {
+    private EveryOrder(Isolation level, boolean isOfRegisters) {
         this.level = level;
+        this.isOfRegisters = isOfRegisters;
     }
 
     static boolean isValid(History history, Isolation level) {
+        return new EveryOrder(level, false).continues(transactions(history), List.of(Map.of()));
+    }
+
+    /** Judges only the last element of each list that was read, which is what a register shows. */
+    static boolean isValidAsRegisters(History history, Isolation level) {
+        return new EveryOrder(level, true).continues(transactions(history), List.of(Map.of()));
+    }
+
+    private static List<Txn> transactions(History history) {
         List<Txn> txns = new ArrayList<>();
         Map<Long, Txn> open = new HashMap<>();
         for (HistoryEvent event : history.events()) {
@@ -54,7 +66,7 @@ final class EveryOrder {
             }
         }
         txns.addAll(open.values());
-        return new EveryOrder(level).continues(txns, List.of(Map.of()));
+        return txns;
     }
 
     private boolean continues(List<Txn> left, List<Map<Value, List<Value>>> states) {
@@ -110,7 +122,7 @@ final class EveryOrder {
     }
 
     /** Each read has any committed list, and then as many of its own appends as it likes. */
-    private static boolean readsOnlyCommitted(Txn txn, List<Map<Value, List<Value>>> states) {
+    private boolean readsOnlyCommitted(Txn txn, List<Map<Value, List<Value>>> states) {
         Map<Value, List<Value>> own = new HashMap<>();
         for (TxnStep step : txn.steps) {
             List<Value> appended = own.getOrDefault(step.key(), List.of());
@@ -125,22 +137,28 @@ final class EveryOrder {
         return true;
     }
 
-    private static boolean isShown(List<Value> read, List<Value> committed, List<Value> own) {
+    private boolean isShown(List<Value> read, List<Value> committed, List<Value> own) {
         List<Value> all = Stream.concat(committed.stream(), own.stream()).toList();
-        return read.size() >= committed.size()
-                && read.size() <= all.size()
-                && read.equals(all.subList(0, read.size()));
+        return IntStream.rangeClosed(committed.size(), all.size())
+                .anyMatch(length -> looksLike(read, all.subList(0, length)));
     }
 
-    private static boolean fits(
+    private boolean looksLike(List<Value> read, List<Value> list) {
+        return isOfRegisters && !read.isEmpty() && !list.isEmpty()
+                ? read.getLast().equals(list.getLast())
+                : read.equals(list);
+    }
+
+    private boolean fits(
             Txn txn, Map<Value, List<Value>> snapshot, Map<Value, List<Value>> latest) {
         Map<Value, List<Value>> seen = new HashMap<>(snapshot);
         for (TxnStep step : txn.steps) {
             boolean fits =
                     step.isRead()
                             ? !txn.ok
-                                    || step.elements()
-                                            .equals(seen.getOrDefault(step.key(), List.of()))
+                                    || looksLike(
+                                            step.elements(),
+                                            seen.getOrDefault(step.key(), List.of()))
                             : Objects.equals(snapshot.get(step.key()), latest.get(step.key()));
             if (!fits) {
                 return false;

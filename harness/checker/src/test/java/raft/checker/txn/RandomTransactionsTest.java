@@ -14,6 +14,8 @@ import raft.checker.Checker;
 import raft.checker.Verdict;
 import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
+import raft.checker.history.TxnStep;
+import raft.checker.history.Value;
 import raft.checker.model.Isolation;
 import raft.checker.model.Model;
 import raft.checker.model.Operation;
@@ -45,7 +47,7 @@ class RandomTransactionsTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "READ_UNCOMMITTED")
     @Tag("grows")
     void everyVerdictIsThatOfBruteForce(Isolation level) {
         int count = Size.of(1_000, 20_000, 100_000);
@@ -62,6 +64,62 @@ class RandomTransactionsTest {
             violations += found == null ? 0 : 1;
         }
         assertThat(violations).isBetween(count / 10, count / 2);
+    }
+
+    /** Turns each append into a write, and each list that was read into its last element. */
+    private static History ofRegisters(History lists) {
+        return new History(
+                lists.header(),
+                lists.events().stream().map(RandomTransactionsTest::ofRegisters).toList());
+    }
+
+    private static HistoryEvent ofRegisters(HistoryEvent event) {
+        Value steps =
+                new Value.Seq(
+                        TxnStep.of(event.value()).stream()
+                                .map(RandomTransactionsTest::ofRegister)
+                                .toList());
+        return new HistoryEvent(
+                event.index(),
+                event.index() + 1,
+                event.process(),
+                event.type(),
+                event.f(),
+                event.key(),
+                steps,
+                null,
+                null,
+                0,
+                0);
+    }
+
+    private static Value ofRegister(TxnStep step) {
+        if (!step.isRead()) {
+            return Value.of(new Value.Text("w"), step.key(), step.value());
+        }
+        return Value.of(
+                new Value.Text("r"),
+                step.key(),
+                step.elements().isEmpty() ? Value.NIL : step.elements().getLast());
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "READ_UNCOMMITTED")
+    @Tag("grows")
+    void registersAreNeverAccusedIfSomeOrderExplainsThem(Isolation level) {
+        int wrong = 0;
+        int found = 0;
+        for (int seed = 0; seed < Size.of(1_000, 20_000, 100_000); seed++) {
+            History lists = small(seed);
+            Anomaly anomaly = anomaly(ofRegisters(lists), level);
+            if (EveryOrder.isValidAsRegisters(lists, level)) {
+                assertThat(anomaly).as("seed %d", seed).isNull();
+            } else {
+                wrong++;
+                found += anomaly == null ? 0 : 1;
+            }
+        }
+        assertThat(found).isGreaterThan(wrong / 2);
     }
 
     @ParameterizedTest
@@ -81,6 +139,9 @@ class RandomTransactionsTest {
             History history =
                     ListStore.history(design, seed, seed % 100 == 0 ? 500 : 3 + seed % 40);
             for (Isolation level : Isolation.values()) {
+                if (kept.isAtLeast(level)) {
+                    assertThat(anomaly(ofRegisters(history), level)).as("seed %d", seed).isNull();
+                }
                 Anomaly found = anomaly(history, level);
                 if (found != null) {
                     accused.add(level);
@@ -95,7 +156,8 @@ class RandomTransactionsTest {
                                 .filter(
                                         level ->
                                                 !kept.isAtLeast(level)
-                                                        && level.base() != Isolation.READ_COMMITTED)
+                                                        && level.isAtLeast(
+                                                                Isolation.SNAPSHOT_ISOLATION))
                                 .toList());
     }
 

@@ -158,9 +158,8 @@ class TransactionCheckerTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "[:w 1 2] [:r 1 nil] | [:w 1 2] [:r 1 2] | does not check transactions on"
-                        + " registers",
-                "[:r 1 nil]          | [:r 1 2]          | key 1 is read as 2, which is not a list",
+                "[:w 1 2] [:append 2 3] | [:w 1 2] [:append 2 3] | registers",
+                "[:append 2 3] [:r 1 nil] | [:append 2 3] [:r 1 2] | on lists and on registers",
                 "[:delete 1 2]       | [:delete 1 2]     | must be a list of steps",
                 "[:append 1]         | [:append 1]       | must be a list of steps",
                 "[:append 1 2]       | [:append 1 3]     | record the same steps in both events"

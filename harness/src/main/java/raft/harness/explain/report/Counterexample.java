@@ -15,11 +15,14 @@ import raft.harness.explain.why.Failure;
 
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -217,6 +220,11 @@ public record Counterexample(
                         .flatMap(event -> steps(event).stream())
                         .filter(step -> !step.isRead())
                         .collect(Collectors.toSet());
+        if (events.stream()
+                .flatMap(event -> steps(event).stream())
+                .anyMatch(TxnStep::isOfRegister)) {
+            return withoutForeignReads(appends);
+        }
         UnaryOperator<TxnStep> own =
                 step ->
                         step.elements().isEmpty() || !step.isRead()
@@ -240,7 +248,55 @@ public record Counterexample(
                 .toList();
     }
 
+    /** Leaves out the reads of a register that would give it several initial values. */
+    private List<HistoryEvent> withoutForeignReads(Set<TxnStep> writes) {
+        Predicate<TxnStep> isUnwritten =
+                step ->
+                        step.isRead()
+                                && !writes.contains(
+                                        new TxnStep(false, step.key(), step.value(), true));
+        Map<Value, Set<Value>> unwritten = new HashMap<>();
+        events.stream()
+                .filter(event -> event.type() == HistoryEvent.Type.OK)
+                .flatMap(event -> steps(event).stream())
+                .filter(isUnwritten)
+                .forEach(
+                        step ->
+                                unwritten
+                                        .computeIfAbsent(step.key(), _ -> new HashSet<>())
+                                        .add(step.value()));
+        List<HistoryEvent> kept = new ArrayList<>(events);
+        Map<Long, Integer> invocations = new HashMap<>();
+        for (int i = 0; i < events.size(); i++) {
+            HistoryEvent end = events.get(i);
+            Integer begin = invocations.put(end.process(), i);
+            if (begin == null || end.type() != HistoryEvent.Type.OK) {
+                continue;
+            }
+            List<TxnStep> own =
+                    steps(end).stream()
+                            .filter(
+                                    step ->
+                                            !isUnwritten.test(step)
+                                                    || !step.isOfRegister()
+                                                    || unwritten
+                                                                    .getOrDefault(
+                                                                            step.key(), Set.of())
+                                                                    .size()
+                                                            == 1)
+                            .toList();
+            List<TxnStep> asked =
+                    own.stream()
+                            .map(step -> step.isRead() ? TxnStep.read(step.key()) : step)
+                            .toList();
+            kept.set(
+                    begin, events.get(begin).as(TxnStep.FUNCTION, Value.NIL, TxnStep.value(asked)));
+            kept.set(i, end.as(TxnStep.FUNCTION, Value.NIL, TxnStep.value(own)));
+        }
+        return kept;
+    }
+
     private static List<TxnStep> steps(HistoryEvent event) {
-        return TxnStep.of(event.f(), event.key(), event.value());
+        return TxnStep.ofAnyKind(event.f(), event.key(), event.value());
     }
 }

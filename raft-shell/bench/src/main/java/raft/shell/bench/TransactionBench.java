@@ -43,7 +43,7 @@ final class TransactionBench implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
-    private record Input(String name, int count, boolean stale) {}
+    private record Input(String name, int count, boolean stale, boolean hasRegisters) {}
 
     private final Map<String, List<Double>> seconds = new LinkedHashMap<>();
     private final Map<String, List<Double>> megabytes = new LinkedHashMap<>();
@@ -53,13 +53,16 @@ final class TransactionBench implements Callable<Integer> {
         int count = quick ? 100_000 : 1_000_000;
         List<Input> inputs =
                 List.of(
-                        new Input("tenth", count / 10, false),
-                        new Input("valid", count, false),
-                        new Input("stale", count, true));
+                        new Input("tenth", count / 10, false, false),
+                        new Input("valid", count, false, false),
+                        new Input("stale", count, true, false),
+                        new Input("registers", count, false, true),
+                        new Input("stale-registers", count, true, true));
         Path folder = Files.createTempDirectory("raft-bench");
         try {
             for (Input input : inputs) {
-                TransactionHistory.write(folder.resolve(input.name), input.count, input.stale);
+                TransactionHistory.write(
+                        folder.resolve(input.name), input.count, input.stale, input.hasRegisters);
             }
             for (int round = 0; round < (quick ? 1 : 5); round++) {
                 for (Input input : inputs) {
@@ -75,8 +78,9 @@ final class TransactionBench implements Callable<Integer> {
         for (Input input : inputs) {
             out.printf(
                     Locale.ROOT,
-                    "%,9d transactions, %-14s %5.1f s %,6.0f MB%n",
+                    "%,9d transactions on %-10s %-14s %5.1f s %,6.0f MB%n",
                     input.count,
+                    input.hasRegisters ? "registers," : "lists,",
                     input.stale ? "one stale read" : "valid",
                     time.get(input.name),
                     memory.get(input.name));
@@ -84,8 +88,13 @@ final class TransactionBench implements Callable<Integer> {
         out.printf(
                 Locale.ROOT,
                 "ten times the history: %.1f times the time, %.1f times the memory%n",
-                ratio(time),
-                ratio(memory));
+                ratio(time, "valid", "tenth"),
+                ratio(memory, "valid", "tenth"));
+        out.printf(
+                Locale.ROOT,
+                "registers: %.2f times the time of lists, %.2f times the memory%n",
+                ratio(time, "registers", "valid"),
+                ratio(memory, "registers", "valid"));
         out.println(
                 JsonMapper.shared()
                         .writeValueAsString(Map.of("seconds", time, "megabytes", memory)));
@@ -93,8 +102,8 @@ final class TransactionBench implements Callable<Integer> {
         return 0;
     }
 
-    private static double ratio(Map<String, Double> medians) {
-        return medians.getOrDefault("valid", 0.0) / medians.getOrDefault("tenth", 0.0);
+    private static double ratio(Map<String, Double> medians, String one, String other) {
+        return medians.getOrDefault(one, 0.0) / medians.getOrDefault(other, 0.0);
     }
 
     private void check(Path file, Input input) throws IOException, InterruptedException {

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 
 /**
  * Writes the history of a strictly serializable store as EDN, in the shape of Elle's own tests: one
- * to four steps per transaction, half of them reads, ten keys in use, and 32 appends per key.
+ * to four steps per transaction, half of them reads, ten keys in use, and 32 appends or writes per
+ * key.
  */
 final class TransactionHistory {
 
@@ -26,6 +27,7 @@ final class TransactionHistory {
     private static final class Key {
         private final int number;
         private final StringBuilder list = new StringBuilder();
+        private int last;
         private int drawnCount;
 
         Key(int number) {
@@ -41,10 +43,12 @@ final class TransactionHistory {
     private final SplittableRandom random = new SplittableRandom(1);
     private final List<Key> keys = new ArrayList<>();
     private final Writer out;
+    private final boolean hasRegisters;
     private int keyCount;
     private long index;
 
-    private TransactionHistory(Writer out) {
+    private TransactionHistory(Writer out, boolean hasRegisters) {
+        this.hasRegisters = hasRegisters;
         this.out = out;
         while (keyCount < KEYS) {
             keys.add(new Key(keyCount++));
@@ -54,9 +58,10 @@ final class TransactionHistory {
     /**
      * @param stale whether the last transaction misses all appends to the first key
      */
-    static void write(Path file, int count, boolean stale) throws IOException {
+    static void write(Path file, int count, boolean stale, boolean hasRegisters)
+            throws IOException {
         try (Writer out = Files.newBufferedWriter(file)) {
-            var history = new TransactionHistory(out);
+            var history = new TransactionHistory(out, hasRegisters);
             history.run(count - 1);
             var last = new Key(stale ? 0 : -1);
             history.event(0, "invoke", List.of(new Step(last, 0)));
@@ -94,14 +99,21 @@ final class TransactionHistory {
         for (Step step : steps) {
             Key key = step.key;
             if (step.element == 0) {
-                value.add(
-                        "[:r "
-                                + key.number
-                                + (type.equals("ok") ? " [" + key.list + "]]" : " nil]"));
+                String answer =
+                        !hasRegisters
+                                ? "[" + key.list + "]"
+                                : key.last == 0 ? "nil" : Integer.toString(key.last);
+                value.add("[:r " + key.number + " " + (type.equals("ok") ? answer : "nil") + "]");
             } else {
-                value.add("[:append " + key.number + " " + step.element + "]");
+                value.add(
+                        (hasRegisters ? "[:w " : "[:append ")
+                                + key.number
+                                + " "
+                                + step.element
+                                + "]");
                 if (!type.equals("invoke")) {
                     key.list.append(key.list.isEmpty() ? "" : " ").append(step.element);
+                    key.last = step.element;
                 }
             }
         }
