@@ -41,10 +41,11 @@ import java.util.stream.Stream;
 final class MistakesTest {
     @TempDir private Path folder;
 
+    /** The function is "" if no place in the source stands out clearly. */
     static Stream<Arguments> mistakes() {
         return Stream.of(
                         Arguments.of("P15", "broken-rule", "recover"),
-                        Arguments.of("P14", "failed-write", "receive"),
+                        Arguments.of("P14", "failed-write", ""),
                         Arguments.of("U08", "invented-value", "execute"),
                         Arguments.of("P07", "disagreement", "append_entries"),
                         Arguments.of("P13", "stall", "append_entries_res"),
@@ -54,7 +55,7 @@ final class MistakesTest {
                         Arguments.of("H03", "stall", "append_entries"),
                         Arguments.of("H05", "lost-write", "receive"),
                         Arguments.of("P09", "stale-read", "receive"),
-                        Arguments.of("P10", "stale-read", "receive"),
+                        Arguments.of("P10", "stale-read", ""),
                         Arguments.of("P12", "stall", "wake"),
                         Arguments.of("H04", "broken-rule", "append_entries"),
                         Arguments.of("P03", "broken-rule", "append_entries"),
