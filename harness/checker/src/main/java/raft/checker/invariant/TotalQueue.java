@@ -87,7 +87,7 @@ final class TotalQueue implements Judge {
                         ? " and " + (lost.size() - ELEMENTS_SHOWN) + " more"
                         : "";
         long openCount = dequeues.stream().filter(one -> !one.isOk() && !one.hasFailed()).count();
-        Call last = dequeues.isEmpty() ? null : dequeues.getLast();
+        List<Call> answered = dequeues.stream().filter(Call::isOk).toList();
         return new Finding.Broken(
                 lost.size() == 1 ? "Lost element" : "Lost elements",
                 "%s%s went into the queue, but never came out".formatted(elements, more),
@@ -98,6 +98,6 @@ final class TotalQueue implements Judge {
                                         + openCount
                                         + "."),
                 lost.getFirst(),
-                last == null ? List.of() : List.of(last));
+                answered.isEmpty() ? List.of() : List.of(answered.getLast()));
     }
 }

@@ -137,9 +137,15 @@ final class RegisterSentences {
         }
         String both = "%s, and %s wrote %s".formatted(did(first), name(second), value(second));
         if (one.order() == Order.ANY) {
-            return registers.isInitial(registers.version(first))
+            if (!registers.isInitial(registers.version(first))) {
+                return both + " after it had read " + value(first) + ".";
+            }
+            return txns.value(first) == Transactions.NIL
                     ? both + ", which replaces the initial value."
-                    : both + " after it had read " + value(first) + ".";
+                    : both
+                            + ". Nobody wrote "
+                            + value(first)
+                            + ", so it can only be the initial value.";
         }
         return "%s, which is newer: %s had %s %s before %s began, which %s %s%s."
                 .formatted(
