@@ -2,6 +2,8 @@ package raft.shell.init;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.support.files.SecretVariables;
+
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -20,8 +22,6 @@ record ComposeVariables(Map<String, String> values) {
     private static final Pattern ASSIGNMENT =
             Pattern.compile(
                     "\\s*(?:export\\s+)?(\\w+)\\s*[=:]\\s*(?:'([^']*)'|\"([^\"]*)\"|(.*?))\\s*(?:\\s#.*)?");
-
-    private static final String SECRET_NAME = "(?i).*(pass|pwd|secret|token|key|cred|auth).*";
 
     /** Returns these variables and those of a file such as .env, which replace none. */
     ComposeVariables with(String file) {
@@ -67,6 +67,8 @@ record ComposeVariables(Map<String, String> values) {
             return filledIn(other);
         }
         // A URL may have a password before its '@'.
-        return value == null || name.matches(SECRET_NAME) || value.contains("@") ? null : value;
+        return value == null || SecretVariables.isSecret(name, value) || value.contains("@")
+                ? null
+                : value;
     }
 }
