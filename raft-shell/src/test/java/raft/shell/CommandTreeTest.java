@@ -118,6 +118,16 @@ final class CommandTreeTest {
         String help = new CommandLine(spec).getUsageMessage(CommandLine.Help.Ansi.OFF);
         assertThat(help).as(help).containsPattern("Examples?:");
         assertThat(help.lines()).allMatch(line -> line.length() <= 100);
+        assertThat(spec.options())
+                .filteredOn(
+                        option -> !option.hidden() && !option.usageHelp() && !option.versionHelp())
+                .allSatisfy(
+                        option ->
+                                assertThat(help)
+                                        .containsPattern(
+                                                "(?m)^ {2,6}(-\\w, )?"
+                                                        + option.longestName()
+                                                        + "\\b"));
     }
 
     /** The help of "disk" and "faults" is mostly a list of faults, which must be complete. */

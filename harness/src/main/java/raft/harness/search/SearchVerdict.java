@@ -18,7 +18,7 @@ public record SearchVerdict(Outcome outcome, String caveat) {
     private static final int NODES_MIN = 3;
 
     private static final String MORE_TIME =
-            "give it more time (search --budget, test --search, nightly --budget and --time-limit)";
+            "give it more time (search --budget, nightly --budget and --time-limit)";
 
     /** Judges a search without a finding. */
     static SearchVerdict of(

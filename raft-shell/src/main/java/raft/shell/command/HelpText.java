@@ -11,6 +11,7 @@ import raft.shell.view.TextLines;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Layout of all help texts: options and arguments in one column, their meaning in the next.
@@ -36,7 +37,9 @@ public final class HelpText extends Help {
 
     /** A command whose options are shown in groups. */
     public interface Grouped {
-        /** Maps the heading of each group to the long names of its options. */
+        /**
+         * Maps the heading of each group to the long names of options, which the command may lack.
+         */
         Map<String, List<String>> groups();
     }
 
@@ -81,16 +84,23 @@ public final class HelpText extends Help {
     public String optionList() {
         List<String> lines = new ArrayList<>();
         if (commandSpec().userObject() instanceof Grouped grouped) {
-            grouped.groups()
-                    .forEach(
-                            (heading, names) -> {
-                                lines.add(heading);
-                                names.forEach(name -> add(commandSpec().findOption(name), lines));
-                            });
+            grouped.groups().forEach((heading, names) -> addGroup(heading, names, lines));
         } else {
             commandSpec().options().forEach(option -> add(option, lines));
         }
         return text(lines);
+    }
+
+    private void addGroup(String heading, List<String> names, List<String> lines) {
+        List<String> own = new ArrayList<>();
+        names.stream()
+                .map(commandSpec()::findOption)
+                .filter(Objects::nonNull)
+                .forEach(option -> add(option, own));
+        if (!own.isEmpty()) {
+            lines.add(heading);
+            lines.addAll(own);
+        }
     }
 
     @Override

@@ -82,7 +82,7 @@ import java.util.stream.Stream;
             "  ./raft nightly --faults partition+kill --shard 1/3     first of three machines",
             "  ./raft nightly --budget 8h --on swarm                  on a Docker Swarm"
         })
-public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
+public class NightlyCommand implements Callable<Integer>, OptionGroups, ProjectFile.User {
     /** {@code --score} uses 1/16 of the budget. */
     private static final int SCORE_SHARE = 16;
 

@@ -17,6 +17,7 @@ final class ProgramTestOptions {
 
     @Option(
             names = "--replay",
+            hidden = true,
             paramLabel = "FILE",
             description = "with --bin or --cluster sim: repeat a run from its scenario.json")
     @Nullable Path replay;
@@ -30,6 +31,7 @@ final class ProgramTestOptions {
 
     @Option(
             names = "--search",
+            hidden = true,
             paramLabel = "DURATION",
             converter = DurationOption.class,
             description =

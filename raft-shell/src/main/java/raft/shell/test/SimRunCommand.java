@@ -47,7 +47,7 @@ import java.util.stream.Stream;
         mixinStandardHelpOptions = true,
         description = "Search many runs, as 'raft search' does",
         footer = {"Example: raft sim run --budget 10m"})
-public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.User {
+public class SimRunCommand implements Callable<Integer>, OptionGroups, InSession, ProjectFile.User {
     @Option(
             names = "--count",
             paramLabel = "N",

@@ -42,7 +42,6 @@ import raft.harness.workload.Workloads;
 import raft.shell.command.ClusterOption;
 import raft.shell.command.DurationOption;
 import raft.shell.command.ExitStatus;
-import raft.shell.command.HelpText;
 import raft.shell.command.HelpTopics;
 import raft.shell.command.Home;
 import raft.shell.command.InSession;
@@ -59,9 +58,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
@@ -86,7 +83,7 @@ import java.util.function.BooleanSupplier;
             "'raft help workloads' and 'raft help faults' list the choices."
         })
 public final class TestCommand
-        implements Callable<Integer>, InSession, HelpText.Grouped, ProjectFile.User {
+        implements Callable<Integer>, InSession, OptionGroups, ProjectFile.User {
     private static final MaelstromOptions.Nodes USUAL_NODES =
             new MaelstromOptions.Nodes(5, List.of());
 
@@ -559,48 +556,5 @@ public final class TestCommand
         List<String> lines = new ArrayList<>(HelpTopics.faults());
         lines.addAll(List.of(footer));
         command.getCommandSpec().usageMessage().footer(lines.toArray(String[]::new));
-    }
-
-    @Override
-    public Map<String, List<String>> groups() {
-        Map<String, List<String>> groups = new LinkedHashMap<>();
-        groups.put(
-                "What to test (default: our own node; README.md compares the ways)",
-                List.of(
-                        "--bin",
-                        "--run",
-                        "--workdir",
-                        "--virtual-time",
-                        "--no-virtual-time",
-                        "--image",
-                        "--system",
-                        "--against",
-                        "--bug",
-                        "--nodes",
-                        "--cluster",
-                        "--tls",
-                        "--disk-size"));
-        groups.put("Services of a Compose file", SubjectOptions.COMPOSE);
-        groups.put("Clients for --run and --compose (docs/clients.md)", SubjectOptions.CLIENT);
-        groups.put("Nodes in containers, or of --run", SubjectOptions.CONTAINERS);
-        groups.put(
-                "Load and faults",
-                List.of(
-                        "--workload",
-                        "--faults",
-                        "--fault-length",
-                        "--plan",
-                        "--replay",
-                        "--chapter",
-                        "--time-limit",
-                        "--rate",
-                        "--concurrency",
-                        "--timeout",
-                        "--seed",
-                        "--test-count",
-                        "--search",
-                        "--waive"));
-        groups.put("Result", List.of("--check-timeout", "--store", "--output"));
-        return groups;
     }
 }
