@@ -30,6 +30,11 @@ final class ReadmeTest extends InAClone {
     private static final String RAFT = "./raft test --bin examples/raft.py --time-limit 10s";
     private static final String SEARCH = "./raft search --bin examples/raft.py --count 100";
     private static final String SOCKETS = "(cd examples/sockets && ../../raft test)";
+    private static final String COPY = "cp -r examples/sockets my-raft && cd my-raft";
+    private static final String BREAK = "sed -i.bak '/self.vote = sender/{n;d;}' node.py";
+    private static final String FIND = "../raft search --fail-fast";
+    private static final String DEBUG = "../raft replay --debug";
+    private static final String FIX = "mv node.py.bak node.py && ../raft replay";
 
     /** It would run this test again. */
     private static final List<String> ONLY_PARSED = List.of("./raft dev verify");
@@ -44,7 +49,8 @@ final class ReadmeTest extends InAClone {
                         .filter(line -> line.contains("./raft"))
                         .map(line -> line.replaceAll("^\\$ | +# .*", ""));
         assertThat(printed.filter(line -> !ONLY_PARSED.contains(line)))
-                .containsExactlyInAnyOrder(FIRST, BUG, WHY, SOCKETS);
+                .containsExactlyInAnyOrder(FIRST, FIND, DEBUG, FIX);
+        assertThat(CommandRun.HOME.resolve("README.md")).content().contains(COPY, BREAK);
         assertThat(CommandRun.HOME.resolve("docs/programs.md"))
                 .content()
                 .contains(STORE, RAFT, SEARCH);
@@ -83,6 +89,19 @@ final class ReadmeTest extends InAClone {
         String problem = Namespaces.problem();
         assumeTrue(problem.isEmpty(), problem);
         assertThat(run(SOCKETS, 0)).contains("VALID");
+    }
+
+    @Test
+    @NeedsPrograms({"python3", "gcc"})
+    @Tag("nightly") // DebuggerTest and ReplayTest have shorter runs of these steps.
+    void theStoryEndsWithAConfirmedFix() throws Exception {
+        String problem = Namespaces.problem();
+        assumeTrue(problem.isEmpty(), problem);
+        assertThat(run(String.join(" && ", COPY, BREAK, FIND), 1))
+                .contains("voted for", "datagram_received()");
+        assertThat(run("cd my-raft && echo quit | script -qec '" + DEBUG + "' /dev/null", 0))
+                .contains("datagram_received()", "(Pdb)");
+        assertThat(run("cd my-raft && " + FIX, 0)).contains("FIXED: node.py has changed");
     }
 
     @Test
