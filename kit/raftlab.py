@@ -40,7 +40,6 @@ if TYPE_CHECKING:
 # The answers for the lab get a channel of their own, so that print() cannot disturb them.
 _answers = os.fdopen(os.dup(1), "w")
 os.dup2(2, 1)
-_answers.write("\n")  # An earlier import may have printed the start of a line.
 
 _NOT_SUPPORTED, _DID_NOT_HAPPEN, _MAY_HAVE_HAPPENED, _OTHER_VALUE, _ABORTED = 10, 11, 13, 22, 30
 _TIMEOUT_SECONDS = 2.0

@@ -592,8 +592,7 @@ func (line message) reply(result answer) {
 	}
 	writing.Lock()
 	defer writing.Unlock()
-	// A library may have printed the start of a line.
-	_, _ = answers.WriteString("\n" + string(text) + "\n")
+	_, _ = answers.Write(append(text, '\n'))
 }
 
 // Serve answers the lab's requests until the lab ends.

@@ -100,16 +100,11 @@ final class Sessions {
         Map<Object, @Nullable Object> body = new HashMap<>(answer);
         body.put("in_reply_to", request.get("msg_id"));
         body.put("client", request.get("client"));
-        String line =
+        ANSWERS.println(
                 Json.text(
                         Map.of(
-                                "src",
-                                String.valueOf(message.get("dest")),
-                                "dest",
-                                String.valueOf(message.get("src")),
-                                "body",
-                                body));
-        // A library may have printed the start of a line.
-        ANSWERS.writeBytes(("\n" + line + "\n").getBytes(UTF_8));
+                                "src", String.valueOf(message.get("dest")),
+                                "dest", String.valueOf(message.get("src")),
+                                "body", body)));
     }
 }

@@ -7,12 +7,17 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Reads the messages that a program prints. */
 public final class MessageReader {
     /** Maximum length of a line. The reader gives up on a longer one, because it may never end. */
     private static final int LINE_BYTES_MAX = 16 << 20;
+
+    private static final Pattern START = Pattern.compile("\\{\"(src|dest|body)\"");
 
     private final InputStream in;
     private final byte[] buffer = new byte[64 << 10];
@@ -56,14 +61,7 @@ public final class MessageReader {
             if (line == null) {
                 return null;
             }
-            try {
-                more.addAll(Message.read(line));
-            } catch (Message.NotAMessageException e) {
-                if (log == null || line.contains("init_ok")) {
-                    throw e;
-                }
-                log.accept(line);
-            }
+            more.addAll(messages(line));
         }
         Message message = more.removeFirst();
         if (!isGreeted && !message.body().path("kit").asBoolean(false)) {
@@ -71,6 +69,22 @@ public final class MessageReader {
         }
         isGreeted = true;
         return message;
+    }
+
+    private List<Message> messages(String line) throws Message.NotAMessageException {
+        try {
+            return Message.read(line);
+        } catch (Message.NotAMessageException e) {
+            Consumer<String> other = log;
+            // A library may have printed the start of this line.
+            Matcher start = START.matcher(line);
+            int at = start.find() ? start.start() : 0;
+            if (other == null || (at == 0 && line.contains("init_ok"))) {
+                throw e;
+            }
+            other.accept(at == 0 ? line : line.substring(0, at));
+            return at == 0 ? List.of() : messages(line.substring(at));
+        }
     }
 
     /**

@@ -177,10 +177,11 @@ final class ClientProgramsTest {
 
     @Test
     void whatALibraryPrintsBeforeTheFirstAnswerGoesToTheLog() throws Exception {
-        try (ClientPrograms clients = clients("if kind == 'init': print('library started')")) {
+        try (ClientPrograms clients =
+                clients("if kind == 'init': print('library', 'started', sep='\\n', end='')")) {
             clients.awaitAnswers(20_000);
         }
-        assertThat(folder.resolve("db1.log")).content().contains("library started");
+        assertThat(folder.resolve("db1.log")).content().contains("library\n", "started\n");
     }
 
     @Test
