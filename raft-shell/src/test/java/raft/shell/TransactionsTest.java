@@ -97,7 +97,7 @@ final class TransactionsTest {
         check(0, "--model list-append --consistency-models read-committed " + file);
         check(1, "--model list-append " + file);
         assertThat(check(254, "--consistency-models cursor-stability " + file))
-                .contains("choose from read-committed");
+                .contains("choose from read-uncommitted");
         JsonNode anomaly = JsonMapper.shared().readTree(check(1, "-o json " + file)).get("anomaly");
         assertThat(anomaly.get("name").asString()).isEqualTo("G2-item");
         assertThat(anomaly.get("cycle").findValuesAsString("dependency"))

@@ -144,7 +144,7 @@ final class EveryOrder {
     }
 
     private boolean looksLike(List<Value> read, List<Value> list) {
-        return isOfRegisters && !read.isEmpty() && !list.isEmpty()
+        return (isOfRegisters && !read.isEmpty() && !list.isEmpty())
                 ? read.getLast().equals(list.getLast())
                 : read.equals(list);
     }

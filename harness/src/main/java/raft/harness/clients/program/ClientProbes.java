@@ -257,6 +257,9 @@ final class ClientProbes {
         boolean tookWrite = false;
         for (Probe probe : probes(node)) {
             while (mayHave(probe.f())) {
+                if (ofReadsOnly != null) {
+                    throw ofReadsOnly;
+                }
                 long asked = timeline.nanoTime();
                 Completion.Operation answer = ask(node, probe, timeoutNanos);
                 long now = timeline.nanoTime();
