@@ -156,7 +156,8 @@ final class RunsInBrowserTest {
                 "document.title.startsWith('Night 2') && document.documentElement.dataset.ready");
         assertThat(browser.text("h1")).isEqualTo("1 new failure, 0 known");
         assertThat(browser.text("body")).contains("Combinations tested 2 of 2");
-        assertThat(browser.text("#failures")).contains("New: a wrong answer", "./raft why ");
+        assertThat(browser.text("#failures"))
+                .contains("New: a write that was applied twice", "./raft why ");
         assertThat(browser.text("#matrix")).contains("retries:sessions=off,reads=20", "✗");
         assertThat(browser.inaccessible()).isEmpty();
         browser.picture("night");
