@@ -169,8 +169,8 @@ public final class TransactionChecker {
         }
         remarks.add(
                 level == Isolation.READ_UNCOMMITTED
-                        ? "Registers do not show the order of their writes, so this level only"
-                                + " demands that each value was written."
+                        ? "Registers do not show the order of their writes, so this level finds"
+                                + " almost nothing."
                         : "Registers do not show the order of their writes. The check infers what"
                               + " the level guarantees, and misses anomalies that need more; lists"
                               + " show it all.");
