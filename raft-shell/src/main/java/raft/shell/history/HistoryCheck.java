@@ -242,12 +242,17 @@ public final class HistoryCheck {
     }
 
     private Result judged(boolean linearization) throws IOException {
-        HistoryFormat format = HistoryFormat.detect(file);
+        try (var source = new HistoryFile(file, HistoryFormat.detect(file), asked.reading())) {
+            return judged(source, linearization);
+        }
+    }
+
+    private Result judged(HistoryFile source, boolean linearization) throws IOException {
         // The events may use half of the heap. The checker needs the other half.
         long fits = Runtime.getRuntime().maxMemory() / 2;
-        peek(format);
+        peek(source);
         if (linearization && !invariant) {
-            return inMemory(format, fits, true);
+            return inMemory(source, fits, true);
         }
         if (transactions || invariant || isLevelAsked()) {
             // These checks keep operations in a small form of their own, so the events need no
@@ -255,7 +260,7 @@ public final class HistoryCheck {
             return streamed();
         }
         long wanted = Math.min(fits, budget.memoryBytes() * EVENTS_PER_SEARCH_BYTE);
-        Result whole = inMemory(format, wanted, false);
+        Result whole = inMemory(source, wanted, false);
         if (!tooLarge) {
             return whole;
         }
@@ -264,16 +269,16 @@ public final class HistoryCheck {
         if (!(streamed.verdict() instanceof Verdict.Unknown) || wanted == fits || timeIsUp()) {
             return streamed;
         }
-        Result again = inMemory(format, fits, false);
+        Result again = inMemory(source, fits, false);
         return tooLarge ? streamed : again;
     }
 
     /** Finds out from the first events whether the check needs only one pass. */
-    private void peek(HistoryFormat format) throws IOException {
-        if (asked.reading().ownModel() || format == HistoryFormat.OPERATIONS_JSON) {
+    private void peek(HistoryFile source) throws IOException {
+        if (asked.reading().ownModel() || source.format() == HistoryFormat.OPERATIONS_JSON) {
             return;
         }
-        try (var source = new HistoryFile(file, format, asked.reading())) {
+        try {
             HistoryFile.Beginning beginning =
                     source.beginning(unpacked -> watch(unpacked, Long.MAX_VALUE));
             transactions = beginning.hasTransactions();
@@ -297,11 +302,11 @@ public final class HistoryCheck {
      *
      * @param mostBytes memory that the events may use; if they need more, {@link #tooLarge} is set
      */
-    private Result inMemory(HistoryFormat format, long mostBytes, boolean linearization)
+    private Result inMemory(HistoryFile source, long mostBytes, boolean linearization)
             throws IOException {
         History history;
         tooLarge = false;
-        try (var source = new HistoryFile(file, format, asked.reading())) {
+        try {
             history = source.read(warnings, unpacked -> watch(unpacked, mostBytes));
             guess = source.guess();
         } catch (Stopped e) {

@@ -35,6 +35,9 @@ public final class HistoryFile implements Closeable {
         }
     }
 
+    /** The result of parsing a file to its end. */
+    private record Parsed(List<HistoryEvent> events, Remarks remarks) {}
+
     private final Path path;
     private final HistoryFormat format;
     private Reading reading;
@@ -42,6 +45,9 @@ public final class HistoryFile implements Closeable {
     private @Nullable Guess guess;
     private boolean keyed;
     private @Nullable SortedRuns sorted;
+
+    /** Set if the file is so short that {@link #beginning} has parsed all of it. */
+    private @Nullable Parsed whole;
 
     public HistoryFile(Path path, HistoryFormat format) {
         this(path, format, Reading.PLAIN);
@@ -51,6 +57,10 @@ public final class HistoryFile implements Closeable {
         this.path = path;
         this.format = format;
         this.reading = reading;
+    }
+
+    public HistoryFormat format() {
+        return format;
     }
 
     /** Returns what was guessed. Null if the file has a header, or has not been read yet. */
@@ -157,9 +167,9 @@ public final class HistoryFile implements Closeable {
      */
     public Beginning beginning(LongConsumer watch) throws IOException {
         var survey = new Survey();
+        List<HistoryEvent> events = new ArrayList<>();
         var first =
                 new EventSink() {
-                    private int count;
                     private boolean found;
                     private @Nullable String model;
 
@@ -171,8 +181,9 @@ public final class HistoryFile implements Closeable {
                     @Override
                     public void event(HistoryEvent event) {
                         survey.see(event);
+                        events.add(event);
                         found = SingleSteps.staysTransaction(event);
-                        if (found || ++count == BEGINNING_EVENTS) {
+                        if (found || events.size() == BEGINNING_EVENTS) {
                             throw new Seen();
                         }
                     }
@@ -181,7 +192,9 @@ public final class HistoryFile implements Closeable {
             if (format == HistoryFormat.JSON_LINES) {
                 HistoryReader.stream(path, first, watch);
             } else if (format.isJepsen()) {
-                parse(watch, new Remarks(), first::event);
+                var remarks = new Remarks();
+                parse(watch, remarks, first::event);
+                whole = new Parsed(events, remarks);
             }
         } catch (Seen e) {
             // The rest of the file is not needed.
@@ -242,8 +255,14 @@ public final class HistoryFile implements Closeable {
     /** Reads the file for the first time, to find its model and whether its values contain keys. */
     private Guess survey(LongConsumer watch, Consumer<HistoryEvent> events) throws IOException {
         var survey = new Survey();
-        var remarks = new Remarks();
-        parse(watch, remarks, events.andThen(survey::see));
+        Remarks remarks;
+        if (whole == null) {
+            remarks = new Remarks();
+            parse(watch, remarks, events.andThen(survey::see));
+        } else {
+            remarks = whole.remarks();
+            whole.events().forEach(events.andThen(survey::see));
+        }
         keyed = format.isJepsen() && survey.keyed();
         warnings.clear();
         remarks.report(path.toString(), warnings::add);
