@@ -89,6 +89,13 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables><raft.home>${project.basedir}/../..</raft.home></systemPropertyVariables>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
 </project>

@@ -106,6 +106,7 @@ final class BenchCommandsTest {
     }
 
     @Test
+    @Tag("packaged")
     void programForPorcupineGetsTheHistoriesAndItsVerdictsAreCompared() throws IOException {
         Path program =
                 program(
@@ -118,7 +119,7 @@ final class BenchCommandsTest {
 
         assertThat(compareWith(program)).as("%s", err).isZero();
         assertThat(out.toString())
-                .containsPattern("the same, but smaller +12.5 ms")
+                .containsPattern("the same, but smaller +\\d+ ms +\\d+ ms +1 differ")
                 .containsPattern("(?m)^lock +1 +1 ");
     }
 
@@ -127,7 +128,7 @@ final class BenchCommandsTest {
         "exit 3, exited with status 3",
         "echo 000000.jsonl Fine 1, unexpected line '000000.jsonl Fine 1'",
         "echo other.jsonl Ok 1, unexpected line 'other.jsonl Ok 1'",
-        "echo 000000.jsonl Ok 1, no line for 000001.jsonl"
+        "true, no line for 000000.jsonl"
     })
     void mistakeOfTheProgramIsNamed(String script, String expected) throws IOException {
         assertThat(compareWith(program(script))).isEqualTo(254);

@@ -137,7 +137,7 @@ public final class CheckerBench implements Callable<Integer> {
             paramLabel = "FOLDER",
             description =
                     "folder with recorded histories (.log, .txt, .edn, .json, .jsonl),"
-                            + " measured with JMH in a warm JVM")
+                            + " for the parts recorded (JMH in a warm JVM) and porcupine")
     private @Nullable Path data;
 
     @Option(
@@ -158,8 +158,7 @@ public final class CheckerBench implements Callable<Integer> {
     private int count;
 
     @Override
-    public Integer call() throws IOException {
-
+    public Integer call() throws IOException, InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
         Map<String, Object> figures = new LinkedHashMap<>();
         figures.put("bench", "checker");
@@ -174,17 +173,20 @@ public final class CheckerBench implements Callable<Integer> {
         if (porcupine != null && parts.contains("porcupine")) {
             requireProgram(porcupine);
         }
+        if (data != null && !Files.isDirectory(data)) {
+            throw new ParameterException(
+                    spec.commandLine(), "--data must be a folder, not " + data);
+        }
         if (data != null && parts.contains("recorded")) {
-            if (!Files.isDirectory(data)) {
-                throw new ParameterException(
-                        spec.commandLine(), "--data must be a folder, not " + data);
-            }
             figures.put("recorded", recorded(data, out));
         }
         if (porcupine != null && parts.contains("porcupine")) {
             int histories = count > 0 ? count : quick ? 20 : 1_000;
             Duration timeout = Duration.ofSeconds(quick ? 1 : 10);
-            figures.put("porcupine", new PorcupineBench(porcupine, histories, timeout, out).run());
+            var bench = new PorcupineBench(porcupine, histories, quick ? 1 : 7, timeout, out);
+            figures.put(
+                    "porcupine",
+                    bench.run(data == null ? List.of() : WarmChecks.files(data.toAbsolutePath())));
         }
         List<Object> generated = new ArrayList<>();
         for (Case one : cases()) {

@@ -5,12 +5,15 @@ import raft.checker.Checker;
 import raft.checker.Verdict;
 import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
+import raft.checker.history.HistoryFormat;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryWriter;
 import raft.checker.history.Value;
 import raft.checker.model.Models;
 import raft.checker.samples.RandomHistories;
 import raft.harness.support.files.FileTools;
+import raft.shell.command.ExitStatus;
+import raft.shell.command.Home;
 import raft.shell.live.UsageException;
 
 import java.io.IOException;
@@ -30,9 +33,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Checks the same generated histories with our checker and with Porcupine. Both get the same
- * timeout. The user provides the program that calls Porcupine; docs/porcupine-program.md says what
- * it reads and prints.
+ * Checks the same histories with our checker and with Porcupine. Both get the same timeout. The
+ * user provides the program that calls Porcupine; docs/porcupine-program.md says what it reads and
+ * prints.
  */
 final class PorcupineBench {
     private static final List<String> MODELS =
@@ -48,6 +51,9 @@ final class PorcupineBench {
                     "lock",
                     "versioned-register");
     private static final int OPERATIONS = 200;
+    private static final String ROW = "%-34s %17s %17s %8s%n";
+    private static final String THEIRS = "porcupineMillis";
+    private static final String OURS = "millis";
     private static final long MEMORY_BYTES = 2L << 30;
 
     /** Our checker should need at most twice Porcupine's time plus 50 ms. */
@@ -63,16 +69,16 @@ final class PorcupineBench {
         boolean decided() {
             return !verdict.equals("Unknown");
         }
+    }
 
-        @Override
-        public String toString() {
-            return decided()
-                    ? String.format(Locale.ROOT, "%.1f ms", millis)
-                    : String.format(Locale.ROOT, "unknown after %.0f ms", millis);
+    /** What one run of Porcupine's program has answered, and its time from start to exit. */
+    private record Answers(Map<String, Result> results, double millis) {
+        boolean decided() {
+            return results.values().stream().allMatch(Result::decided);
         }
     }
 
-    private record Pair(String name, Result theirs, Result ours) {
+    private record Pair(Result theirs, Result ours) {
         boolean tooSlow() {
             return theirs.decided()
                     && (!ours.decided() || ours.millis > FACTOR * theirs.millis + EXTRA_MILLIS);
@@ -85,36 +91,48 @@ final class PorcupineBench {
 
     private final Path program;
     private final int count;
+    private final int rounds;
     private final Duration timeout;
     private final PrintWriter out;
 
     /**
      * @param program executable that checks a folder of histories with Porcupine
      * @param count number of histories of each model
+     * @param rounds how often each program is timed; the result has their medians
      */
-    PorcupineBench(Path program, int count, Duration timeout, PrintWriter out) {
+    PorcupineBench(Path program, int count, int rounds, Duration timeout, PrintWriter out) {
         this.program = program;
         this.count = count;
+        this.rounds = rounds;
         this.timeout = timeout;
         this.out = out;
     }
 
-    List<Object> run() throws IOException {
+    /**
+     * @param recorded files with histories; those of one folder are measured together
+     */
+    List<Object> run(List<Path> recorded) throws IOException, InterruptedException {
         Map<String, History> hard = new LinkedHashMap<>();
         hard.put("several keys, one with a violation", keys(4, 40));
         hard.put("the same, but smaller", keys(1, 3));
         hard.put("add and remove, 5 % timeouts", one("set", "read", "add", "remove"));
         hard.put("put and get, 5 % timeouts", one("key-value", "get", "put"));
         List<Object> figures = new ArrayList<>();
-        out.printf("%-34s %24s %24s%n", "history", "Porcupine", "ours");
-        for (Pair pair : checked(hard)) {
-            out.printf("%-34s %24s %24s%n", pair.name, pair.theirs, pair.ours);
-            figures.add(
-                    Map.of(
-                            "history", pair.name,
-                            "porcupineMillis", pair.theirs.millis,
-                            "millis", pair.ours.millis,
-                            "verdict", pair.ours.verdict));
+        out.printf(ROW, "from start to exit", "Porcupine", "ours", "ratio");
+        Path folder = Files.createTempDirectory("hard-histories");
+        try {
+            for (Map.Entry<String, History> one : hard.entrySet()) {
+                Path file = folder.resolve("history.jsonl");
+                HistoryWriter.write(file, one.getValue());
+                figures.add(fromStartToExit(one.getKey(), List.of(file)));
+            }
+        } finally {
+            FileTools.deleteTree(folder);
+        }
+        for (Path parent : recorded.stream().map(Path::getParent).distinct().toList()) {
+            List<Path> files =
+                    recorded.stream().filter(file -> parent.equals(file.getParent())).toList();
+            figures.add(fromStartToExit(files.size() + " in " + parent.getFileName(), files));
         }
         out.printf(
                 "%nThe next table shows how many histories each checker decided.%nToo slow: only"
@@ -125,6 +143,60 @@ final class PorcupineBench {
             figures.add(compared(model));
         }
         return figures;
+    }
+
+    /** Runs both programs in turn. Ours reads the original files, and explains each violation. */
+    private Map<String, Object> fromStartToExit(String name, List<Path> files)
+            throws IOException, InterruptedException {
+        Map<String, History> histories = new LinkedHashMap<>();
+        for (Path file : files) {
+            histories.put(file.toString(), HistoryFormat.read(file, _ -> {}));
+        }
+        Map<String, List<Double>> times = new LinkedHashMap<>();
+        Answers theirs;
+        int round = 0;
+        do {
+            theirs = theirs(histories);
+            times.computeIfAbsent(THEIRS, _ -> new ArrayList<>()).add(theirs.millis);
+            times.computeIfAbsent(OURS, _ -> new ArrayList<>()).add(ourMillis(files));
+        } while (++round < rounds && theirs.decided());
+        Map<String, Double> medians = Medians.of(times);
+        double their = medians.getOrDefault(THEIRS, 0.0);
+        double our = medians.getOrDefault(OURS, 0.0);
+        List<Pair> pairs = paired(theirs, histories);
+        boolean decided = pairs.stream().allMatch(pair -> pair.ours.decided());
+        long differ = pairs.stream().filter(Pair::differ).count();
+        String ratio =
+                decided && theirs.decided() ? String.format(Locale.ROOT, "%.2f", our / their) : "";
+        out.printf(
+                ROW,
+                name,
+                shown(their, theirs.decided()),
+                shown(our, decided),
+                differ == 0 ? ratio : differ + " differ");
+        out.flush();
+        return Map.of("history", name, THEIRS, their, OURS, our, "differ", differ);
+    }
+
+    private static String shown(double millis, boolean decided) {
+        return String.format(Locale.ROOT, decided ? "%.0f ms" : "unknown, %.0f ms", millis);
+    }
+
+    private double ourMillis(List<Path> files) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(Home.folder().resolve("raft").toString()));
+        command.addAll(List.of("check", "--timeout=" + timeout.toMillis() + "ms"));
+        files.forEach(file -> command.add(file.toString()));
+        long start = System.nanoTime();
+        int status =
+                new ProcessBuilder(command)
+                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                        .redirectError(ProcessBuilder.Redirect.INHERIT)
+                        .start()
+                        .waitFor();
+        if (status > ExitStatus.UNKNOWN) {
+            throw new IOException("'raft check' has exited with status " + status);
+        }
+        return (System.nanoTime() - start) / 1e6;
     }
 
     private Map<String, Object> compared(String model) throws IOException {
@@ -147,7 +219,7 @@ final class PorcupineBench {
         long ourCount = 0;
         int slow = 0;
         int differ = 0;
-        for (Pair pair : checked(histories)) {
+        for (Pair pair : paired(theirs(histories), histories)) {
             theirCount += pair.theirs.decided() ? 1 : 0;
             ourCount += pair.ours.decided() ? 1 : 0;
             slow += pair.tooSlow() ? 1 : 0;
@@ -164,15 +236,14 @@ final class PorcupineBench {
                 "differ", differ);
     }
 
-    private List<Pair> checked(Map<String, History> histories) throws IOException {
-        Map<String, Result> theirs = theirs(histories);
+    private List<Pair> paired(Answers answers, Map<String, History> histories) {
+        Map<String, Result> theirs = answers.results;
         List<Pair> pairs = new ArrayList<>();
         ours(histories)
                 .forEach(
                         (name, our) ->
                                 pairs.add(
                                         new Pair(
-                                                name,
                                                 Objects.requireNonNull(theirs.get(name), name),
                                                 our)));
         return pairs;
@@ -206,7 +277,7 @@ final class PorcupineBench {
         };
     }
 
-    private Map<String, Result> theirs(Map<String, History> histories) throws IOException {
+    private Answers theirs(Map<String, History> histories) throws IOException {
         Path folder = Files.createTempDirectory("porcupine");
         try {
             Map<String, String> names = new LinkedHashMap<>();
@@ -216,7 +287,10 @@ final class PorcupineBench {
                 names.put(file, one.getKey());
             }
             Map<String, Result> results = new LinkedHashMap<>();
-            for (String line : output(folder)) {
+            long start = System.nanoTime();
+            List<String> lines = output(folder);
+            double millis = (System.nanoTime() - start) / 1e6;
+            for (String line : lines) {
                 Matcher answer = ANSWER.matcher(line);
                 String name = answer.matches() ? names.remove(answer.group(1)) : null;
                 if (name == null) {
@@ -227,7 +301,7 @@ final class PorcupineBench {
             if (!names.isEmpty()) {
                 throw misbehaved("printed no line for " + names.keySet().iterator().next());
             }
-            return results;
+            return new Answers(results, millis);
         } finally {
             FileTools.deleteTree(folder);
         }
