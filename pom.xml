@@ -65,6 +65,8 @@
     <protobuf.version>4.37.1</protobuf.version>
     <msgpack.version>0.9.12</msgpack.version>
     <httpcore.version>5.5.1</httpcore.version>
+    <!-- docker-java 3.7.1 calls a constructor that HttpClient 5.7 has removed. -->
+    <httpclient.version>5.6.6</httpclient.version>
     <autoservice.version>1.1.1</autoservice.version>
     <googlejavaformat.version>1.37.0</googlejavaformat.version>
     <!-- Runs in virtual time start on this date, so that the tests' seeds hold on any day. -->

@@ -65,10 +65,16 @@
         <exclusion><groupId>org.bouncycastle</groupId><artifactId>*</artifactId></exclusion>
       </exclusions>
     </dependency>
+    <!-- The transport "zerodep" has its own copy of HttpCore, with CVE-2026-54399 and CVE-2026-54428. -->
     <dependency>
       <groupId>com.github.docker-java</groupId>
-      <artifactId>docker-java-transport-zerodep</artifactId>
+      <artifactId>docker-java-transport-httpclient5</artifactId>
       <version>${docker-java.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.httpcomponents.client5</groupId>
+      <artifactId>httpclient5</artifactId>
+      <version>${httpclient.version}</version>
     </dependency>
     <!-- ZooKeeper's client. We use 3.8, because 3.9 needs Netty (3 MB) even without TLS. The 3.8 client works with all servers from 3.5 on. -->
     <dependency>

@@ -9,7 +9,7 @@ import com.github.dockerjava.api.model.VersionComponent;
 import com.github.dockerjava.core.DefaultDockerClientConfig;
 import com.github.dockerjava.core.DockerClientConfig;
 import com.github.dockerjava.core.DockerClientImpl;
-import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
+import com.github.dockerjava.httpclient5.ApacheDockerHttpClient;
 
 import org.jspecify.annotations.Nullable;
 
@@ -160,8 +160,8 @@ public final class Engine implements AutoCloseable {
             settings.withApiVersion(version.toString());
         }
         DockerClientConfig config = settings.build();
-        ZerodepDockerHttpClient.Builder http =
-                new ZerodepDockerHttpClient.Builder()
+        ApacheDockerHttpClient.Builder http =
+                new ApacheDockerHttpClient.Builder()
                         .dockerHost(config.getDockerHost())
                         .maxConnections(CONNECTIONS_MAX)
                         .connectionTimeout(CONNECT_TIMEOUT);
