@@ -43,7 +43,7 @@ public final class Names {
         names.put("FAULT", () -> faults(session));
         names.put("KIND", FaultCommands::kinds);
         names.put("DISK-FAULT", () -> NodeFaultCommands.Disk.KINDS);
-        names.put("PROMISES", () -> Stream.of(Promise.values()).map(Promise::label).toList());
+        names.put("GUARANTEES", () -> Stream.of(Promise.values()).map(Promise::label).toList());
         names.put("TOUR", TourCommand::names);
         names.put("WORKLOAD", WorkloadCommand::names);
         names.put("VERB", () -> List.copyOf(Verbs.commandLine(session).getSubcommands().keySet()));

@@ -57,7 +57,7 @@ final class WhyOutput {
                     .out()
                     .println(
                             switch (verdict) {
-                                case VIOLATION -> "The nodes broke a rule:";
+                                case VIOLATION -> "The nodes broke an invariant:";
                                 case ERROR -> "The test itself failed:";
                                 default -> "Nothing wrong was found, but too little was tested:";
                             });

@@ -575,7 +575,7 @@ final class OtherToolsHistoriesTest extends HistoryChecks {
             String said = check(VIOLATION, history);
 
             assertThat(said.contains("middle of a run")).as(said).isEqualTo(excerpt);
-            assertThat(said).doesNotContain("promises less");
+            assertThat(said).doesNotContain("guarantees less");
         }
     }
 

@@ -286,7 +286,7 @@ class Raft(Raft):
                 .isEqualTo(1);
         assertThat(out.toString())
                 .contains(
-                        "VIOLATION: liveness: The cluster is stuck. In 30 s without faults, it"
+                        "VIOLATION: liveness: The cluster has stalled. In 30 s without faults, it"
                                 + " served 0 of");
     }
 

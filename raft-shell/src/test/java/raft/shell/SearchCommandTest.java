@@ -109,7 +109,7 @@ ThreadingHTTPServer(("127.0.0.1", 8000 + me), Handler).serve_forever()
         assertThat(search.out())
                 .containsIgnoringWhitespaces(
                         "checked one leader per term",
-                        "in 2 storms",
+                        "in 2 fault schedules",
                         "Needs remove_member in the client");
         FaultPlan played =
                 PlanFile.read(folder.resolve("runs/latest/plan.json"), List.of("n1", "n2", "n3"));

@@ -45,7 +45,7 @@ final class SearchContainersTest {
         Commands.Ended search =
                 search("--system etcd --nodes 3 --count 1 --time-limit 1s --faults partition-one");
         assertThat(search.status()).as("%s", search).isZero();
-        assertThat(search.err()).doesNotContain("true speed", "cannot");
+        assertThat(search.err()).doesNotContain("normal speed", "cannot");
         Path run = folder.resolve("runs/latest");
         JsonNode results = JsonMapper.shared().readTree(run.resolve("results.json"));
         assertThat(results.get("leaders").size()).isGreaterThan(1);

@@ -292,7 +292,7 @@ final class ShellTest {
         assertThat(script("load --bug C1 --find --time-limit 10s --workload register")).isZero();
         assertThat(script("goto violation")).isZero();
         String there = afterLast("raft> goto violation").lines().skip(1).findFirst().orElseThrow();
-        assertThat(there).endsWith("a rule is broken");
+        assertThat(there).endsWith("an invariant is broken");
         assertThat(script("why")).isZero();
         assertThat(afterLast("raft> why"))
                 .contains("commit rule (§5.4.2)")

@@ -30,7 +30,7 @@ final class SimRunTest {
         Commands.Ended search =
                 commands.run("sim", "run", "--time-limit", "5s", "--bug", "C6", "--no-shrink");
         assertThat(search.out())
-                .containsPattern("^seed [0-9]+: a broken rule")
+                .containsPattern("^seed [0-9]+: a broken invariant")
                 .contains("First wrong step", "To explain: ./raft why " + root)
                 .doesNotContain("election timeout")
                 .containsPattern("\n[56] of [0-9]+ runs failed\nThe search stopped early");

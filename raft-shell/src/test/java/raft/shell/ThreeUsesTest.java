@@ -44,7 +44,7 @@ final class ThreeUsesTest extends InAClone {
         String search = "../../raft search --count 2 --nodes 3 --time-limit 5s --jobs 1";
 
         assertThat(run("cd examples/sockets && " + search, 0))
-                .containsIgnoringWhitespaces("checked one leader per term", "in 2 storms");
+                .containsIgnoringWhitespaces("checked one leader per term", "in 2 fault schedules");
     }
 
     @Test

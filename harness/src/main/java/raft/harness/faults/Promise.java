@@ -48,7 +48,7 @@ public enum Promise {
         throw new IllegalArgumentException(
                 "'"
                         + label
-                        + "' is no promise; choose from fresh-reads, durability, progress and"
+                        + "' is not a guarantee; choose from fresh-reads, durability, progress and"
                         + " wrong-clocks");
     }
 }

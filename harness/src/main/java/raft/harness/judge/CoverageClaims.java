@@ -54,7 +54,7 @@ final class CoverageClaims {
             return "a run has a warning";
         }
         if (totals.runs() == 0) {
-            return "no storm ran";
+            return "no fault schedule ran";
         }
         return total.offRuns() == totals.runs() ? total.mainReason() : "";
     }
@@ -127,7 +127,9 @@ final class CoverageClaims {
 
     private String subject(Predicate<RuleCoverage> isMeant) {
         boolean wasOn = rules.stream().filter(isMeant).anyMatch(one -> one.cases() > 0);
-        return (rules.stream().allMatch(isMeant) ? "any rule" : String.join(", ", names(isMeant)))
+        return (rules.stream().allMatch(isMeant)
+                        ? "any invariant"
+                        : String.join(", ", names(isMeant)))
                 + (wasOn ? " from some moment on" : "");
     }
 

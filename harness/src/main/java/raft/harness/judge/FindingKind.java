@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /** The kinds of violations, the most serious first. */
 public enum FindingKind {
     LOST_WRITE("a lost or wrong write", true),
-    BROKEN_RULE("a broken rule of Raft", true),
+    BROKEN_RULE("a broken invariant", true),
     CRASH("a crash", false),
     /** The server leaves such a delivery out, so it causes no other finding. */
     WRONG_DELIVERY("a wrong delivery", true),

@@ -159,7 +159,7 @@ public record FindingSignature(
             return null;
         }
         return failed(
-                "the saved finding broke '%s', but that rule was off in this run, because %s. Turn it on as docs/messages.md describes, then repeat the run"
+                "the saved finding broke '%s', but that check was off in this run, because %s. Turn it on as docs/messages.md describes, then repeat the run"
                         .formatted(rule, coverage.whyOff()));
     }
 

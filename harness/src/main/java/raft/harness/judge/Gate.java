@@ -392,7 +392,7 @@ public record Gate(String name, boolean passed, String words) {
                                 + reads.wanted()
                                 + " keys were read after all faults were gone"
                                 + (!reads.isComplete() && record.stuckNanos > 0
-                                        ? "; the cluster seems to be stuck"
+                                        ? "; the cluster seems to have stalled"
                                         : "")
                         : "the final reads never began";
         return new Gate("final-reads", reads.isComplete(), words);

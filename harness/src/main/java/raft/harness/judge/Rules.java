@@ -320,7 +320,7 @@ public final class Rules {
                 ? known
                 : new Rule(
                         name,
-                        "The node checks this rule itself, and stops if it is broken.",
+                        "The node checks this invariant itself, and stops if it is broken.",
                         false);
     }
 

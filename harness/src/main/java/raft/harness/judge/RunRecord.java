@@ -603,7 +603,7 @@ public final class RunRecord {
         }
         return Judgment.violation(
                         Rules.LIVENESS,
-                        "The cluster is stuck. In "
+                        "The cluster has stalled. In "
                                 + stuckNanos / 1_000_000_000
                                 + (stuckWithout.isEmpty()
                                         ? " s without faults"

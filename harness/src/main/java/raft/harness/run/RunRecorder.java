@@ -48,7 +48,7 @@ import java.util.Map;
 final class RunRecorder {
     private static final String FAST_CLOCKS =
             "the clocks ran fast, so a crash, a stall or a stale read counts only if it happens"
-                    + " at true speed";
+                    + " at normal speed";
 
     private final RunContext context;
     private final DeliveryWatch deliveries;

@@ -102,7 +102,7 @@ final class SessionJudges {
 
     private static Gate excused(Judgment violation, Excuse excuse) {
         String words =
-                "the rule \"%s\" was broken, but that proves no bug, because %s"
+                "the invariant \"%s\" was broken, but that proves no bug, because %s"
                         .formatted(violation.rule().name(), excuse.cause());
         return new Gate("violation-counts", false, words);
     }

@@ -68,7 +68,7 @@ public record SessionWaivers(Set<Promise> waived, boolean repairsLogs) {
             return after(fault.askedNanos, name + " changed a clock that the nodes rely on");
         }
         if (action.mayRestart() && waived.contains(Promise.DURABILITY)) {
-            String cause = name + " restarted a node that does not promise to save its state";
+            String cause = name + " restarted a node that does not guarantee to save its state";
             return after(restartNanos(fault), cause);
         }
         return List.of();

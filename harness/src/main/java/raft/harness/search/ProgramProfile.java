@@ -238,7 +238,7 @@ final class ProgramProfile {
 
     synchronized void keepTrueTime(String why) {
         if (!keepsTrueTime) {
-            notices.accept("the clocks run at true speed: " + why);
+            notices.accept("the clocks run at normal speed: " + why);
         }
         keepsTrueTime = true;
     }

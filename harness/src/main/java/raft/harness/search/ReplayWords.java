@@ -255,7 +255,7 @@ public record ReplayWords(ReplayResult result) {
         FindingSignature saved = result.baseline.finding();
         ReplayRun suspected = result.firstViolation();
         if (suspected != null && result.outcome() != Outcome.VIOLATION) {
-            return "Not counted: %s with fast clocks; 'raft search' tries that at true speed."
+            return "Not counted: %s with fast clocks; 'raft search' tries that at normal speed."
                     .formatted(suspected.signatures().getFirst().words());
         }
         ReplayRun other = result.shown() == null ? result.other() : null;

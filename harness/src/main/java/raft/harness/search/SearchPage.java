@@ -68,7 +68,7 @@ public final class SearchPage {
     private static String facts(RunSummary summary, SearchTotals totals) {
         return String.format(
                 Locale.ROOT,
-                "<li>Storms <b>%,d</b></li><li>Time <b>%.0f s</b></li>%s",
+                "<li>Fault schedules <b>%,d</b></li><li>Time <b>%.0f s</b></li>%s",
                 totals.seedCount(),
                 totals.seconds(),
                 summary.plantedBug() == null

@@ -22,7 +22,7 @@ public record SearchTime(boolean virtual, boolean real, String whyReal, double n
 
     public String words() {
         if (!real) {
-            return virtual ? "virtual time" : "it ended before its first storm";
+            return virtual ? "virtual time" : "it ended before its first fault schedule";
         }
         return (virtual ? "virtual and then real time" : "real time")
                 + (whyReal.isEmpty() ? "" : ", because " + whyReal);

@@ -36,7 +36,7 @@ public record SearchVerdict(Outcome outcome, String caveat) {
         if (!hasCompleteStorm) {
             return new SearchVerdict(
                     Outcome.INSUFFICIENT_EVIDENCE,
-                    "no storm of the search came to its end; " + MORE_TIME);
+                    "the search finished no fault schedule; " + MORE_TIME);
         }
         if (leaderCount >= LEADER_CHANGES_MIN) {
             return new SearchVerdict(Outcome.VALID, "");

@@ -118,7 +118,7 @@ final class Triage {
                         one.deadline.secondsLeft(),
                         budget.plus(WarmClusterLoop.GRACE).secondsLeft());
         observer.tell(
-                "saw %s; trying it at true speed for up to %d s"
+                "saw %s; trying it at normal speed for up to %d s"
                         .formatted(seen.title(), Math.round(limit)));
     }
 

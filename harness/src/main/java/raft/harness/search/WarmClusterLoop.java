@@ -399,7 +399,7 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
         if (agenda.stormCount() == 0 && !triage.isConfirming()) {
             return time.policy().startWords() + left;
         }
-        return "storm %d, %d leaders%s%s%s"
+        return "schedule %d, %d leaders%s%s%s"
                 .formatted(
                         agenda.stormCount(),
                         statistics.leaderCount()

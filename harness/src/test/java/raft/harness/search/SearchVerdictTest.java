@@ -18,7 +18,7 @@ final class SearchVerdictTest {
         "3, false, 1, true, 10, 0, ''",
         "3, false, 1, true, 9, 2, .*--budget.*",
         "3, true, 1, true, 9, 0, .*raise --count",
-        "3, true, 0, true, 50, 2, no storm.*",
+        "3, true, 0, true, 50, 2, the search finished no fault schedule.*",
         "1, false, 1, true, 0, 0, elections could not be counted.*",
         "3, false, 1, false, 0, 0, elections could not be counted.*"
     })

@@ -83,7 +83,7 @@ public final class HelpTopics {
             lines.add(line.toString());
         }
         lines.add("  'test --faults' takes a list of kinds, recipes or families, 'all' or 'none'.");
-        lines.add("  'storm' alone chains faults that aim at Raft's hard situations.");
+        lines.add("  'storm' alone chains faults that aim at the coverage goals.");
         lines.add(
                 "  * marks a kind that runs only if you name it; naming its family is not enough");
         lines.add("  + marks a recipe: a fixed sequence of faults");

@@ -45,7 +45,7 @@ final class TravelVerbs {
                 return ExitStatus.VIOLATION;
             }
             if (what.equals("violation")) {
-                sayInText("no rule is broken up to here");
+                sayInText("no invariant is broken up to here");
             } else if (!held) {
                 sayInText("'" + what + "' did not come true");
                 return ExitStatus.UNKNOWN;

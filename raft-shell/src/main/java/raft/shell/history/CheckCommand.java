@@ -63,7 +63,7 @@ import java.util.stream.Stream;
 @Command(
         name = "check",
         mixinStandardHelpOptions = true,
-        header = "Check recorded histories for linearizability or another promise",
+        header = "Check recorded histories for linearizability or another model",
         description =
                 "Check recorded histories against a model. Default: the latest run; inside the"
                         + " shell, its running cluster.",

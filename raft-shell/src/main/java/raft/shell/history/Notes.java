@@ -140,7 +140,7 @@ final class Notes {
                 List<String> names =
                         WEAKER.stream().filter(level::isAtLeast).map(Isolation::label).toList();
                 String others = String.join(", ", names.subList(0, names.size() - 1));
-                return "%s. If it promises less, add --model %s%s."
+                return "%s. If it guarantees less, add --model %s%s."
                         .formatted(
                                 assumed, others.isEmpty() ? "" : others + " or ", names.getLast());
             }

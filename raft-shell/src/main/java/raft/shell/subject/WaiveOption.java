@@ -14,10 +14,10 @@ public final class WaiveOption {
     @Option(
             names = "--waive",
             split = ",",
-            paramLabel = "PROMISES",
+            paramLabel = "GUARANTEES",
             converter = Reader.class,
             description =
-                    "what your store does not promise yet: fresh-reads, progress, durability (no"
+                    "what your store does not guarantee yet: fresh-reads, progress, durability (no"
                             + " node restarts), or wrong-clocks (for leases)")
     private List<Promise> promises = List.of();
 

@@ -167,7 +167,7 @@ final class FindingView {
             return "in virtual time";
         }
         return run.topSpeed() == 1
-                ? "at true speed"
+                ? "at normal speed"
                 : "with clocks at up to " + run.topSpeed() + " times their speed";
     }
 

@@ -42,8 +42,8 @@ final class SearchReport {
                 + one.suspicion().kind().words()
                 + " with fast clocks, "
                 + (one.wasTried()
-                        ? "which did not happen again at true speed"
-                        : "which the search had no time to confirm at true speed; give it more")
+                        ? "which did not happen again at normal speed"
+                        : "which the search had no time to confirm at normal speed; give it more")
                 + ". Its run: "
                 + ShortPath.of(one.suspicion().run().folder());
     }
@@ -210,7 +210,7 @@ final class SearchReport {
                 };
         return String.format(
                 Locale.ROOT,
-                "%s in %d storm%s of %.0f s%s.%s",
+                "%s in %d fault schedule%s and %.0f s%s.%s",
                 verdict,
                 totals.statistics().stormCount(),
                 totals.statistics().stormCount() == 1 ? "" : "s",

@@ -86,7 +86,7 @@ final class SimShrinkCommand implements Callable<Integer> {
         SimRun.Result last = small.result();
         SimOutput.print(
                 out,
-                "broken rule: "
+                "broken invariant: "
                         + first.judgment().rule()
                         + "; number of events: "
                         + first.eventCount()

@@ -92,7 +92,7 @@ record TestOutput(
                 && messages != null
                 && !messages.rulesOff().isEmpty()) {
             caveat =
-                    "The plan names no broken rule. This pass says nothing about the rules that"
+                    "The plan names no violation. This pass says nothing about the invariants that"
                             + " were off: "
                             + String.join(", ", messages.rulesOff())
                             + ".";
@@ -161,7 +161,7 @@ record TestOutput(
                         && isOfUser(test.request.subject())) {
                     say(
                             out,
-                            "If your store does not promise fresh reads yet, go on with --waive"
+                            "If your store does not guarantee fresh reads yet, go on with --waive"
                                     + " fresh-reads.");
                 }
             }

@@ -212,6 +212,6 @@ public abstract class TravelCommand extends Verb {
                 "at #%d, %s%s",
                 travel.eventCount(),
                 Verb.seconds(travel.nowNanos()),
-                broken.isEmpty() ? "" : ": a rule is broken");
+                broken.isEmpty() ? "" : ": an invariant is broken");
     }
 }

@@ -116,7 +116,7 @@ public final class TravelCommands {
             footer = {
                 "",
                 "Examples:",
-                "  goto violation       a broken Raft rule or an impossible answer",
+                "  goto violation       a broken invariant or an impossible answer",
                 "  goto #41",
                 "  goto 1.5s",
                 "  goto end             return from a look at the past"
@@ -256,7 +256,7 @@ public final class TravelCommands {
             sayInText(
                     verdict instanceof Verdict.Unknown unknown
                             ? paint().unsure(
-                                                    "no rule is broken; the check of the"
+                                                    "no invariant is broken; the check of the"
                                                             + " clients' operations ended early: ")
                                     + unknown.reason()
                             : paint().good(

@@ -119,7 +119,7 @@ public final class DiagnosisView {
         say(
                 step.behaviour() == null ? 0 : 7,
                 "  ",
-                step.requirement().isEmpty() ? "" : "The rule: " + step.requirement());
+                step.requirement().isEmpty() ? "" : "Required: " + step.requirement());
     }
 
     private List<Diagnosis.Trace> suspicious() {
@@ -186,7 +186,7 @@ public final class DiagnosisView {
         List<Diagnosis.Pointer> pointers = diagnosis.pointers();
         if (!pointers.isEmpty()) {
             blocks.add(new Block(6, List.of("")));
-            say(0, "", "Where to look (a pointer, not a proof):");
+            say(0, "", "Where to look (a guess, not a proof):");
         }
         for (int i = 0; i < pointers.size(); i++) {
             Diagnosis.Pointer pointer = pointers.get(i);

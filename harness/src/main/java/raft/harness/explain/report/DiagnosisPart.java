@@ -28,7 +28,7 @@ final class DiagnosisPart {
                             step.words(),
                             diagnosis.situation(),
                             step.knew().isEmpty() ? "" : "Last known state: " + step.knew() + ".",
-                            step.requirement().isEmpty() ? "" : "The rule: " + step.requirement()));
+                            step.requirement().isEmpty() ? "" : "Required: " + step.requirement()));
         }
         out.append(
                 part(
@@ -42,7 +42,7 @@ final class DiagnosisPart {
                         diagnosis.replays().stream().map(Html::text).toList()));
         out.append(
                 part(
-                        "Where to look (a pointer, not a proof)",
+                        "Where to look (a guess, not a proof)",
                         diagnosis.pointers().stream().map(DiagnosisPart::pointer).toList()));
         out.append(
                 part(

@@ -34,7 +34,7 @@ public final class MessagesPart {
                         .collect(Collectors.joining());
         return items.isEmpty()
                 ? ""
-                : "<details><summary>Hard situations in this run</summary><ul>"
+                : "<details><summary>Coverage goals of this run</summary><ul>"
                         + items
                         + "</ul></details>";
     }

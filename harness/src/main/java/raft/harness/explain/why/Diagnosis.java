@@ -120,7 +120,7 @@ public record Diagnosis(
                 ? ""
                 : kind == Kind.STALL
                         ? "The records do not show which node the cluster waits for."
-                        : "The records show no step that broke a rule.";
+                        : "The records show no step that broke an invariant.";
     }
 
     /**

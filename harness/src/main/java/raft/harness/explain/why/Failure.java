@@ -27,7 +27,7 @@ public record Failure(
                     Rules.LOG_LINE,
                     "A node logged a failure",
                     Rules.PROGRAM,
-                    "The program broke a rule");
+                    "The program broke an invariant");
 
     /**
      * @param promise what a valid history is, for example "linearizable"
@@ -35,7 +35,7 @@ public record Failure(
     public String headline(String promise) {
         return isOfHistory()
                 ? "The history is not " + promise + ": the system under test is wrong"
-                : HEADLINES.getOrDefault(rule, "A rule is broken: " + rule);
+                : HEADLINES.getOrDefault(rule, "An invariant is broken: " + rule);
     }
 
     /** Returns the finding, with what the rule requires behind its first line. */

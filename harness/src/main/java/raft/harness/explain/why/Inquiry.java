@@ -230,7 +230,7 @@ public final class Inquiry {
                         .distinct()
                         .toList();
         if (names.size() > RULES_NAMED) {
-            return "Also broken: " + names.size() + " other rules.";
+            return "Also broken: " + names.size() + " other invariants.";
         }
         return names.isEmpty() ? "" : "Also broken: " + String.join("; ", names) + ".";
     }

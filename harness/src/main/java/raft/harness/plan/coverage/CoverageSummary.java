@@ -75,7 +75,7 @@ public final class CoverageSummary {
 
     private static List<Group> ofGoals(Coverage coverage, String never) {
         String reached =
-                "Reached %d of Raft's %d hard situations"
+                "Reached %d of %d coverage goals"
                         .formatted(coverage.goals().reached().size(), CoverageGoal.values().length);
         Map<String, List<String>> names = new LinkedHashMap<>();
         names.put(reached, new ArrayList<>());

@@ -125,7 +125,7 @@ public final class Course {
                     Judgment.violation(
                             Rules.DURABILITY,
                             program.name()
-                                    + " does not promise to keep its state on disk: answer init"
+                                    + " does not guarantee to keep its state on disk: answer init"
                                     + " with \"lab\":{\"steps\":true,\"disk\":true}"),
                     null);
         }

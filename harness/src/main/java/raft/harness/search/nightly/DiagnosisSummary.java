@@ -55,7 +55,7 @@ public record DiagnosisSummary(String words, String step, String place) {
     List<String> details() {
         return Stream.of(
                         step,
-                        place.isEmpty() ? "" : "Where to look (a pointer, not a proof): " + place)
+                        place.isEmpty() ? "" : "Where to look (a guess, not a proof): " + place)
                 .filter(line -> !line.isEmpty())
                 .toList();
     }

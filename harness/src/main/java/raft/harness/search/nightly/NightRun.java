@@ -243,7 +243,7 @@ public record NightRun(
         return finding != null
                 ? new Finding.Named("", finding)
                 : new Finding.Named(
-                        cell, explanation == null ? "broken rule" : "contradicting answers");
+                        cell, explanation == null ? "broken invariant" : "contradicting answers");
     }
 
     /** Returns one sentence that says why the test did not pass. */

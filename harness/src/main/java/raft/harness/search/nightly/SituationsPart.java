@@ -43,7 +43,7 @@ final class SituationsPart {
                         .map(CoverageGoal::words)
                         .collect(Collectors.joining(", "));
         return """
-        <section id="situations"><h2>Hard situations</h2>\
+        <section id="situations"><h2>Coverage goals</h2>\
         <p>This night reached %d of %d. With the earlier nights, %d were reached.</p>\
         <table class="stack"><thead><tr><th>situation, rarest first</th>\
         <th class="num">this night</th><th class="num">earlier nights</th></tr></thead>\

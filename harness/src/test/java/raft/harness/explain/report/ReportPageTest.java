@@ -157,7 +157,7 @@ final class ReportPageTest {
                         "[[5000,5000,\"one leader per term (§5.2)\",\"n1 and n2 both led term 2. At"
                                 + " most one node may lead a term (Raft paper, section 5.2).\"]]");
         assertThat(page)
-                .contains("A rule is broken: one leader per term (§5.2)")
+                .contains("An invariant is broken: one leader per term (§5.2)")
                 .contains("<div class=\"why\"><p>n1 and n2 both led term 2")
                 .contains("data-failing")
                 .contains("kill-one was ")

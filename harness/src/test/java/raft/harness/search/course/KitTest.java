@@ -63,6 +63,6 @@ final class KitTest {
         Course.Failure failure = Course.firstFailure(kit, STEPS, Chapter.CRASHES, 1);
         assertThat(failure).isNotNull();
         assertThat(failure.judgment().words())
-                .contains("does not promise to keep its state on disk");
+                .contains("does not guarantee to keep its state on disk");
     }
 }

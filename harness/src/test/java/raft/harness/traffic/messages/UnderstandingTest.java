@@ -121,7 +121,8 @@ class UnderstandingTest {
         voteTwiceWith(scene, "'last_log_id':{'leader_id':{'node_id':1}}");
 
         assertThat(scene.broken()).isEmpty();
-        assertThat(scene.reading()).contains("did not check any rule", "may be a part of the term");
+        assertThat(scene.reading())
+                .contains("did not check any invariant", "may be a part of the term");
     }
 
     @Test
@@ -154,7 +155,7 @@ class UnderstandingTest {
         scene.say(2, 1, "{'type':'fed','epoch':1,'fine':true}");
         String draft = scene.messages.overheard(List.of(), "").draft();
 
-        assertThat(scene.reading()).contains("did not check any rule", "raft.names");
+        assertThat(scene.reading()).contains("did not check any invariant", "raft.names");
         assertThat(draft)
                 .contains(
                         "(not understood) {type: \"fed\"",

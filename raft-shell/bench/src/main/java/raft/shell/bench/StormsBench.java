@@ -110,7 +110,7 @@ final class StormsBench implements Callable<Integer> {
                     isFound ? searched.rule : "NOT FOUND");
             if (isFound && mistake.isHarmless()) {
                 hasAccused = true;
-                out.println("The false accusation is saved in " + folder);
+                out.println("The false positive is saved in " + folder);
             } else {
                 if (isFound) {
                     blames.add(

@@ -60,7 +60,7 @@ if (failures.length)
       "span",
       {},
       el("span", { class: "swatch", style: "border:2px solid var(--accused);background:none" }),
-      failures[0].rule ? "broken rule" : "part of the contradiction",
+      failures[0].rule ? "broken invariant" : "part of the contradiction",
     ),
   );
 
