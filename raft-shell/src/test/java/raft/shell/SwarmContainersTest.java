@@ -22,7 +22,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /**
  * Splits a nightly run and a 'sim run' into shards, and runs them on a Docker Swarm of two engines.
@@ -88,12 +87,7 @@ final class SwarmContainersTest {
 
     /** Returns the seeds that failed, each with the rule that it broke. */
     private static List<String> failures(CommandRun run) throws IOException {
-        return Pattern.compile("(?m)^(seed \\d+):.*\\R.*event \\d+: ([^:]+)")
-                .matcher(run.out())
-                .results()
-                .map(found -> found.group(1) + ": " + found.group(2))
-                .sorted()
-                .toList();
+        return run.out().lines().filter(line -> line.matches("seed \\d+: .*")).sorted().toList();
     }
 
     private static List<String> verdicts(CommandRun run) throws IOException {

@@ -229,7 +229,7 @@ final class ShardOptions {
                         arguments,
                         logs,
                         failFast ? ExitStatus.VIOLATION : -1,
-                        text -> line.show("shards", text, 80));
+                        text -> line.show(text, text, 80));
             } catch (IOException e) {
                 throw new IOException(
                         e.getMessage()
