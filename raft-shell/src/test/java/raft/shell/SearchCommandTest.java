@@ -193,8 +193,10 @@ ThreadingHTTPServer(("127.0.0.1", 8000 + me), Handler).serve_forever()
                         "--http-write",
                         "PUT /{key} {value}");
 
+        // Only a restart makes n1 itself forget a write.
         assertThat(search.out())
                 .as("%s", search)
-                .contains("Finding 1: a lost or wrong write", "Finding: a stale read");
+                .contains("Finding 1: a lost write")
+                .containsIgnoringWhitespaces("later n1 returned", "Waived: fresh-reads");
     }
 }

@@ -191,7 +191,10 @@ final class VirtualSearchTest extends ThreadsProject {
         String search = "search --virtual-time --seed 3 --count 4 --output json";
         List<String> situations = new ArrayList<>();
         for (int i = 0; i < 2; i++) {
-            situations.add(run(0, search).replaceAll(".*\"provenFaults\"", ""));
+            CommandRun searched = start(search);
+            assertThat(searched.awaitEnd()).as(searched.said()).isZero();
+            // The fields before it and the progress lines have wall-clock times.
+            situations.add(searched.out().replaceAll(".*\"provenFaults\"", ""));
         }
         assertThat(situations.getFirst()).contains("situations").isEqualTo(situations.getLast());
     }
