@@ -49,9 +49,12 @@ final class EverySubjectContainersTest {
         }
     }
 
+    /** The shell has no sandbox, so that subject has a test of its own. */
     static Stream<String> subjects() {
         return Size.chosen() == Size.NIGHTLY
-                ? leaves(Subject.class).map(Class::getSimpleName)
+                ? leaves(Subject.class)
+                        .map(Class::getSimpleName)
+                        .filter(name -> !name.equals("Sandboxed"))
                 : Stream.of("Composed");
     }
 
@@ -126,6 +129,22 @@ final class EverySubjectContainersTest {
             assertThat(files.map(file -> file.getFileName().toString()))
                     .contains("junit.xml", "index.html", "results.json", "report.html");
         }
+    }
+
+    @Test
+    @Tag("nightly")
+    void aNightSearchesContainersInTheSandbox() throws IOException {
+        String line =
+                "nightly --rounds 1 --canary none --workload register --time-limit 5s --system etcd"
+                        + " --nodes 3 --virtual-time";
+        Commands.Ended night = new Commands(folder.resolve("runs")).run(line.split(" "));
+
+        assertThat(night.out())
+                .as("%s", night)
+                .contains("1 of 1 combinations tested; 0 new failures");
+        assertThat(Path.of(night.out().lines().toList().getLast()))
+                .content()
+                .contains("Search: virtual time");
     }
 
     /** These nodes send from their first moment on, and serve only after a datagram has come. */
