@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Splits a nightly run and a 'sim run' into shards, and runs them on a Docker Swarm of two engines.
@@ -86,8 +87,15 @@ final class SwarmContainersTest {
     }
 
     /** Returns the seeds that failed, each with the rule that it broke. */
-    private static List<String> failures(CommandRun run) throws IOException {
-        return run.out().lines().filter(line -> line.matches("seed \\d+: .*")).sorted().toList();
+    private List<String> failures(String name) throws IOException {
+        try (Stream<Path> searches = Files.list(folder.resolve(name).resolve("runs/sim-seeds"))) {
+            return Files.readAllLines(searches.findAny().orElseThrow().resolve("failures.jsonl"))
+                    .stream()
+                    .map(JsonMapper.shared()::readTree)
+                    .map(one -> one.required("seed") + " " + one.required("rule"))
+                    .sorted()
+                    .toList();
+        }
     }
 
     private static List<String> verdicts(CommandRun run) throws IOException {
@@ -121,7 +129,7 @@ final class SwarmContainersTest {
         assertThat(verdicts(night)).isEqualTo(verdicts(nightHere)).hasSize(2 + 1);
 
         assertThat(seedsHere.awaitEnd()).isEqualTo(1);
-        assertThat(failures(seeds)).isEqualTo(failures(seedsHere)).isNotEmpty();
+        assertThat(failures("seeds")).isEqualTo(failures("seeds-here")).isNotEmpty();
     }
 
     /** Keeps all shards from ending, and returns how many each engine has. */
