@@ -135,8 +135,8 @@ final class EverySubjectContainersTest {
     @Tag("nightly")
     void aNightSearchesContainersInTheSandbox() throws IOException {
         String line =
-                "nightly --rounds 1 --canary none --workload register --time-limit 5s --system etcd"
-                        + " --nodes 3 --virtual-time";
+                "nightly --rounds 1 --canary none --workload register --time-limit 5s --cluster"
+                        + " docker --nodes 3 --virtual-time";
         Commands.Ended night = new Commands(folder.resolve("runs")).run(line.split(" "));
 
         assertThat(night.out())
