@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -26,7 +27,10 @@ final class ReleasedProjectsTest {
     static List<Path> projects() throws IOException {
         return Releases.all().stream()
                 .map(release -> release.resolve("project"))
-                .filter(Files::isDirectory)
+                .filter(
+                        project ->
+                                Files.exists(project.resolve("LabClient.java"))
+                                        || Files.exists(project.resolve("raftlab_client.go")))
                 .toList();
     }
 
@@ -56,5 +60,24 @@ final class ReleasedProjectsTest {
         // On a busy machine, such a short run may have too little evidence.
         assertThat(run.awaitEnd()).as(run::said).isIn(0, 2);
         assertThat(run.json().findValues("checked").toString()).as(run::said).contains("votes");
+    }
+
+    /** The replay compares the project with the checksums in program.json. */
+    @Test
+    @Tag("nightly")
+    void savedFindingComesBackInItsUnchangedProgram() throws Exception {
+        String problem = Namespaces.problem();
+        assumeTrue(problem.isEmpty(), problem);
+        Path project = Releases.copy(Releases.FOLDER.resolve("a252b80c/project"), folder);
+
+        CommandRun run =
+                CommandRun.start(
+                        folder,
+                        project,
+                        List.of(),
+                        List.of("replay", "found/register/20270104T184852-7", "--output", "json"));
+
+        assertThat(run.awaitEnd()).as(run::said).isOne();
+        assertThat(run.json().at("/replay/program").asString()).isEqualTo("unchanged");
     }
 }
