@@ -68,6 +68,7 @@
     <!-- docker-java 3.7.1 calls a constructor that HttpClient 5.7 has removed. -->
     <httpclient.version>5.6.6</httpclient.version>
     <autoservice.version>1.1.1</autoservice.version>
+    <jacoco.version>0.8.16</jacoco.version>
     <googlejavaformat.version>1.37.0</googlejavaformat.version>
     <!-- Runs in virtual time start on this date, so that the tests' seeds hold on any day. -->
     <test.date>2027-01-15T08:00:00Z</test.date>
@@ -85,6 +86,8 @@
     <!-- Most test JVMs live for about a minute. Without the optimising JIT compiler they need a third less time. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     <test.jvm>-XX:+UseSerialGC -Xmn256m -XX:ReservedCodeCacheSize=200m --enable-native-access=ALL-UNNAMED</test.jvm>
+    <!-- The profile "coverage" sets this to the option for JaCoCo's agent. -->
+    <test.agent/>
     <skipITs>false</skipITs>
     <test.skipStartCache>${skipITs}</test.skipStartCache>
     <!-- CI gives the static checks their own build folder, so that they can run at the same time as the tests. -->
@@ -181,7 +184,7 @@
             </properties>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables><test.size>${test.size}</test.size></systemPropertyVariables>
-            <argLine>${test.compiler} ${test.jvm} -XX:+EnableDynamicAgentLoading</argLine>
+            <argLine>@{test.agent} ${test.compiler} ${test.jvm} -XX:+EnableDynamicAgentLoading</argLine>
             <!-- With this variable, ./raft refuses to start. So no test can use the jar of an earlier build. -->
             <environmentVariables><RAFT_NOT_PACKAGED>1</RAFT_NOT_PACKAGED><RAFT_DATE>${test.date}</RAFT_DATE></environmentVariables>
             <groups>${test.groups}</groups>
@@ -317,6 +320,52 @@
         <test.forks>1</test.forks>
         <test.shellForks>1</test.shellForks>
       </properties>
+    </profile>
+    <!-- Reports by package which lines of a module its unit tests run, in its target/site/jacoco. -->
+    <profile>
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${jacoco.version}</version>
+            <executions>
+              <execution>
+                <id>agent</id>
+                <goals><goal>prepare-agent</goal></goals>
+                <configuration>
+                  <propertyName>test.agent</propertyName>
+                  <includes><include>raft*</include></includes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>report</id>
+                <phase>test</phase>
+                <goals><goal>report</goal></goals>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- The agent adds to its file, because a module may start several test JVMs. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>forget-earlier-coverage</id>
+                <phase>initialize</phase>
+                <goals><goal>clean</goal></goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset><directory>${project.build.directory}</directory><includes><include>jacoco.exec</include></includes></fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- Publishes the checker as a library; CONTRIBUTING.md has the command. -->
     <profile>
