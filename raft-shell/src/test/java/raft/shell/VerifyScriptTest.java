@@ -41,6 +41,7 @@ final class VerifyScriptTest {
                         ".ci/verify",
                         ".ci/system",
                         ".ci/progress",
+                        ".ci/recompile",
                         ".ci/TestSummary.java")) {
             Files.copy(
                     CommandRun.HOME.resolve(file),
@@ -72,7 +73,9 @@ final class VerifyScriptTest {
     private void report(String outcome) throws IOException {
         Files.writeString(
                 clone.resolve("report.xml"),
-                "<testsuite><testcase classname='p.C'>" + outcome + "</testcase></testsuite>");
+                "<testsuite name='p.C' time='61.7'><testcase classname='p.C'>"
+                        + outcome
+                        + "</testcase></testsuite>");
     }
 
     private String run(String command) throws Exception {
@@ -201,6 +204,19 @@ final class VerifyScriptTest {
         assertThat(mavenCalls())
                 .startsWith("-B verify -Dquick -Dtest.size=quick")
                 .endsWith("-B verify -Dquick -Premaining-tests");
+    }
+
+    @Test
+    void ciEndsWithTheTimesOfItsStagesAndClassesEvenAfterAFailure() throws Exception {
+        program(".ci/lint", "false");
+
+        assertThat(run(CI))
+                .containsSubsequence(
+                        "static checks failed",
+                        " s  the quick tests\n",
+                        " s  the other tests",
+                        " s  the rest of the static checks\n")
+                .endsWith("    62 s  p.C\n    62 s  p.C\nstatus 1");
     }
 
     /** Otherwise CI would run them only with their quick size. */
