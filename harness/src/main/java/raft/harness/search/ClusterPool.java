@@ -19,7 +19,7 @@ final class ClusterPool extends RunPool {
     static final double CHEAP_START_SECONDS = 3;
 
     private final Runner real;
-    private final @Nullable ProcessRunner scheduled;
+    private final @Nullable ScheduledRunner scheduled;
 
     private ExecutionMode mode = ExecutionMode.REAL;
     private long seedCount;
@@ -29,7 +29,7 @@ final class ClusterPool extends RunPool {
     /**
      * @param scheduled null if the nodes cannot run in virtual time
      */
-    ClusterPool(Runner real, @Nullable ProcessRunner scheduled, SearchListener observer) {
+    ClusterPool(Runner real, @Nullable ScheduledRunner scheduled, SearchListener observer) {
         super(observer);
         this.real = real;
         this.scheduled = scheduled;
@@ -53,7 +53,7 @@ final class ClusterPool extends RunPool {
     }
 
     /** Only if it {@link #hasVirtualTime}. */
-    ProcessRunner scheduled() {
+    ScheduledRunner scheduled() {
         return Objects.requireNonNull(scheduled);
     }
 

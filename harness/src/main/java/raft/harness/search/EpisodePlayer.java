@@ -22,7 +22,7 @@ import java.util.function.UnaryOperator;
  * @param environment that of the original, or null
  */
 record EpisodePlayer(
-        ProcessRunner runner,
+        ScheduledRunner runner,
         Playback playback,
         @Nullable FindingSignature finding,
         Set<Promise> waived,
@@ -53,7 +53,7 @@ record EpisodePlayer(
                         ? playback
                         : playback.withLaterSeed(SeedTrials.FIRST_DIFFERENCE + variation.number());
         varied = variation.kind() == Variation.Kind.NEARBY ? nearby(varied, variation) : varied;
-        ProcessRunner nodes =
+        ScheduledRunner nodes =
                 variation.kind() == Variation.Kind.RESTORED
                         ? runner.inEnvironment(Objects.requireNonNull(environment))
                         : runner;

@@ -41,7 +41,7 @@ import java.util.function.Consumer;
  * test: it tests the client, and fits the load to the nodes. What the runs learn is in the {@link
  * ProgramProfile}.
  */
-final class ProcessRunner implements Runner {
+final class ProcessRunner implements ScheduledRunner {
     private static final Duration CHECK_TIME = Duration.ofSeconds(10);
 
     private final Subject subject;
@@ -95,8 +95,8 @@ final class ProcessRunner implements Runner {
                 handle);
     }
 
-    /** Like {@link #run}, in virtual time. The search learns nothing from such a run. */
-    @Nullable RunResult play(Playback playback, Conditions conditions, RunHandle handle)
+    @Override
+    public @Nullable RunResult play(Playback playback, Conditions conditions, RunHandle handle)
             throws IOException, InterruptedException {
         Scenario first = playback.scenarios().getFirst();
         var warm =
@@ -213,8 +213,8 @@ final class ProcessRunner implements Runner {
         return new ProcessRunner(subject, root, context, _ -> {});
     }
 
-    /** Returns a runner of the same nodes, with the paths and variables of a saved run. */
-    ProcessRunner inEnvironment(NodeEnvironment saved) throws IOException {
+    @Override
+    public ScheduledRunner inEnvironment(NodeEnvironment saved) throws IOException {
         return new ProcessRunner(subject.inEnvironment(saved), root, context, notices);
     }
 
@@ -234,11 +234,13 @@ final class ProcessRunner implements Runner {
                 null);
     }
 
-    boolean needsEngine() {
+    @Override
+    public boolean needsEngine() {
         return subject.needsEngine();
     }
 
-    void buildImages() throws IOException {
+    @Override
+    public void buildImages() throws IOException {
         try {
             subject.buildImages(searchId, root.toAbsolutePath(), notices);
         } catch (IOException | RuntimeException e) {

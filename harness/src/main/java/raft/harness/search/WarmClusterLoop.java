@@ -92,7 +92,7 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
      */
     WarmClusterLoop(
             Runner runner,
-            @Nullable ProcessRunner scheduled,
+            @Nullable ScheduledRunner scheduled,
             int size,
             SearchOptions options,
             CampaignFolder folder,

@@ -56,6 +56,7 @@ final class FakeRunner implements Runner {
     final List<Played> runs = new CopyOnWriteArrayList<>();
     double startCost = 1e-9;
     boolean affordsRestart = true;
+    ExecutionMode mode = ExecutionMode.REAL;
     private final Path folder;
     private final BiConsumer<Played, ObjectNode> bugs;
     private volatile boolean hasStarted;
@@ -99,7 +100,7 @@ final class FakeRunner implements Runner {
                                     startCost,
                                     affordsRestart,
                                     true,
-                                    ExecutionMode.REAL,
+                                    mode,
                                     Set.of(),
                                     true));
             if (next == null) {
@@ -134,8 +135,8 @@ final class FakeRunner implements Runner {
                 played.scenario,
                 conditions.waived(),
                 JSON.treeToValue(results, Results.class),
-                ExecutionMode.REAL,
-                played.isFast() ? 10 : 1,
+                mode,
+                mode == ExecutionMode.REAL && played.isFast() ? 10 : 1,
                 Long.MAX_VALUE,
                 false,
                 RunResult.Cost.NONE);
@@ -180,6 +181,7 @@ final class FakeRunner implements Runner {
                                 results.withArray("faults")
                                         .addObject()
                                         .put("id", fault.id())
+                                        .put("kind", fault.kind().label())
                                         .put("injected", "installed"));
         results.putObject("situations");
         bugs.accept(played, results);

@@ -2,6 +2,7 @@ package raft.harness.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import raft.harness.cluster.ClusterKind;
 import raft.harness.run.PlantedBug;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Installation;
@@ -12,17 +13,23 @@ import raft.harness.system.SystemUnderTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** Subjects from this project's examples. */
 public final class TestSubjects implements Installation {
     public static final Path HOME = Path.of("..").toAbsolutePath().normalize();
 
+    private static final Choice.Client NO_CLIENT = new Choice.Client(null, List.of(), null, null);
+    private static final Choice.Nodes USUAL_NODES =
+            new Choice.Nodes(Map.of(), null, null, List.of(), false, null, null);
+
     private TestSubjects() {}
 
     public static Subject program(Object bin) throws Exception {
-        return of(bin.toString(), null, null, new Choice.Client(null, List.of(), null, null));
+        return of(bin.toString(), null, null, NO_CLIENT);
     }
 
     /**
@@ -37,14 +44,56 @@ public final class TestSubjects implements Installation {
                 new Choice.Client(client, List.of(), "{8000+index}", null));
     }
 
+    /**
+     * Returns our own node in the simulation.
+     *
+     * @param bug the ID or the file of a planted bug, or null
+     */
+    public static Subject ownNode(Object bug) {
+        return Subjects.of(
+                new Choice(
+                        null,
+                        List.of(),
+                        null,
+                        null,
+                        Objects.toString(bug, null),
+                        ClusterKind.SIM,
+                        false,
+                        null,
+                        null,
+                        List.of(),
+                        null,
+                        null,
+                        NO_CLIENT,
+                        USUAL_NODES),
+                new TestSubjects());
+    }
+
+    /** Copies a planted bug to a file, so that a test can change the program under one name. */
+    public static Path plant(String id, Path file) throws IOException {
+        Path bugs = HOME.resolve("harness/src/main/resources/raft/harness/run/planted");
+        return Files.copy(bugs.resolve(id + ".json"), file, StandardCopyOption.REPLACE_EXISTING);
+    }
+
     private static Subject of(String bin, String run, Path folder, Choice.Client client)
             throws Exception {
-        var nodes = new Choice.Nodes(Map.of(), null, null, List.of(), false, null, null);
         Subject subject =
                 Subjects.of(
                         new Choice(
-                                bin, List.of(), null, null, null, null, false, null, null,
-                                List.of(), run, folder, client, nodes),
+                                bin,
+                                List.of(),
+                                null,
+                                null,
+                                null,
+                                null,
+                                false,
+                                null,
+                                null,
+                                List.of(),
+                                run,
+                                folder,
+                                client,
+                                USUAL_NODES),
                         new TestSubjects());
         subject.prepare(List.of("n1", "n2", "n3"));
         return subject;
@@ -71,7 +120,7 @@ public final class TestSubjects implements Installation {
 
     @Override
     public Path nodeSources() {
-        throw new UnsupportedOperationException();
+        return HOME.resolve("raft-node/src/main/java");
     }
 
     @Override

@@ -1,0 +1,25 @@
+package raft.harness.search;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.plan.NodeEnvironment;
+
+import java.io.IOException;
+
+/** Runs scenarios under the scheduler, where the list of a run's episodes repeats it exactly. */
+interface ScheduledRunner extends Runner {
+    /**
+     * Like {@link #run}, for episodes that are given. The search learns nothing from such a run.
+     */
+    @Nullable RunResult play(Playback playback, Conditions conditions, RunHandle handle)
+            throws IOException, InterruptedException;
+
+    /** Returns a runner of the same nodes, with the paths and variables of a saved run. */
+    ScheduledRunner inEnvironment(NodeEnvironment saved) throws IOException;
+
+    /** Returns whether its nodes run in a container. */
+    boolean needsEngine();
+
+    /** Builds what all its clusters share, so that their starts do not wait for it. */
+    void buildImages() throws IOException;
+}
