@@ -181,7 +181,7 @@ final class ClusterOracle implements Shrinker.Oracle {
                                 || (count < SeedTrials.USUAL_COUNT
                                         && !starts.hasPassed()
                                         && !end.hasPassed()),
-                seedsMin > 0 ? Deadline.NEVER : end.plus(WarmClusterLoop.GRACE));
+                seedsMin > 0 ? Deadline.NEVER : end.plus(RunPool.GRACE));
         return trials;
     }
 

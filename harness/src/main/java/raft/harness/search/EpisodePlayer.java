@@ -51,7 +51,7 @@ record EpisodePlayer(
         Playback varied =
                 variation.isExact()
                         ? playback
-                        : playback.withLaterSeed(SeedTrials.FIRST_DIFFERENCE + variation.number());
+                        : playback.withLaterSeed(Playback.FIRST_COUNTED_SEED + variation.number());
         varied = variation.kind() == Variation.Kind.NEARBY ? nearby(varied, variation) : varied;
         ScheduledRunner nodes =
                 variation.kind() == Variation.Kind.RESTORED

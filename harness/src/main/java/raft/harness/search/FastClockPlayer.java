@@ -131,7 +131,7 @@ final class FastClockPlayer implements PlanPlayer {
                             .map(one -> PlanParts.only(one.plan(), one.plan().faults()))
                             .toList();
             this.empty =
-                    StormFeed.emptyCluster(
+                    WarmScenarios.emptyCluster(
                             saved.seed() + variation.number(),
                             saved.scenarios().getFirst().options().nodeCount(),
                             options);
@@ -146,7 +146,7 @@ final class FastClockPlayer implements PlanPlayer {
             Load load =
                     progress.calibration()
                             .load(StormPlanner.requestsPerElection(turn), turn % 2 == 0);
-            return StormFeed.episode(
+            return WarmScenarios.episode(
                     empty, varied.apply(plans.get(playedCount % plans.size())), load);
         }
     }

@@ -48,7 +48,7 @@ final class IngredientTrial {
                                 new TreeMap<>())
                         .aimedAt(
                                 progress.capabilities().knowsLeader() ? Target.LEADER : Target.ANY);
-        return StormFeed.episode(
+        return WarmScenarios.episode(
                 cluster,
                 new FaultPlan(List.of(request), true, measured.electionMillis()),
                 measured.load(StormPlanner.requestsPerElection(0), true));

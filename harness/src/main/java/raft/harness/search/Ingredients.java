@@ -53,7 +53,7 @@ final class Ingredients {
     /** Returns the workload of a new cluster. */
     synchronized String workload(
             SwarmConfig swarm, @Nullable IngredientTrial trial, ExecutionMode mode) {
-        String usual = StormFeed.usualWorkload(options);
+        String usual = options.usualWorkload();
         if (!drawsWorkload(mode)) {
             return usual;
         }

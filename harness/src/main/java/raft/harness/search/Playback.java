@@ -30,6 +30,12 @@ record Playback(
         boolean endsAtLoop,
         @Nullable Intervention intervention) {
 
+    /**
+     * Runs that count failures add at least this to the seed. The seeds of shrinking are lower, so
+     * the count is not biased by its choice.
+     */
+    static final long FIRST_COUNTED_SEED = 10_000;
+
     Playback endingAtLoop() {
         return new Playback(scenarios, testsClient, endsEarly, true, intervention);
     }
@@ -53,7 +59,7 @@ record Playback(
         String problem = "it does not fit the faults";
         try {
             if (reproducer.fits(saved.plan())
-                    && reproducer.nodes() <= Search.NODES_MAX
+                    && reproducer.nodes() <= SearchOptions.NODES_MAX
                     && (size == 0 || size == reproducer.nodes())) {
                 return new Playback(
                         reproducer.scenarios(saved.plan()),
@@ -113,7 +119,7 @@ record Playback(
                                         : FaultPlan.USUAL_ELECTION_MILLIS));
         List<Scenario> all = new ArrayList<>(List.of(calm));
         for (List<PlannedFault> faults : PlanParts.episodes(plan)) {
-            all.add(StormFeed.episode(whole, PlanParts.only(plan, faults), whole.load()));
+            all.add(WarmScenarios.episode(whole, PlanParts.only(plan, faults), whole.load()));
         }
         return new Playback(
                 plan.faults().isEmpty() ? List.of(calm, calm) : all, false, endsEarly, false, null);

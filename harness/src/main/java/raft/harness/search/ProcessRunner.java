@@ -11,7 +11,6 @@ import raft.harness.cluster.UnservedException;
 import raft.harness.explain.report.Parameters;
 import raft.harness.explain.report.Results;
 import raft.harness.explain.report.SavedRun;
-import raft.harness.judge.FindingSignature;
 import raft.harness.plan.Asked;
 import raft.harness.plan.FailureRate;
 import raft.harness.plan.Load;
@@ -219,9 +218,8 @@ final class ProcessRunner implements ScheduledRunner {
     }
 
     @Override
-    public ReplayBaseline baseline(@Nullable ReplaySource source, FindingSignature finding)
-            throws IOException {
-        return source == null ? ReplayBaseline.of(finding) : ReplayBaseline.of(source, subject);
+    public Subject subject() {
+        return subject;
     }
 
     @Override
@@ -232,11 +230,6 @@ final class ProcessRunner implements ScheduledRunner {
                 finding.signature(),
                 new FailureRate(finding.failedCount(), finding.runCount()),
                 null);
-    }
-
-    @Override
-    public boolean needsEngine() {
-        return subject.needsEngine();
     }
 
     @Override

@@ -111,7 +111,7 @@ public final class Replays {
                                     pool,
                                     listener)
                             .play(
-                                    mode.repeatsExactly() ? VirtualTimeStarts.usualWidth() : 1,
+                                    mode.repeatsExactly() ? SearchOptions.usualVirtualWidth() : 1,
                                     Deadline.NEVER);
             keep(result, subject, pool);
             if (result == null) {
@@ -165,13 +165,13 @@ public final class Replays {
                         .filter(one -> one != 0)
                         .findFirst()
                         .orElse(USUAL_NODES);
-        if (count < 1 || count > Search.NODES_MAX) {
+        if (count < 1 || count > SearchOptions.NODES_MAX) {
             throw new IllegalArgumentException(
                     source.path()
                             + " has "
                             + count
                             + " nodes; it must have 1 to "
-                            + Search.NODES_MAX);
+                            + SearchOptions.NODES_MAX);
         }
         return Scenario.members(SimOptions.defaults(1, count));
     }

@@ -76,8 +76,11 @@ final class Retries {
                                 ROUNDS_PER_CLUSTER,
                                 share,
                                 hasStaleReads);
+        Runner runner = isScheduled ? pool.scheduled() : pool.real();
         ReplayBaseline baseline =
-                (isScheduled ? pool.scheduled() : pool.real()).baseline(source, saved.finding());
+                source == null
+                        ? ReplayBaseline.of(saved.finding())
+                        : ReplayBaseline.of(source, runner.subject());
         ReplayQuota quota =
                 options.plan() != null
                         ? ReplayQuota.of(player.mode(), baseline.rate())
@@ -86,7 +89,7 @@ final class Retries {
                                 ? BRIEF_IN_VIRTUAL_TIME.atMost(() -> !share.hasPassed())
                                 : BRIEF_IN_REAL_TIME;
         // In real time, a cluster ends by itself after its share.
-        Deadline last = isScheduled ? end : end.plus(WarmClusterLoop.GRACE);
+        Deadline last = isScheduled ? end : end.plus(RunPool.GRACE);
         ReplayResult result =
                 new Replay(player, baseline, quota, pool, listener)
                         .play(isScheduled ? options.virtualWidth() : 1, last);

@@ -21,8 +21,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /** Plays runs side by side, and owns their folders. Only one thread may call it. */
-sealed class RunPool implements AutoCloseable permits ClusterPool {
-    static final long LOOK_MILLIS = 100;
+class RunPool implements AutoCloseable {
+    /** After the budget, runs get this long to come to their end. */
+    static final Duration GRACE = Duration.ofSeconds(6);
+
+    private static final long LOOK_MILLIS = 100;
 
     /** An aborted run may hold a violation, so only one that hangs is given up. */
     private static final Duration ABORT_TIME = Duration.ofSeconds(40);

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.history.HistoryEvent;
 import raft.harness.faults.Promise;
 import raft.harness.judge.FindingKind;
-import raft.harness.judge.FindingSignature;
 import raft.harness.plan.Scenario;
+import raft.harness.subject.Subject;
 
 import java.io.IOException;
 import java.util.List;
@@ -67,6 +67,9 @@ interface Runner {
             Scenario first, EpisodeSource more, Conditions conditions, RunHandle handle)
             throws IOException, InterruptedException;
 
+    /** Returns the nodes that it runs. */
+    Subject subject();
+
     /** Returns the true time that a cluster needs to start; 0 until one has started. */
     double startSeconds();
 
@@ -76,14 +79,6 @@ interface Runner {
      */
     default double bootSeconds() {
         return startSeconds();
-    }
-
-    /**
-     * @param source null if only the faults of the finding are known
-     */
-    default ReplayBaseline baseline(@Nullable ReplaySource source, FindingSignature finding)
-            throws IOException {
-        return ReplayBaseline.of(finding);
     }
 
     /**

@@ -89,7 +89,7 @@ record SavedFailure(
      * @throws IOException with one sentence, unless the plan is that of a search's finding
      */
     static SavedFailure ofPlan(Path file, SearchOptions options) throws IOException {
-        if (size(file) < 1 || size(file) > Search.NODES_MAX) {
+        if (size(file) < 1 || size(file) > SearchOptions.NODES_MAX) {
             throw refusal(file);
         }
         Scenario whole = ofPlan(file, options.firstSeed(), options);
@@ -240,13 +240,14 @@ record SavedFailure(
                 options.allowed(
                         subject.mode().runsInMemory()
                                 ? Set.of(FaultKind.values())
-                                : Search.faults(subject, options));
+                                : options.possibleFaults(subject));
         return (options.nodes() == 0
-                        ? size >= 1 && size <= Search.NODES_MAX
+                        ? size >= 1 && size <= SearchOptions.NODES_MAX
                         : size == options.nodes())
                 && Scenario.members(saved.options()).equals(options.members(size))
                 && saved.plan().isPaced() != subject.mode().runsInMemory()
-                && saved.runNanos() / 1e9 <= Math.max(SeedLoop.FULL_SECONDS, wanted.workSeconds())
+                && saved.runNanos() / 1e9
+                        <= Math.max(SearchOptions.FULL_SECONDS, wanted.workSeconds())
                 && saved.plan().faults().stream().allMatch(fault -> allowed.contains(fault.kind()));
     }
 }

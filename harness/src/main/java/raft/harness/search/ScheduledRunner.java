@@ -17,9 +17,6 @@ interface ScheduledRunner extends Runner {
     /** Returns a runner of the same nodes, with the paths and variables of a saved run. */
     ScheduledRunner inEnvironment(NodeEnvironment saved) throws IOException;
 
-    /** Returns whether its nodes run in a container. */
-    boolean needsEngine();
-
     /** Builds what all its clusters share, so that their starts do not wait for it. */
     void buildImages() throws IOException;
 }

@@ -1,7 +1,5 @@
 package raft.harness.search;
 
-import com.google.common.collect.Sets;
-
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.ExecutionMode;
@@ -10,11 +8,8 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.Promise;
 import raft.harness.plan.Asked;
 import raft.harness.plan.Scenario;
-import raft.harness.plan.SimulatedFaults;
 import raft.harness.plan.coverage.Coverage;
-import raft.harness.plan.episodes.Episodes;
 import raft.harness.subject.Choice;
-import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
 import raft.harness.virtual.bin.ProgramRuns;
 import raft.harness.workload.Workloads;
@@ -46,7 +41,6 @@ import java.util.TreeMap;
  * smallest plan decides how the search goes on.
  */
 public final class Search {
-    static final int NODES_MAX = 9;
 
     static final int USUAL_COUNT = 1_000;
     private static final Duration USUAL_BUDGET = Duration.ofMinutes(2);
@@ -59,12 +53,13 @@ public final class Search {
 
     /** Returns why these options allow no search of a prepared subject, or "". */
     public static String whyNot(Subject subject, SearchOptions options) {
-        if (options.nodes() < 0 || options.nodes() > NODES_MAX) {
+        if (options.nodes() < 0 || options.nodes() > SearchOptions.NODES_MAX) {
             return "--nodes must be between 1 and 9, got " + options.nodes();
         }
 
         try {
-            if (options.faults() != null && options.allowed(faults(subject, options)).isEmpty()) {
+            if (options.faults() != null
+                    && options.allowed(options.possibleFaults(subject)).isEmpty()) {
                 return "the search can use none of the faults '%s' on these nodes; choose others with --faults, or use 'raft test'"
                         .formatted(options.faults());
             }
@@ -76,25 +71,6 @@ public final class Search {
         return refusal.isEmpty()
                 ? Asked.whyNotWaived(options.waived(), Workloads.parse(workload).make(1, 1, 1))
                 : refusal;
-    }
-
-    /** Like {@link #faults(Subject)}, with those that only the user can ask for. */
-    static Set<FaultKind> faults(Subject subject, SearchOptions options) {
-        return subject.mode().runsInMemory() || options.demandsVirtualTime()
-                ? faults(subject)
-                : Sets.union(faults(subject), options.namedDamage());
-    }
-
-    /** Returns the kinds of faults that a search may use on a subject. */
-    static Set<FaultKind> faults(Subject subject) {
-        if (subject.mode().runsInMemory()) {
-            return subject instanceof Programs bin
-                    ? bin.runs().faults()
-                    : SimulatedFaults.inStorms();
-        }
-        return Sets.filter(
-                Episodes.faultsInRealTime(),
-                kind -> !kind.restarts() || !subject.lacks().contains(FaultKind.Family.KILL));
     }
 
     /**
@@ -182,7 +158,7 @@ public final class Search {
 
     private static void tellUnusedFaults(
             Subject subject, SearchOptions options, SearchListener listener) {
-        Set<FaultKind> used = options.allowed(faults(subject, options));
+        Set<FaultKind> used = options.allowed(options.possibleFaults(subject));
         for (var named :
                 FaultChoice.parse(Objects.requireNonNullElse(options.faults(), "all")).requests()) {
             if (named.insisted() && Collections.disjoint(named.kinds(), used)) {
@@ -211,7 +187,7 @@ public final class Search {
                         ? USUAL_COUNT
                         : Integer.MAX_VALUE;
         int usualSeconds =
-                choice.isOwnNode() ? SeedLoop.FULL_SECONDS : ProgramRuns.SEARCH_MILLIS / 1_000;
+                choice.isOwnNode() ? SearchOptions.FULL_SECONDS : ProgramRuns.SEARCH_MILLIS / 1_000;
         int seconds =
                 options.time() == null ? usualSeconds : Math.toIntExact(options.time().toSeconds());
         return new CampaignFolder.Parameters(

@@ -10,7 +10,9 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.Promise;
 import raft.harness.plan.Asked;
 import raft.harness.plan.Scenario;
+import raft.harness.plan.ScenarioGenerator;
 import raft.harness.plan.SimOptions;
+import raft.harness.plan.SimulatedFaults;
 import raft.harness.plan.episodes.Episodes;
 import raft.harness.search.shards.Shard;
 import raft.harness.subject.Programs;
@@ -65,6 +67,13 @@ public record SearchOptions(
         boolean isOfNight,
         SubjectRun.Context context,
         String labCommit) {
+
+    static final int NODES_MAX = 9;
+
+    /** The usual length of a run of our node, which a command need not name. */
+    static final int FULL_SECONDS = 60;
+
+    private static final long BYTES_PER_CLUSTER = 400 << 20;
 
     public SearchOptions {
         names = List.copyOf(names);
@@ -168,7 +177,22 @@ public record SearchOptions(
 
     /** Returns how many clusters run at a time in virtual time. */
     int virtualWidth() {
-        return jobs > 0 ? jobs : VirtualTimeStarts.usualWidth();
+        return jobs > 0 ? jobs : usualVirtualWidth();
+    }
+
+    /**
+     * Returns how many clusters in virtual time fit this machine. Each keeps one processor busy,
+     * and its messages in memory.
+     */
+    static int usualVirtualWidth() {
+        Runtime machine = Runtime.getRuntime();
+        return Math.clamp(
+                machine.maxMemory() / BYTES_PER_CLUSTER, 1, machine.availableProcessors());
+    }
+
+    /** Returns the workload of a warm cluster, unless the search adds to it. */
+    String usualWorkload() {
+        return Objects.requireNonNullElse(workload, ScenarioGenerator.DIRECTED_LOAD.workload());
     }
 
     List<String> members(int size) {
@@ -204,6 +228,25 @@ public record SearchOptions(
                 .flatMap(request -> request.kinds().stream())
                 .filter(Episodes.DAMAGE::contains)
                 .collect(Sets.toImmutableEnumSet());
+    }
+
+    /** Like {@link #usualFaults}, with those that only the user can ask for. */
+    Set<FaultKind> possibleFaults(Subject subject) {
+        return subject.mode().runsInMemory() || demandsVirtualTime()
+                ? usualFaults(subject)
+                : Sets.union(usualFaults(subject), namedDamage());
+    }
+
+    /** Returns the kinds of faults that a search may use on a subject. */
+    static Set<FaultKind> usualFaults(Subject subject) {
+        if (subject.mode().runsInMemory()) {
+            return subject instanceof Programs bin
+                    ? bin.runs().faults()
+                    : SimulatedFaults.inStorms();
+        }
+        return Sets.filter(
+                Episodes.faultsInRealTime(),
+                kind -> !kind.restarts() || !subject.lacks().contains(FaultKind.Family.KILL));
     }
 
     /** Returns those of some kinds that the user allows. */

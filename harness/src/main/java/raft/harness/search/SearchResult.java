@@ -81,7 +81,7 @@ public record SearchResult(
         Coverage coverage = totals.coverage();
         boolean isLarge =
                 totals.seedCount() >= ENOUGH_SEEDS
-                        && parameters.workSeconds() >= SeedLoop.FULL_SECONDS;
+                        && parameters.workSeconds() >= SearchOptions.FULL_SECONDS;
         boolean isPlain = parameters.plant() == null && parameters.faults() == null;
         return coverage != null
                 && coverage.isOfOwnNode()

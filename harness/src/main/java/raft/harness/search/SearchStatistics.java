@@ -17,6 +17,20 @@ import java.util.TreeSet;
 
 /** Sums up the clusters of a search. Replays of findings do not count. */
 public final class SearchStatistics {
+    /**
+     * What one cluster has played.
+     *
+     * @param isExtra whether it is a tiny one, which the user has not asked for
+     * @param beganNanos when its first storm began, by {@link System#nanoTime}
+     * @param recoveredCount how many episodes ended with a cluster that took writes
+     */
+    record ClusterWork(
+            boolean isExtra,
+            long beganNanos,
+            int stormCount,
+            int episodeCount,
+            int recoveredCount) {}
+
     final Coverage coverage = new Coverage();
     private final EpisodeAgenda agenda;
     private final long startNanos = System.nanoTime();
@@ -63,27 +77,27 @@ public final class SearchStatistics {
         coverage.goals().addAll(GoalCounts.of(results.situations()));
     }
 
-    void add(StormFeed feed, RunResult run) {
+    void add(ClusterWork work, RunResult run) {
         Results results = run.results();
-        add(run, feed.shape.isExtra());
-        if (feed.episodeCount() == 0) {
+        add(run, work.isExtra());
+        if (work.episodeCount() == 0) {
             return;
         }
         clusterCount++;
-        stormCount += feed.stormCount();
-        episodeCount += feed.episodeCount();
-        virtualEpisodeCount += run.mode().repeatsExactly() ? feed.episodeCount() : 0;
+        stormCount += work.stormCount();
+        episodeCount += work.episodeCount();
+        virtualEpisodeCount += run.mode().repeatsExactly() ? work.episodeCount() : 0;
         nodeSeconds += results.seconds();
-        firstStormSeconds = Math.min(firstStormSeconds, (feed.beganNanos() - startNanos) / 1e9);
+        firstStormSeconds = Math.min(firstStormSeconds, (work.beganNanos() - startNanos) / 1e9);
         sizes.add(run.scenario().options().nodeCount());
 
         sawLeader |= !results.leaders().isEmpty();
-        if (run.isChecked() && !feed.shape.isExtra()) {
+        if (run.isChecked() && !work.isExtra()) {
             leaderCount += Math.max(0, results.leaders().size() - 1);
             hasCompleteStorm |=
                     run.isComplete()
-                            || feed.stormCount() > 1
-                            || (feed.recoveredCount() > 0
+                            || work.stormCount() > 1
+                            || (work.recoveredCount() > 0
                                     && run.waived().contains(Promise.PROGRESS));
         }
     }

@@ -40,9 +40,6 @@ import java.util.stream.Stream;
  * on its seed.
  */
 final class SeedLoop implements SearchLoop {
-    /** The usual length of a run of our node, which a command need not name. */
-    static final int FULL_SECONDS = 60;
-
     private static final int USUAL_JOBS = 2;
     private static final int ENOUGH_FAILURES = 5;
 
@@ -88,7 +85,7 @@ final class SeedLoop implements SearchLoop {
                         ? ScenarioGenerator.ofOwnNode(
                                 parameters.workSeconds() * 1_000L, options.workload())
                         : new ScenarioGenerator(
-                                options.allowed(Search.faults(subject)),
+                                options.allowed(SearchOptions.usualFaults(subject)),
                                 options.nodes(),
                                 parameters.workSeconds() * 1_000L,
                                 Objects.requireNonNullElse(options.workload(), Scenario.REGISTER));
@@ -234,7 +231,9 @@ final class SeedLoop implements SearchLoop {
         ShellWords.add(
                 words,
                 "--time-limit",
-                parameters.workSeconds() == FULL_SECONDS ? null : parameters.workSeconds() + "s");
+                parameters.workSeconds() == SearchOptions.FULL_SECONDS
+                        ? null
+                        : parameters.workSeconds() + "s");
         ShellWords.add(words, "--workload", options.workload());
         ShellWords.add(words, "--nodes", options.nodes() == 0 ? null : options.nodes());
         String run =

@@ -12,9 +12,6 @@ import java.util.function.IntPredicate;
 final class SeedTrials {
     static final int USUAL_COUNT = 50;
 
-    /** The seeds of shrinking are lower, so the count is not biased by its choice. */
-    static final long FIRST_DIFFERENCE = 10_000;
-
     private final ClusterPool pool;
     private final SearchListener listener;
     private final FindingSignature finding;
@@ -45,7 +42,8 @@ final class SeedTrials {
             while (jobs.size() < width && goesOn.test(startedCount)) {
                 jobs.add(
                         pool.play(
-                                playback.withLaterSeed(FIRST_DIFFERENCE + startedCount++),
+                                playback.withLaterSeed(
+                                        Playback.FIRST_COUNTED_SEED + startedCount++),
                                 conditions,
                                 this::ended));
             }

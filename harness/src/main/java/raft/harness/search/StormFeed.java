@@ -11,9 +11,7 @@ import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Promise;
-import raft.harness.plan.Load;
 import raft.harness.plan.Scenario;
-import raft.harness.plan.ScenarioGenerator;
 import raft.harness.plan.episodes.ClusterCapabilities;
 import raft.harness.plan.episodes.Episode;
 import raft.harness.plan.episodes.EpisodeAgenda;
@@ -21,7 +19,6 @@ import raft.harness.plan.episodes.Episodes;
 import raft.harness.plan.episodes.SwarmConfig;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -35,9 +32,6 @@ final class StormFeed implements Runner.EpisodeSource {
     static final int STARTS_PER_LIFE = 6;
 
     private static final int STARTS_PER_LONG_LIFE = 30;
-
-    private static final Duration STORM_TIME_MAX = Duration.ofSeconds(20);
-    private static final int EPISODE_ELECTIONS_MAX = 100;
 
     // A search that must repeat counts episodes and storms instead of seconds.
     private static final int EPISODES_PER_COUNTED_STORM = 12;
@@ -124,7 +118,8 @@ final class StormFeed implements Runner.EpisodeSource {
         this.cutsPower = faults.stream().anyMatch(FaultKind::cutsPower);
 
         this.growsOld = shape.number() % 8 == 3;
-        Scenario usual = emptyCluster(options.seed(shape.number()), shape.size(), options);
+        Scenario usual =
+                WarmScenarios.emptyCluster(options.seed(shape.number()), shape.size(), options);
         // The simple cases, the tiny clusters and young Rafts get the usual load.
         boolean isPlain = shape.number() == 0 || shape.isExtra() || !agenda.playsSwarms();
         this.trial = isPlain ? null : ingredients.nextTrial(mode);
@@ -132,23 +127,6 @@ final class StormFeed implements Runner.EpisodeSource {
                 isPlain
                         ? usual
                         : usual.with(usual.load().with(ingredients.workload(swarm, trial, mode)));
-    }
-
-    static String usualWorkload(SearchOptions options) {
-        return Objects.requireNonNullElse(
-                options.workload(), ScenarioGenerator.DIRECTED_LOAD.workload());
-    }
-
-    static Scenario emptyCluster(long seed, int size, SearchOptions options) {
-        Load load =
-                new Load(
-                        usualWorkload(options),
-                        Load.USUAL.rate(),
-                        ScenarioGenerator.DIRECTED_LOAD.clients(),
-                        Load.USUAL.timeout());
-        FaultPlan plan = new FaultPlan(List.of(), true, FaultPlan.USUAL_ELECTION_MILLIS);
-        return Scenario.ofRealNodes(seed, options.members(size), plan, load)
-                .lasting(STORM_TIME_MAX.toNanos());
     }
 
     /** Returns the cluster, with a plan that is still empty. */
@@ -252,7 +230,7 @@ final class StormFeed implements Runner.EpisodeSource {
         lastEpisode = turn.episode();
         // Only work costs time in virtual time, so half the requests give a quarter more episodes.
         int requests = turn.requestsPerElection() / (progress.mode().usesScheduler() ? 2 : 1);
-        return episode(
+        return WarmScenarios.episode(
                 empty,
                 withSkews(turn.plan(), progress),
                 progress.calibration().load(requests, turn.isPatient()).with(empty.workload()));
@@ -293,14 +271,6 @@ final class StormFeed implements Runner.EpisodeSource {
         return new ClockSkews(seed, Set.of(kind), plan.electionMillis()).addToStorm(plan, 0);
     }
 
-    /** Returns a cluster's next scenario, with enough time for its faults. */
-    static Scenario episode(Scenario cluster, FaultPlan plan, Load load) {
-        long elections = (long) EPISODE_ELECTIONS_MAX * PlanParts.episodes(plan).size();
-        long limitMillis =
-                FaultPlan.stallMillis(plan.electionMillis()) + elections * plan.electionMillis();
-        return cluster.with(plan).with(load).lasting(limitMillis * 1_000_000);
-    }
-
     private boolean beginStorm(ClusterProgress progress, ClusterCapabilities cluster) {
         var next = storm != null && retires(progress) ? null : agenda.nextStorm(cluster);
         if (next == null) {
@@ -331,7 +301,7 @@ final class StormFeed implements Runner.EpisodeSource {
     private Duration stormTime(ClusterProgress progress) {
         return progress.mode().usesScheduler()
                 ? Duration.ofMillis((long) (1e3 * STARTS_PER_LIFE * progress.startSeconds()))
-                : STORM_TIME_MAX;
+                : WarmScenarios.STORM_TIME_MAX;
     }
 
     private boolean counts(ClusterProgress progress) {
@@ -347,7 +317,7 @@ final class StormFeed implements Runner.EpisodeSource {
         boolean staysLong =
                 growsOld
                         && !progress.isWorn()
-                        && (age < STORM_TIME_MAX.toSeconds()
+                        && (age < WarmScenarios.STORM_TIME_MAX.toSeconds()
                                 || age < budget.end().secondsLeft() / 10);
         int starts = staysLong ? STARTS_PER_LONG_LIFE : STARTS_PER_LIFE;
         boolean hasTimeForAnother =
@@ -355,21 +325,8 @@ final class StormFeed implements Runner.EpisodeSource {
         return episodeCount == 0 || (age >= starts * progress.startSeconds() && hasTimeForAnother);
     }
 
-    /** Returns when its first storm began, by {@link System#nanoTime}. */
-    long beganNanos() {
-        return beganNanos;
-    }
-
-    int stormCount() {
-        return stormCount;
-    }
-
-    int episodeCount() {
-        return episodeCount;
-    }
-
-    /** Returns how many episodes ended with a cluster that took writes. */
-    int recoveredCount() {
-        return recoveredCount;
+    SearchStatistics.ClusterWork work() {
+        return new SearchStatistics.ClusterWork(
+                shape.isExtra(), beganNanos, stormCount, episodeCount, recoveredCount);
     }
 }

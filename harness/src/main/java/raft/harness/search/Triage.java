@@ -114,9 +114,7 @@ final class Triage {
                 new Confirmation(seen, pool, Duration.ofSeconds((long) seconds), certain::add);
         confirmations.add(one);
         double limit =
-                Math.min(
-                        one.deadline.secondsLeft(),
-                        budget.plus(WarmClusterLoop.GRACE).secondsLeft());
+                Math.min(one.deadline.secondsLeft(), budget.plus(RunPool.GRACE).secondsLeft());
         observer.tell(
                 "saw %s; trying it at normal speed for up to %d s"
                         .formatted(seen.title(), Math.round(limit)));
@@ -226,7 +224,7 @@ final class Triage {
             best =
                     new ClusterOracle(
                                     best,
-                                    StormFeed.usualWorkload(options),
+                                    options.usualWorkload(),
                                     pool,
                                     width,
                                     Duration.ofSeconds(seconds),

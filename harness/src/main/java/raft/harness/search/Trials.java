@@ -37,7 +37,7 @@ final class Trials {
         this.rota = rota;
         this.options = options;
         this.pool = pool;
-        this.empty = StormFeed.emptyCluster(options.seed(0), rota.firstSize(), options);
+        this.empty = WarmScenarios.emptyCluster(options.seed(0), rota.firstSize(), options);
         this.conditions = new Runner.Conditions(options.waived(), false, false, true, true);
     }
 
@@ -59,7 +59,7 @@ final class Trials {
             throws IOException, InterruptedException {
         job.mayFail = true;
         var cost = new TrialCost();
-        try (var timer = new ProcessorTimer(pool.scheduled().needsEngine())) {
+        try (var timer = new ProcessorTimer(pool.scheduled().subject().needsEngine())) {
             RunResult run =
                     pool.await(
                             job,
@@ -87,7 +87,7 @@ final class Trials {
             }
             var kill = new PlannedFault(1, kinds.next(), 1, 2, progress.capabilities().members());
             Calibration measured = progress.calibration();
-            return StormFeed.episode(
+            return WarmScenarios.episode(
                     empty,
                     new FaultPlan(List.of(kill), true, measured.electionMillis()),
                     measured.load(StormPlanner.requestsPerElection(0), false));

@@ -9,8 +9,6 @@ import java.util.List;
  */
 final class VirtualTimeStarts implements StartPolicy {
 
-    private static final long BYTES_PER_CLUSTER = 400 << 20;
-
     private final SearchOptions options;
     private final ClusterPool pool;
     private final ClusterRota rota;
@@ -20,16 +18,6 @@ final class VirtualTimeStarts implements StartPolicy {
         this.options = options;
         this.pool = pool;
         this.rota = rota;
-    }
-
-    /**
-     * Returns how many clusters fit this machine. Each keeps one processor busy, and its messages
-     * in memory.
-     */
-    static int usualWidth() {
-        Runtime machine = Runtime.getRuntime();
-        return Math.clamp(
-                machine.maxMemory() / BYTES_PER_CLUSTER, 1, machine.availableProcessors());
     }
 
     @Override

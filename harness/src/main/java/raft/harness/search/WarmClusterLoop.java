@@ -28,9 +28,6 @@ import java.util.stream.Stream;
  */
 final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
 
-    /** After the budget, runs get this long to come to their end. */
-    static final Duration GRACE = Duration.ofSeconds(6);
-
     private static final Duration STALL_GRACE = Duration.ofSeconds(45);
     private static final Duration OVERTIME = Duration.ofMinutes(10);
 
@@ -206,7 +203,7 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
     private Deadline lastEnd() {
         Duration restarts = Duration.ofSeconds(2 * (long) pool.startSeconds());
         return (triage.isConfirming() ? confirmationEnd() : budget())
-                .plus(options.budget().isZero() ? STALL_GRACE.plus(restarts) : GRACE);
+                .plus(options.budget().isZero() ? STALL_GRACE.plus(restarts) : RunPool.GRACE);
     }
 
     /** Without a budget from the user, a suspicion gets the time that it needs. */
@@ -326,7 +323,7 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
                 return;
             }
         }
-        statistics.add(feed, run);
+        statistics.add(feed.work(), run);
         if (feed.hasNoFault) {
             listener.tell(
                     "none of the chosen faults is possible on these nodes; choose other --faults");
@@ -337,7 +334,8 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
             return;
         }
         if (!run.wasAborted()) {
-            failuresInARow = hasFailed && feed.recoveredCount() == 0 ? failuresInARow + 1 : 0;
+            failuresInARow =
+                    hasFailed && feed.work().recoveredCount() == 0 ? failuresInARow + 1 : 0;
         }
         Finding seen = Finding.of(run);
         if (!run.wasAborted() && !feed.shape.isExtra()) {

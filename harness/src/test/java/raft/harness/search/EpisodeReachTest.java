@@ -119,9 +119,9 @@ final class EpisodeReachTest {
     void inVirtualTime(boolean isOwnNode) throws Exception {
         ScenarioGenerator storms =
                 isOwnNode
-                        ? ScenarioGenerator.ofOwnNode(SeedLoop.FULL_SECONDS * 1_000L, null)
+                        ? ScenarioGenerator.ofOwnNode(SearchOptions.FULL_SECONDS * 1_000L, null)
                         : new ScenarioGenerator(
-                                Search.faults(
+                                SearchOptions.usualFaults(
                                         TestSubjects.program(
                                                 TestSubjects.HOME.resolve("examples/raft.py"))),
                                 0,

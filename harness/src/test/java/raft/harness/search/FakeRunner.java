@@ -15,6 +15,7 @@ import raft.harness.plan.Load;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.episodes.ClusterCapabilities;
+import raft.harness.subject.Subject;
 
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
@@ -67,6 +68,11 @@ final class FakeRunner implements Runner {
     FakeRunner(Path folder, BiConsumer<Played, ObjectNode> bugs) {
         this.folder = folder;
         this.bugs = bugs;
+    }
+
+    @Override
+    public Subject subject() {
+        return TestSubjects.ownNode(null);
     }
 
     @Override

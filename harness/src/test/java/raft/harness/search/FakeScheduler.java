@@ -12,6 +12,7 @@ import raft.harness.plan.NodeEnvironment;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.Reproducer;
 import raft.harness.plan.Scenario;
+import raft.harness.subject.Subject;
 
 import tools.jackson.databind.node.ObjectNode;
 
@@ -118,8 +119,8 @@ final class FakeScheduler implements ScheduledRunner {
     }
 
     @Override
-    public boolean needsEngine() {
-        return false;
+    public Subject subject() {
+        return TestSubjects.ownNode(null);
     }
 
     @Override

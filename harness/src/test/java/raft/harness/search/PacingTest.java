@@ -12,7 +12,7 @@ import raft.harness.plan.Load;
 import java.util.Collections;
 import java.util.List;
 
-/** Tests how the search spends its time: speeds, restarts and clusters side by side. */
+/** Tests how the search spends its time: speeds and restarts. */
 final class PacingTest {
     private static final long ELECTION_NANOS = 1_000_000_000;
 
@@ -121,18 +121,5 @@ final class PacingTest {
         assertThat(costs.isWorn()).isFalse();
         costs.look(90, false, 2);
         assertThat(costs.isWorn()).isTrue();
-    }
-
-    @Test
-    void anotherClusterStaysOnlyIfItRaisesTheThroughput() {
-        Parallelism clusters = new Parallelism(4);
-        clusters.saw(10, 8, 0.95, 1);
-        assertThat(clusters.width()).isOne();
-        clusters.saw(10, 8, 0.4, 1);
-        clusters.saw(10, 15, 0.7, 1);
-        assertThat(clusters.width()).isEqualTo(3);
-        clusters.saw(10, 14, 0.7, 1);
-        clusters.saw(10, 15, 0.7, 1);
-        assertThat(clusters.width()).isEqualTo(2);
     }
 }

@@ -121,7 +121,7 @@ final class ScheduledSearchTest {
                 search(
                                 (run, saved) -> {
                                     boolean isLucky =
-                                            run.seed() > SeedTrials.FIRST_DIFFERENCE
+                                            run.seed() > Playback.FIRST_COUNTED_SEED
                                                     && run.seed() % 2 == 0;
                                     if (run.kinds().contains(FaultKind.PARTITION_ONE) && !isLucky) {
                                         breaks(Rules.ONE_VOTE, saved);

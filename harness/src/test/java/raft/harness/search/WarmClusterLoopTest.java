@@ -19,6 +19,7 @@ import raft.harness.judge.Readings;
 import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
 import raft.harness.plan.Scenario;
+import raft.harness.subject.Subject;
 
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -382,6 +383,11 @@ final class WarmClusterLoopTest {
                             Thread.sleep(10);
                         }
                         return null;
+                    }
+
+                    @Override
+                    public Subject subject() {
+                        return TestSubjects.ownNode(null);
                     }
 
                     @Override

@@ -33,7 +33,7 @@ final class WarmClusterTest {
     private RunResult play(ProcessRunner runner, int episodeCount, RunHandle handle)
             throws Exception {
         SearchOptions options = new SearchOptions.Builder(root).build(List.of(), Set.of());
-        Scenario empty = StormFeed.emptyCluster(1, 3, options);
+        Scenario empty = WarmScenarios.emptyCluster(1, 3, options);
         asked.clear();
         Runner.EpisodeSource episodes =
                 progress -> {
@@ -50,7 +50,7 @@ final class WarmClusterTest {
                                     .aimedAt(Target.LEADER);
                     return asked.size() > episodeCount
                             ? null
-                            : StormFeed.episode(
+                            : WarmScenarios.episode(
                                     empty,
                                     new FaultPlan(List.of(cut), true, election),
                                     measured.load(10, false));
