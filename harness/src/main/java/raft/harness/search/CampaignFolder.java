@@ -369,7 +369,7 @@ public final class CampaignFolder {
      * @param root the folder of all runs
      * @param planned the scenario that this simulation plans for the seed
      */
-    static @Nullable Found find(Path root, Seed seed, Scenario planned, Query query)
+    public static @Nullable Found find(Path root, Seed seed, Scenario planned, Query query)
             throws IOException {
         for (CampaignFolder search : newestFirst(root)) {
             try {
@@ -475,7 +475,7 @@ public final class CampaignFolder {
                 StandardOpenOption.APPEND);
     }
 
-    List<Failure> failures() throws IOException {
+    public List<Failure> failures() throws IOException {
         Path file = path.resolve(FAILURES);
         return !Files.exists(file)
                 ? List.of()

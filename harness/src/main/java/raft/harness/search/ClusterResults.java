@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What the clusters of a {@link WarmClusterLoop} have shown. The folders of all runs in it are
+ * What the clusters of a {@code WarmClusterLoop} have shown. The folders of all runs in it are
  * kept.
  *
  * @param findings the most serious first
@@ -56,7 +56,7 @@ public record ClusterResults(
                 .toList();
     }
 
-    SearchTotals totals() {
+    public SearchTotals totals() {
         return new SearchTotals(
                 statistics.stormCount(),
                 findings.size(),

@@ -44,7 +44,7 @@ public record Finding(
         Set<Precondition> preconditions) {
 
     /** Returns null if the run has no violation. */
-    static @Nullable Finding of(RunResult run) throws IOException {
+    public static @Nullable Finding of(RunResult run) throws IOException {
         return run.outcome() == Outcome.VIOLATION
                 ? of(run, run.results().signatures().getFirst())
                 : null;
@@ -53,7 +53,7 @@ public record Finding(
     /**
      * @param signature one of those of the run
      */
-    static Finding of(RunResult run, FindingSignature signature) throws IOException {
+    public static Finding of(RunResult run, FindingSignature signature) throws IOException {
         Finding whole = withoutPreconditions(run, signature);
         // The reads that show a lost write often begin the next episode.
         List<List<PlannedFault>> last =
@@ -74,7 +74,7 @@ public record Finding(
     }
 
     /** Returns null if the run has no violation. */
-    static @Nullable Finding withoutPreconditions(RunResult run) {
+    public static @Nullable Finding withoutPreconditions(RunResult run) {
         return run.outcome() == Outcome.VIOLATION
                 ? withoutPreconditions(run, run.results().signatures().getFirst())
                 : null;
@@ -108,7 +108,7 @@ public record Finding(
     }
 
     /** Returns what the folder of a search keeps of it. */
-    SavedFinding saved(long count) {
+    public SavedFinding saved(long count) {
         return new SavedFinding(
                 signature,
                 preconditions.stream().map(Precondition::words).toList(),
@@ -128,7 +128,7 @@ public record Finding(
     }
 
     /** Returns this finding as another run has shown it, or null. */
-    @Nullable Finding in(RunResult other) throws IOException {
+    public @Nullable Finding in(RunResult other) throws IOException {
         int place = other.results().signatures().indexOf(signature);
         boolean isShown =
                 other.outcome() == Outcome.VIOLATION
@@ -136,7 +136,7 @@ public record Finding(
         return isShown ? of(other, other.results().signatures().get(place)) : null;
     }
 
-    boolean isSame(@Nullable Finding other) {
+    public boolean isSame(@Nullable Finding other) {
         return other != null && signature.equals(other.signature);
     }
 
@@ -144,7 +144,7 @@ public record Finding(
      * Returns whether the bug behind this finding may also have caused the other one. Changes of
      * members have code of their own, and so bugs of their own.
      */
-    boolean explains(Finding other) {
+    public boolean explains(Finding other) {
         return isSame(other)
                 && other.preconditions.containsAll(preconditions)
                 && changesMembers() == other.changesMembers();
@@ -165,7 +165,7 @@ public record Finding(
      *
      * @param needsNoLoss whether plain kills do as well as its power losses
      */
-    Finding without(Set<Long> needlessFaults, boolean needsNoLoss) {
+    public Finding without(Set<Long> needlessFaults, boolean needsNoLoss) {
         Set<Precondition> needed = Sets.newEnumSet(preconditions, Precondition.class);
         List<PlannedFault> all = run.scenario().plan().faults();
         for (PlannedFault fault : all) {
@@ -182,7 +182,7 @@ public record Finding(
         return new Finding(signature, words, run, failedCount, runCount, rounds, needed);
     }
 
-    Finding seenIn(int failed, int all, int roundCount) {
+    public Finding seenIn(int failed, int all, int roundCount) {
         return new Finding(signature, words, run, failed, all, roundCount, preconditions);
     }
 
@@ -190,13 +190,13 @@ public record Finding(
      * Returns whether a flaw of the scheduler may have caused it. It counts all the same, because
      * real time misses most rare schedules.
      */
-    boolean mayBeOfSimulation() {
+    public boolean mayBeOfSimulation() {
         return run.mode().usesScheduler()
                 && (kind() == FindingKind.CRASH || kind() == FindingKind.STALL);
     }
 
     /** Returns whether it counts without a second try at true speed. */
-    boolean isCertain() throws IOException {
+    public boolean isCertain() throws IOException {
         if (kind().countsAtAnySpeed() || run.topSpeed() == 1) {
             return true;
         }
@@ -206,7 +206,7 @@ public record Finding(
     }
 
     /** Returns whether it is the crash of a node that the lab could not start again. */
-    boolean showsFailedRestart() {
+    public boolean showsFailedRestart() {
         return kind() == FindingKind.CRASH
                 && run.results().faults().stream()
                         .anyMatch(
@@ -216,7 +216,7 @@ public record Finding(
     }
 
     /** Returns whether the explanation of its run says that a node has forgotten something. */
-    boolean showsForgetting() {
+    public boolean showsForgetting() {
         if (rule().equals(Rules.PERSISTENT_STATE.name())) {
             return true;
         }
@@ -255,7 +255,7 @@ public record Finding(
     /**
      * Returns the episodes of its run up to the one in which it showed; none if no fault had begun.
      */
-    List<List<PlannedFault>> episodes() throws IOException {
+    public List<List<PlannedFault>> episodes() throws IOException {
         if (faults().isEmpty()) {
             return List.of();
         }
@@ -273,7 +273,7 @@ public record Finding(
     }
 
     /** Returns the scenario of its {@link #episodes}. The folder of its run must still exist. */
-    Scenario scenario() throws IOException {
+    public Scenario scenario() throws IOException {
         return run.scenario().with(PlanParts.joined(run.scenario().plan(), episodes()));
     }
 

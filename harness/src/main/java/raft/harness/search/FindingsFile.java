@@ -37,7 +37,7 @@ public record FindingsFile(Path search) {
     }
 
     /** Adds a line at once, so that other programs can follow the search. */
-    void add(SavedFinding finding, double seconds) throws IOException {
+    public void add(SavedFinding finding, double seconds) throws IOException {
         Map<String, Object> line = new LinkedHashMap<>();
         line.put("seconds", seconds);
         line.put("rule", finding.signature().rule());

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Takes a chain of faults apart, and joins the parts again. */
-final class PlanParts {
+public final class PlanParts {
     /** A short plan is repeated until it has about this many faults. */
     private static final int FAULTS_PER_RUN = 20;
 
@@ -22,17 +22,17 @@ final class PlanParts {
 
     private PlanParts() {}
 
-    static <T> List<T> last(List<T> parts, int count) {
+    public static <T> List<T> last(List<T> parts, int count) {
         return parts.subList(Math.max(0, parts.size() - count), parts.size());
     }
 
     /** Like {@link #only}, for some parts of a plan. */
-    static FaultPlan joined(FaultPlan plan, List<List<PlannedFault>> parts) {
+    public static FaultPlan joined(FaultPlan plan, List<List<PlannedFault>> parts) {
         return only(plan, parts.stream().flatMap(List::stream).toList());
     }
 
     /** Returns how often one cluster should play a plan, because a run may pass by chance. */
-    static int rounds(FaultPlan plan) {
+    public static int rounds(FaultPlan plan) {
         return plan.faults().isEmpty()
                 ? 1
                 : Math.clamp(FAULTS_PER_RUN / plan.faults().size(), 1, ROUNDS_MAX);
@@ -52,7 +52,7 @@ final class PlanParts {
     }
 
     /** Like {@link #bridged(FaultPlan, Collection)}, numbered from 1. */
-    static FaultPlan only(FaultPlan plan, Collection<PlannedFault> kept) {
+    public static FaultPlan only(FaultPlan plan, Collection<PlannedFault> kept) {
         return plan.with(FaultPlan.numbered(bridged(plan, kept).faults()));
     }
 
@@ -100,7 +100,7 @@ final class PlanParts {
     }
 
     /** Plays a plan of {@link #only} several times, with a rest between. */
-    static FaultPlan repeated(FaultPlan plan, int count) {
+    public static FaultPlan repeated(FaultPlan plan, int count) {
         FaultPlan all = plan;
         for (int round = 1; round < count; round++) {
             all =
@@ -129,7 +129,7 @@ final class PlanParts {
     /**
      * Delays all packets by about a tenth of an election, until the last fault of the plan ends.
      */
-    static FaultPlan delayed(FaultPlan plan) {
+    public static FaultPlan delayed(FaultPlan plan) {
         PlannedFault last = plan.faults().getLast();
         long millis = Math.clamp(plan.electionMillis() / 10, 1, 60_000);
         List<PlannedFault> faults = new ArrayList<>(plan.faults());
@@ -148,7 +148,7 @@ final class PlanParts {
     }
 
     /** Lets a plan begin after a second at the latest. */
-    static FaultPlan early(FaultPlan plan) {
+    public static FaultPlan early(FaultPlan plan) {
         long millis = Math.min(1_000, plan.faults().getFirst().startMillis());
         return plan.with(
                 plan.faults().stream()

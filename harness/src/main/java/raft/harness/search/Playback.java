@@ -23,7 +23,7 @@ import java.util.Objects;
  * @param endsAtLoop whether a flood of messages without a write counts as a stall at once
  * @param intervention null unless the run is an experiment
  */
-record Playback(
+public record Playback(
         List<Scenario> scenarios,
         boolean testsClient,
         boolean endsEarly,
@@ -34,13 +34,13 @@ record Playback(
      * Runs that count failures add at least this to the seed. The seeds of shrinking are lower, so
      * the count is not biased by its choice.
      */
-    static final long FIRST_COUNTED_SEED = 10_000;
+    public static final long FIRST_COUNTED_SEED = 10_000;
 
-    Playback endingAtLoop() {
+    public Playback endingAtLoop() {
         return new Playback(scenarios, testsClient, endsEarly, true, intervention);
     }
 
-    Playback with(Intervention other) {
+    public Playback with(Intervention other) {
         return new Playback(scenarios, testsClient, endsEarly, endsAtLoop, other);
     }
 
@@ -49,7 +49,7 @@ record Playback(
      *
      * @throws IOException with one sentence for the user
      */
-    static @Nullable Playback read(Path file) throws IOException {
+    public static @Nullable Playback read(Path file) throws IOException {
         PlanFile.Content saved = PlanFile.content(file);
         Reproducer reproducer = saved.reproducer();
         if (reproducer == null) {
@@ -77,7 +77,7 @@ record Playback(
     }
 
     /** Returns the exact repetition of a run in virtual time. */
-    static Playback of(RunResult run) throws IOException {
+    public static Playback of(RunResult run) throws IOException {
         return Objects.requireNonNull(read(run.planFile()))
                 .on(Scenario.members(run.scenario().options()));
     }
@@ -88,7 +88,7 @@ record Playback(
      * @param names empty for n1, n2, …
      * @throws IOException with one sentence for the user
      */
-    Playback on(List<String> names) throws IOException {
+    public Playback on(List<String> names) throws IOException {
         int size = scenarios.getFirst().options().nodeCount();
         if (names.isEmpty()) {
             return this;
@@ -107,7 +107,7 @@ record Playback(
     }
 
     /** Plays the episodes of a scenario one by one. */
-    static Playback of(Scenario whole, boolean endsEarly) {
+    public static Playback of(Scenario whole, boolean endsEarly) {
         FaultPlan plan = whole.plan();
         Scenario calm =
                 whole.with(
@@ -126,7 +126,7 @@ record Playback(
     }
 
     /** Returns the same episodes under another schedule of threads and messages. */
-    Playback withLaterSeed(long difference) {
+    public Playback withLaterSeed(long difference) {
         return new Playback(
                 scenarios.stream()
                         .map(

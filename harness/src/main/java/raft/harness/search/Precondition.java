@@ -46,7 +46,7 @@ public enum Precondition {
         return all;
     }
 
-    static Set<Precondition> of(int nodeCount, List<List<PlannedFault>> episodes) {
+    public static Set<Precondition> of(int nodeCount, List<List<PlannedFault>> episodes) {
         Set<Precondition> all = EnumSet.noneOf(Precondition.class);
         for (List<PlannedFault> faults : episodes) {
             faults.stream()

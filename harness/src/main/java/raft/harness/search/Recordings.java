@@ -56,7 +56,7 @@ public final class Recordings {
      *
      * @param replayOf the run or file that this run has replayed, or null
      */
-    static void keep(
+    public static void keep(
             Subject subject,
             Path folder,
             @Nullable FindingSignature finding,
@@ -113,7 +113,7 @@ public final class Recordings {
     }
 
     /** Returns the program of a saved run, or null if the run does not list it. */
-    static @Nullable ProgramDigest program(Path folder) {
+    public static @Nullable ProgramDigest program(Path folder) {
         Path file = folder.resolve(FILE);
         try {
             JsonNode saved =

@@ -10,11 +10,11 @@ public final class RunHandle {
      * @param nanos on the nodes' clocks
      * @param startsNode whether it waits for the start or restart of a node
      */
-    record Position(long nanos, boolean startsNode) {
-        static final Position START = new Position(0, true);
+    public record Position(long nanos, boolean startsNode) {
+        public static final Position START = new Position(0, true);
     }
 
-    final Interruptible starting = new Interruptible();
+    public final Interruptible starting = new Interruptible();
     private volatile boolean isFinishing;
     private volatile boolean isAborted;
     private volatile boolean hasEndedAtLoop;
@@ -23,60 +23,60 @@ public final class RunHandle {
     private volatile Position position = Position.START;
 
     /** Asks for the final reads. A cluster that is still starting ends at once. */
-    void finish() {
+    public void finish() {
         isFinishing = true;
         starting.interrupt();
     }
 
     /** Ends the run now. What it has recorded is still judged. */
-    void abort() {
+    public void abort() {
         isAborted = true;
         finish();
     }
 
-    boolean isFinishing() {
+    public boolean isFinishing() {
         return isFinishing;
     }
 
-    boolean isAborted() {
+    public boolean isAborted() {
         return isAborted;
     }
 
     /** Returns whether the cluster is not ready for episodes yet. */
-    boolean isStarting() {
+    public boolean isStarting() {
         return speed == 0;
     }
 
     /** Returns whether its stall was only assumed; see {@link Playback#endsAtLoop}. */
-    boolean hasEndedAtLoop() {
+    public boolean hasEndedAtLoop() {
         return hasEndedAtLoop;
     }
 
-    void setEndedAtLoop(boolean has) {
+    public void setEndedAtLoop(boolean has) {
         hasEndedAtLoop = has;
     }
 
-    int speed() {
+    public int speed() {
         return speed;
     }
 
-    void setSpeed(int now) {
+    public void setSpeed(int now) {
         speed = now;
     }
 
-    Position position() {
+    public Position position() {
         return position;
     }
 
-    void setPosition(Position now) {
+    public void setPosition(Position now) {
         position = now;
     }
 
-    long leaderChanges() {
+    public long leaderChanges() {
         return leaderChanges;
     }
 
-    void setLeaderChanges(long count) {
+    public void setLeaderChanges(long count) {
         leaderChanges = count;
     }
 }

@@ -21,9 +21,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /** Plays runs side by side, and owns their folders. Only one thread may call it. */
-class RunPool implements AutoCloseable {
+public class RunPool implements AutoCloseable {
     /** After the budget, runs get this long to come to their end. */
-    static final Duration GRACE = Duration.ofSeconds(6);
+    public static final Duration GRACE = Duration.ofSeconds(6);
 
     private static final long LOOK_MILLIS = 100;
 
@@ -34,11 +34,11 @@ class RunPool implements AutoCloseable {
     private static final Duration STOP_TIME = Duration.ofSeconds(4);
 
     /** A run, from its start until the search has taken its result. */
-    static final class Job {
-        final RunHandle handle = new RunHandle();
+    public static final class Job {
+        public final RunHandle handle = new RunHandle();
 
         /** Whether the search goes on if its nodes or its client refuse to start. */
-        boolean mayFail;
+        public boolean mayFail;
 
         private volatile @Nullable RunResult result;
         private volatile @Nullable Throwable failure;
@@ -49,7 +49,7 @@ class RunPool implements AutoCloseable {
         }
 
         /** Returns the first line of the reason why it has left no result, or "". */
-        String refusal() {
+        public String refusal() {
             Throwable cause = failure;
             return cause == null
                     ? ""
@@ -59,13 +59,13 @@ class RunPool implements AutoCloseable {
 
     /** Takes the result of a run, on the pool's thread. */
     @FunctionalInterface
-    interface Receiver {
+    public interface Receiver {
         void ended(RunResult result) throws IOException;
     }
 
     /** Plays one run, on a thread of its own. Returns null if it has left no folder. */
     @FunctionalInterface
-    interface Work {
+    public interface Work {
         @Nullable RunResult run(RunHandle handle) throws IOException, InterruptedException;
     }
 
@@ -74,20 +74,20 @@ class RunPool implements AutoCloseable {
     private final BlockingQueue<Job> ended = new LinkedBlockingQueue<>();
     private final Set<Path> folders = new HashSet<>();
 
-    RunPool(SearchListener observer) {
+    public RunPool(SearchListener observer) {
         this.observer = observer;
     }
 
-    boolean isRunning(Job job) {
+    public boolean isRunning(Job job) {
         return running.contains(job);
     }
 
-    boolean isAnyStarting() {
+    public boolean isAnyStarting() {
         return running.stream().anyMatch(job -> job.handle.isStarting());
     }
 
     /** Waits for a run, and aborts it if it is late. Returns null unless it has come to its end. */
-    @Nullable RunResult await(Job job, BooleanSupplier isLate, String progress)
+    public @Nullable RunResult await(Job job, BooleanSupplier isLate, String progress)
             throws IOException, InterruptedException {
         while (isRunning(job) && !isLate.getAsBoolean() && !observer.isStopped()) {
             if (!progress.isEmpty()) {
@@ -102,7 +102,7 @@ class RunPool implements AutoCloseable {
         return job.result;
     }
 
-    Job start(Work task, Receiver receiver) {
+    public Job start(Work task, Receiver receiver) {
         Job job = new Job(receiver);
         running.add(job);
 
@@ -120,7 +120,7 @@ class RunPool implements AutoCloseable {
     }
 
     /** Waits a moment for a run to end, and hands its result to its receiver. */
-    void poll() throws IOException, InterruptedException {
+    public void poll() throws IOException, InterruptedException {
         Job job = ended.poll(LOOK_MILLIS, TimeUnit.MILLISECONDS);
         if (job == null) {
             return;
@@ -142,7 +142,7 @@ class RunPool implements AutoCloseable {
     }
 
     /** Aborts all runs, and waits a limited time for their results. */
-    void abortAll() throws IOException, InterruptedException {
+    public void abortAll() throws IOException, InterruptedException {
         running.forEach(job -> job.handle.abort());
         Deadline deadline = Deadline.after(ABORT_TIME);
         while (!running.isEmpty() && !deadline.hasPassed()) {
@@ -158,7 +158,7 @@ class RunPool implements AutoCloseable {
     }
 
     /** Deletes the folders of all ended runs but these. */
-    void keepOnly(Collection<RunResult> kept) throws IOException {
+    public void keepOnly(Collection<RunResult> kept) throws IOException {
         for (Path folder : List.copyOf(folders)) {
             if (kept.stream().noneMatch(one -> one.folder().equals(folder))) {
                 folders.remove(folder);

@@ -39,7 +39,7 @@ public record RunResult(
      * @param restartSeconds while a node was started again
      */
     public record Cost(double seconds, double startSeconds, double restartSeconds) {
-        static final Cost NONE = new Cost(0, 0, 0);
+        public static final Cost NONE = new Cost(0, 0, 0);
 
         Cost plus(Cost other) {
             return new Cost(
@@ -53,16 +53,16 @@ public record RunResult(
         return Path.of(results.run());
     }
 
-    Path planFile() {
+    public Path planFile() {
         return folder().resolve(SavedRun.PLAN);
     }
 
-    List<HistoryEvent> events() throws IOException {
+    public List<HistoryEvent> events() throws IOException {
         Path file = folder().resolve(SavedRun.HISTORY);
         return results.operations() == 0 ? List.of() : HistoryReader.read(file).events();
     }
 
-    boolean hasWritten() throws IOException {
+    public boolean hasWritten() throws IOException {
         return events().stream()
                 .anyMatch(
                         event ->
@@ -71,17 +71,17 @@ public record RunResult(
                                         && !event.f().equals("read"));
     }
 
-    Outcome outcome() {
+    public Outcome outcome() {
         return Outcome.of(results.verdict());
     }
 
     /** Returns whether the checker has decided the history. */
-    boolean isChecked() {
+    public boolean isChecked() {
         return Set.of("valid", "violation").contains(results.linearizability());
     }
 
     /** Returns whether the cluster served all requests after the last heal. */
-    boolean isComplete() {
+    public boolean isComplete() {
         return outcome() != Outcome.ERROR
                 && outcome() != Outcome.UNKNOWN
                 && results.gates().stream()
@@ -90,7 +90,7 @@ public record RunResult(
     }
 
     /** Returns whether it had all its faults, and would have noticed this finding. */
-    boolean hasTested(FindingSignature finding) {
+    public boolean hasTested(FindingSignature finding) {
         return isComplete()
                 && results.faults().stream().noneMatch(fault -> fault.injected().equals("skipped"))
                 && finding.failedGate(results.messages(), waived) == null;

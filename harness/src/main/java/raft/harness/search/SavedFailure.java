@@ -31,13 +31,13 @@ import java.util.Set;
  * @param scenarios the smallest first. In real time, only their plans and their size count
  * @param planFile the plan that the user has named, or one that the scheduler can repeat
  */
-record SavedFailure(
+public record SavedFailure(
         long seed, FindingSignature finding, List<Scenario> scenarios, @Nullable Path planFile) {
     private static final int COUNT_MAX = 10;
     private static final int LAST_EPISODES = 3;
 
     /** What became of it. */
-    enum Retry {
+    public enum Retry {
         CAME_BACK("came back"),
         SUSPECTED("came back, but with fast clocks"),
 
@@ -56,10 +56,10 @@ record SavedFailure(
      * @param other what showed instead of it, or null
      * @param evidence sentences about its runs, or ""
      */
-    record Result(Retry retry, @Nullable FindingSignature other, String evidence) {
-        static final Result NO_TIME = new Result(Retry.NO_TIME, null);
+    public record Result(Retry retry, @Nullable FindingSignature other, String evidence) {
+        public static final Result NO_TIME = new Result(Retry.NO_TIME, null);
 
-        Result(Retry retry, @Nullable FindingSignature other) {
+        public Result(Retry retry, @Nullable FindingSignature other) {
             this(retry, other, "");
         }
     }
@@ -69,7 +69,7 @@ record SavedFailure(
      *
      * @throws IOException with one sentence, if a search cannot play it
      */
-    static SavedFailure named(
+    public static SavedFailure named(
             Path file, Subject subject, SearchOptions options, CampaignFolder.Parameters wanted)
             throws IOException {
         if (subject.mode().runsInMemory()) {
@@ -88,7 +88,7 @@ record SavedFailure(
     /**
      * @throws IOException with one sentence, unless the plan is that of a search's finding
      */
-    static SavedFailure ofPlan(Path file, SearchOptions options) throws IOException {
+    public static SavedFailure ofPlan(Path file, SearchOptions options) throws IOException {
         if (size(file) < 1 || size(file) > SearchOptions.NODES_MAX) {
             throw refusal(file);
         }
@@ -106,7 +106,7 @@ record SavedFailure(
                 file + " is not the plan of a search's finding; play it with 'raft test --plan'");
     }
 
-    String words(Result result) {
+    public String words(Result result) {
         String other =
                 result.other == null ? "" : ". Another finding showed: " + result.other.words();
         return "Saved failure %d (%s) %s%s%s"
@@ -119,13 +119,13 @@ record SavedFailure(
     }
 
     /** Returns what a valid run of it means. */
-    Retry passed(Overheard.@Nullable Reading messages, Set<Promise> waived) {
+    public Retry passed(Overheard.@Nullable Reading messages, Set<Promise> waived) {
 
         return finding.failedGate(messages, waived) == null ? Retry.PASSED : Retry.UNCHECKED;
     }
 
     /** Returns the newest failures that the options allow, each once. */
-    static List<SavedFailure> all(
+    public static List<SavedFailure> all(
             Subject subject,
             SearchOptions options,
             CampaignFolder.Parameters wanted,
@@ -171,7 +171,7 @@ record SavedFailure(
         return List.copyOf(all.values());
     }
 
-    static List<Scenario> read(
+    public static List<Scenario> read(
             CampaignFolder search, long seed, boolean runsInMemory, SearchOptions options)
             throws IOException {
         List<Scenario> all = new ArrayList<>();

@@ -249,7 +249,7 @@ public final class Score {
      * Returns the processor time of this thread alone, so that a busy machine does not shorten the
      * search.
      */
-    static long cpuNanos() {
+    public static long cpuNanos() {
         return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }
 

@@ -68,10 +68,10 @@ public record SearchOptions(
         SubjectRun.Context context,
         String labCommit) {
 
-    static final int NODES_MAX = 9;
+    public static final int NODES_MAX = 9;
 
     /** The usual length of a run of our node, which a command need not name. */
-    static final int FULL_SECONDS = 60;
+    public static final int FULL_SECONDS = 60;
 
     private static final long BYTES_PER_CLUSTER = 400 << 20;
 
@@ -136,7 +136,7 @@ public record SearchOptions(
             return build(subject.nodes(), subject.policy().waived(waived));
         }
 
-        SearchOptions build(List<String> names, Set<Promise> allWaived) {
+        public SearchOptions build(List<String> names, Set<Promise> allWaived) {
             return new SearchOptions(
                     root,
                     names.isEmpty() ? nodes : names.size(),
@@ -163,7 +163,7 @@ public record SearchOptions(
         }
     }
 
-    boolean demandsVirtualTime() {
+    public boolean demandsVirtualTime() {
         return mode == ExecutionMode.SCHEDULED;
     }
 
@@ -171,12 +171,12 @@ public record SearchOptions(
      * Returns whether the search must be the same on a busy machine. Its clusters then run one
      * after the other, because each learns from those before it.
      */
-    boolean repeatsIn(ExecutionMode present) {
+    public boolean repeatsIn(ExecutionMode present) {
         return present.repeatsExactly() && namesSeed && count > 0 && budget.isZero() && jobs <= 1;
     }
 
     /** Returns how many clusters run at a time in virtual time. */
-    int virtualWidth() {
+    public int virtualWidth() {
         return jobs > 0 ? jobs : usualVirtualWidth();
     }
 
@@ -184,35 +184,35 @@ public record SearchOptions(
      * Returns how many clusters in virtual time fit this machine. Each keeps one processor busy,
      * and its messages in memory.
      */
-    static int usualVirtualWidth() {
+    public static int usualVirtualWidth() {
         Runtime machine = Runtime.getRuntime();
         return Math.clamp(
                 machine.maxMemory() / BYTES_PER_CLUSTER, 1, machine.availableProcessors());
     }
 
     /** Returns the workload of a warm cluster, unless the search adds to it. */
-    String usualWorkload() {
+    public String usualWorkload() {
         return Objects.requireNonNullElse(workload, ScenarioGenerator.DIRECTED_LOAD.workload());
     }
 
-    List<String> members(int size) {
+    public List<String> members(int size) {
         return names.isEmpty() ? Scenario.members(SimOptions.defaults(1, size)) : names;
     }
 
     /** Without a limit, a search also ends when it has found enough. */
-    boolean hasLimit() {
+    public boolean hasLimit() {
         return count > 0 || !budget.isZero();
     }
 
     /** Returns a seed of this shard, counted from 0. All shards begin with low seeds. */
-    long seed(long number) {
+    public long seed(long number) {
         return firstSeed + shard.number() - 1 + number * shard.of();
     }
 
     /**
      * Returns this shard's part of so many seeds. Integer.MAX_VALUE means that there is no limit.
      */
-    long share(int all) {
+    public long share(int all) {
         return all == Integer.MAX_VALUE
                 ? all
                 : ((long) all - shard.number() + shard.of()) / shard.of();
@@ -222,7 +222,7 @@ public record SearchOptions(
      * Returns the kinds that damage files, if the user has named them one by one. A family is not
      * enough.
      */
-    Set<FaultKind> namedDamage() {
+    public Set<FaultKind> namedDamage() {
         return FaultChoice.parse(Objects.requireNonNullElse(faults, "all")).requests().stream()
                 .filter(request -> request.kinds().size() == 1)
                 .flatMap(request -> request.kinds().stream())
@@ -231,14 +231,14 @@ public record SearchOptions(
     }
 
     /** Like {@link #usualFaults}, with those that only the user can ask for. */
-    Set<FaultKind> possibleFaults(Subject subject) {
+    public Set<FaultKind> possibleFaults(Subject subject) {
         return subject.mode().runsInMemory() || demandsVirtualTime()
                 ? usualFaults(subject)
                 : Sets.union(usualFaults(subject), namedDamage());
     }
 
     /** Returns the kinds of faults that a search may use on a subject. */
-    static Set<FaultKind> usualFaults(Subject subject) {
+    public static Set<FaultKind> usualFaults(Subject subject) {
         if (subject.mode().runsInMemory()) {
             return subject instanceof Programs bin
                     ? bin.runs().faults()
@@ -250,7 +250,7 @@ public record SearchOptions(
     }
 
     /** Returns those of some kinds that the user allows. */
-    Set<FaultKind> allowed(Set<FaultKind> possible) {
+    public Set<FaultKind> allowed(Set<FaultKind> possible) {
         Set<FaultKind> kinds = Sets.newEnumSet(possible, FaultKind.class);
         kinds.removeIf(kind -> Promise.ruleOut(waived, kind));
         kinds.removeIf(kind -> kind.needsSeveralNodes() && nodes == 1);

@@ -24,14 +24,14 @@ public final class SearchStatistics {
      * @param beganNanos when its first storm began, by {@link System#nanoTime}
      * @param recoveredCount how many episodes ended with a cluster that took writes
      */
-    record ClusterWork(
+    public record ClusterWork(
             boolean isExtra,
             long beganNanos,
             int stormCount,
             int episodeCount,
             int recoveredCount) {}
 
-    final Coverage coverage = new Coverage();
+    public final Coverage coverage = new Coverage();
     private final EpisodeAgenda agenda;
     private final long startNanos = System.nanoTime();
     private final Set<Integer> sizes = new TreeSet<>();
@@ -49,7 +49,7 @@ public final class SearchStatistics {
     private double nodeSeconds;
     private double firstStormSeconds = Double.MAX_VALUE;
 
-    SearchStatistics(EpisodeAgenda agenda) {
+    public SearchStatistics(EpisodeAgenda agenda) {
         this.agenda = agenda;
     }
 
@@ -59,7 +59,7 @@ public final class SearchStatistics {
     }
 
     /** Takes a run without a storm. */
-    void addTrial(RunResult run) {
+    public void addTrial(RunResult run) {
         add(run, true);
     }
 
@@ -77,7 +77,7 @@ public final class SearchStatistics {
         coverage.goals().addAll(GoalCounts.of(results.situations()));
     }
 
-    void add(ClusterWork work, RunResult run) {
+    public void add(ClusterWork work, RunResult run) {
         Results results = run.results();
         add(run, work.isExtra());
         if (work.episodeCount() == 0) {
@@ -103,7 +103,7 @@ public final class SearchStatistics {
     }
 
     /** Takes the replay of the plan that the user has named. Each round of it counts as a storm. */
-    void addReplay(int roundCount, List<RunResult> runs, boolean hasPassed) {
+    public void addReplay(int roundCount, List<RunResult> runs, boolean hasPassed) {
         stormCount += roundCount;
         hasCompleteStorm = hasPassed;
         for (RunResult run : runs) {
@@ -114,11 +114,11 @@ public final class SearchStatistics {
     }
 
     /** Returns the true time since the search began. */
-    double seconds() {
+    public double seconds() {
         return (System.nanoTime() - startNanos) / 1e9;
     }
 
-    CoverageTotals messages() {
+    public CoverageTotals messages() {
         return messages;
     }
 
@@ -127,19 +127,19 @@ public final class SearchStatistics {
     }
 
     /** Returns the mode that reaches more situations, if the search has used both. */
-    ExecutionMode mode() {
+    public ExecutionMode mode() {
         return mode;
     }
 
-    boolean hasVirtualEpisode() {
+    public boolean hasVirtualEpisode() {
         return virtualEpisodeCount > 0;
     }
 
-    boolean hasRealEpisode() {
+    public boolean hasRealEpisode() {
         return episodeCount > virtualEpisodeCount;
     }
 
-    boolean hasCompleteStorm() {
+    public boolean hasCompleteStorm() {
         return hasCompleteStorm;
     }
 
@@ -165,7 +165,7 @@ public final class SearchStatistics {
     }
 
     /** Returns the fields that campaign.json has only in real time. */
-    Map<String, Object> figures() {
+    public Map<String, Object> figures() {
         Map<String, Object> figures = new TreeMap<>();
         figures.put("leaderChanges", leaderCount);
         figures.put("constellations", coverage.constellationCount());

@@ -34,14 +34,14 @@ public record SearchTotals(
         @Nullable Coverage coverage,
         CoverageTotals messages,
         FaultTotals provenFaults) {
-    static final SearchTotals NONE =
+    public static final SearchTotals NONE =
             new SearchTotals(0, 0, List.of(), 0, 0, 0, null, CoverageTotals.NONE, FaultTotals.NONE);
     private static final int UNKNOWN_NAMED_MAX = 10;
 
     /**
      * @param seconds the age of the search at the end of this run
      */
-    static SearchTotals of(long seed, SimRun.Result run, double seconds) {
+    public static SearchTotals of(long seed, SimRun.Result run, double seconds) {
         return new SearchTotals(
                 1,
                 run.failed() ? 1 : 0,
@@ -54,7 +54,7 @@ public record SearchTotals(
                 run.provenFaults());
     }
 
-    SearchTotals withHeap() {
+    public SearchTotals withHeap() {
         return plus(
                 new SearchTotals(
                         0,
@@ -69,7 +69,7 @@ public record SearchTotals(
     }
 
     /** Returns the totals of two parts of the same search, which ran at the same time. */
-    SearchTotals plus(SearchTotals other) {
+    public SearchTotals plus(SearchTotals other) {
         Coverage all = coverage == null ? other.coverage : coverage;
         if (coverage != null && other.coverage != null) {
             all = coverage.empty();

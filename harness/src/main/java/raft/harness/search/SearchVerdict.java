@@ -6,7 +6,7 @@ import raft.harness.judge.Outcome;
 import java.util.List;
 
 /**
- * The verdict of a {@link WarmClusterLoop}.
+ * The verdict of a {@code WarmClusterLoop}.
  *
  * @param caveat why the search proves little, and what to do; "" if there is nothing to say
  */

@@ -31,7 +31,7 @@ public final class Shrinker {
     private static final long SHORTEST_NANOS = 200_000_000L;
 
     /** Runs candidates, perhaps side by side and several times. */
-    interface Oracle {
+    public interface Oracle {
         /** Returns the index of a candidate that fails, or -1. */
         int failing(List<Scenario> candidates);
 
@@ -40,7 +40,7 @@ public final class Shrinker {
 
     private final Oracle oracle;
 
-    Shrinker(Oracle oracle) {
+    public Shrinker(Oracle oracle) {
         this.oracle = oracle;
     }
 
@@ -55,7 +55,7 @@ public final class Shrinker {
                 scenario.runNanos() / 1_000_000 + " ms");
     }
 
-    static String count(int count, String noun) {
+    public static String count(int count, String noun) {
         return count + " " + noun + (count == 1 ? "" : "s");
     }
 
@@ -141,7 +141,7 @@ public final class Shrinker {
         return small;
     }
 
-    Scenario fewerFaults(Scenario now) {
+    public Scenario fewerFaults(Scenario now) {
         List<List<PlannedFault>> episodes = PlanParts.episodes(now.plan());
         Function<List<List<PlannedFault>>, Scenario> joined =
                 some -> withOnly(now, some.stream().flatMap(List::stream).toList());

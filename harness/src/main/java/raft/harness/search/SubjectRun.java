@@ -51,7 +51,7 @@ public final class SubjectRun {
      */
     public record ProgramOrigin(List<String> words, ProgramFiles files) {
         /** Returns the origin for a run of a search, or null if the subject is no such program. */
-        static @Nullable ProgramOrigin of(Subject subject, List<String> members) {
+        public static @Nullable ProgramOrigin of(Subject subject, List<String> members) {
             if (!(subject instanceof Programs bin)) {
                 return null;
             }
@@ -70,9 +70,9 @@ public final class SubjectRun {
      */
     public record Context(
             String labVersion, @Nullable Path optionsFile, boolean fromSearch, String commit) {
-        static final Context NONE = new Context("", null, false, "");
+        public static final Context NONE = new Context("", null, false, "");
 
-        Context inSearch() {
+        public Context inSearch() {
             return new Context(labVersion, optionsFile, true, commit);
         }
     }

@@ -9,16 +9,16 @@ import java.time.Duration;
 import java.util.List;
 
 /** Builds the scenarios that a warm cluster plays: one for its start, and one for each episode. */
-final class WarmScenarios {
+public final class WarmScenarios {
     /** The longest storm of a cluster in real time. */
-    static final Duration STORM_TIME_MAX = Duration.ofSeconds(20);
+    public static final Duration STORM_TIME_MAX = Duration.ofSeconds(20);
 
     private static final int EPISODE_ELECTIONS_MAX = 100;
 
     private WarmScenarios() {}
 
     /** Returns the scenario that starts a cluster. Its plan is still empty. */
-    static Scenario emptyCluster(long seed, int size, SearchOptions options) {
+    public static Scenario emptyCluster(long seed, int size, SearchOptions options) {
         Load load =
                 new Load(
                         options.usualWorkload(),
@@ -31,7 +31,7 @@ final class WarmScenarios {
     }
 
     /** Returns a cluster's next scenario, with enough time for its faults. */
-    static Scenario episode(Scenario cluster, FaultPlan plan, Load load) {
+    public static Scenario episode(Scenario cluster, FaultPlan plan, Load load) {
         long elections = (long) EPISODE_ELECTIONS_MAX * PlanParts.episodes(plan).size();
         long limitMillis =
                 FaultPlan.stallMillis(plan.electionMillis()) + elections * plan.electionMillis();

@@ -35,7 +35,7 @@ public final class TestSubjects implements Installation {
     /**
      * @param folder has a copy of examples/sockets
      */
-    static Subject sockets(Path folder) throws Exception {
+    public static Subject sockets(Path folder) throws Exception {
         String client = "python3 " + HOME.resolve("examples/sockets/client.py");
         return of(
                 null,
@@ -100,7 +100,7 @@ public final class TestSubjects implements Installation {
     }
 
     /** Copies an example into a folder, with one edit. */
-    static Path edited(String example, String find, String replace, Path folder)
+    public static Path edited(String example, String find, String replace, Path folder)
             throws IOException {
         Path source = HOME.resolve("examples").resolve(example);
         String text = Files.readString(source);

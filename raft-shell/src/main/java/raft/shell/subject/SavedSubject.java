@@ -10,7 +10,7 @@ import raft.harness.explain.report.ProjectLocator;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.ShortPath;
 import raft.harness.plan.NodeChoice;
-import raft.harness.search.ReplaySource;
+import raft.harness.search.replay.ReplaySource;
 import raft.harness.subject.Choice;
 import raft.harness.subject.ProjectFiles;
 import raft.harness.subject.Subject;

@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 import raft.harness.plan.NodeChoice;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Seed;
-import raft.harness.search.Original;
+import raft.harness.search.replay.Original;
 import raft.harness.virtual.bin.ProgramRuns;
 import raft.harness.virtual.sim.NodeCode;
 import raft.harness.virtual.sim.ScenarioFile;

@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
-import raft.harness.search.DebugReplay;
-import raft.harness.search.ReplayOptions;
-import raft.harness.search.ReplaySource;
+import raft.harness.search.replay.DebugReplay;
+import raft.harness.search.replay.ReplayOptions;
+import raft.harness.search.replay.ReplaySource;
 import raft.harness.subject.Subject;
 import raft.harness.support.files.FileTools;
 import raft.harness.virtual.debug.Terminal;

@@ -4,10 +4,10 @@ import raft.harness.explain.report.RepeatCommand;
 import raft.harness.explain.report.ShortPath;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
-import raft.harness.search.ReplayResult;
-import raft.harness.search.ReplayRun;
-import raft.harness.search.ReplayWords;
 import raft.harness.search.RunResult;
+import raft.harness.search.replay.ReplayResult;
+import raft.harness.search.replay.ReplayRun;
+import raft.harness.search.replay.ReplayWords;
 import raft.harness.virtual.sim.ScenarioFile;
 import raft.shell.command.OutputForm;
 

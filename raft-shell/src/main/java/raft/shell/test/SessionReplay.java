@@ -1,7 +1,7 @@
 package raft.shell.test;
 
 import raft.harness.judge.Outcome;
-import raft.harness.search.ReplayResult;
+import raft.harness.search.replay.ReplayResult;
 import raft.harness.virtual.sim.Divergence;
 import raft.harness.virtual.sim.NodeCode;
 import raft.harness.virtual.sim.travel.Journey;

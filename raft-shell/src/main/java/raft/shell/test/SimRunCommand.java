@@ -12,9 +12,9 @@ import picocli.CommandLine.Spec;
 
 import raft.harness.cluster.ClusterKind;
 import raft.harness.search.CampaignFolder;
-import raft.harness.search.Search;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.SearchResult;
+import raft.harness.search.engine.Search;
 import raft.harness.search.shards.ShardFolders;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Subject;

@@ -11,7 +11,7 @@ import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.FaultTotals;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
-import raft.harness.search.SearchTime;
+import raft.harness.search.engine.SearchTime;
 
 import java.nio.file.Path;
 import java.util.Collections;

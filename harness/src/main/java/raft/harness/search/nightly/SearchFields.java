@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.FaultTotals;
 import raft.harness.judge.FindingSignature;
-import raft.harness.search.SearchTime;
+import raft.harness.search.engine.SearchTime;
 import raft.harness.support.files.LenientRecords;
 
 import tools.jackson.databind.JsonNode;

@@ -1,0 +1,41 @@
+package raft.harness.search.engine;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.plan.episodes.EpisodeCoverage;
+import raft.harness.search.ClusterResults;
+import raft.harness.search.Deadline;
+import raft.harness.search.SavedFailure;
+import raft.harness.search.SearchTotals;
+
+import java.io.IOException;
+
+/**
+ * The part of a {@link Search} that depends on the kind of time. It saves each finding in the
+ * search's folder.
+ */
+interface SearchLoop extends AutoCloseable {
+    /**
+     * Runs an earlier failure again. If it comes back, it is a finding of this search.
+     *
+     * @param share when to stop repeating it
+     * @param end when to give up
+     */
+    SavedFailure.Result retry(SavedFailure saved, Deadline share, Deadline end)
+            throws IOException, InterruptedException;
+
+    /** Runs new storms, until there were enough of them or of their findings. */
+    SearchTotals generate(Deadline budget) throws IOException, InterruptedException;
+
+    /** Shrinks and saves the findings that have waited for the end. */
+    default void saveFindings() throws IOException, InterruptedException {}
+
+    EpisodeCoverage episodes();
+
+    default @Nullable ClusterResults clusters() {
+        return null;
+    }
+
+    @Override
+    default void close() {}
+}

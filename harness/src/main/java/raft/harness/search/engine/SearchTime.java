@@ -1,0 +1,33 @@
+package raft.harness.search.engine;
+
+import raft.harness.search.ClusterResults;
+import raft.harness.search.SearchResult;
+
+/**
+ * The kinds of time that a search has used.
+ *
+ * @param whyReal why it has left virtual time or never used it, as a clause after "because"; "" if
+ *     there was no choice
+ * @param nodeSeconds how long its clusters have run, on their own clocks
+ */
+public record SearchTime(boolean virtual, boolean real, String whyReal, double nodeSeconds) {
+    public static SearchTime of(SearchResult result, String whyReal) {
+        ClusterResults clusters = result.clusters();
+        double seconds = result.totals().simulatedSeconds();
+        return clusters == null
+                ? new SearchTime(true, false, "", seconds)
+                : new SearchTime(
+                        clusters.statistics().hasVirtualEpisode(),
+                        clusters.statistics().hasRealEpisode(),
+                        whyReal,
+                        seconds);
+    }
+
+    public String words() {
+        if (!real) {
+            return virtual ? "virtual time" : "it ended before its first fault schedule";
+        }
+        return (virtual ? "virtual and then real time" : "real time")
+                + (whyReal.isEmpty() ? "" : ", because " + whyReal);
+    }
+}

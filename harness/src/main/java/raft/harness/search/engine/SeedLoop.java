@@ -1,0 +1,309 @@
+package raft.harness.search.engine;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.explain.report.ShortPath;
+import raft.harness.judge.FindingKind;
+import raft.harness.judge.FindingSignature;
+import raft.harness.judge.Outcome;
+import raft.harness.judge.Rules;
+import raft.harness.plan.Scenario;
+import raft.harness.plan.ScenarioGenerator;
+import raft.harness.plan.Seed;
+import raft.harness.plan.Simulation;
+import raft.harness.plan.episodes.EpisodeCoverage;
+import raft.harness.plan.episodes.EpisodeTour;
+import raft.harness.plan.episodes.Episodes;
+import raft.harness.search.CampaignFolder;
+import raft.harness.search.Deadline;
+import raft.harness.search.SavedFailure;
+import raft.harness.search.SearchListener;
+import raft.harness.search.SearchOptions;
+import raft.harness.search.SearchTotals;
+import raft.harness.subject.Programs;
+import raft.harness.subject.Subject;
+import raft.harness.support.files.ShellWords;
+import raft.harness.virtual.bin.ProgramRuns;
+import raft.harness.virtual.sim.NodeCode;
+import raft.harness.virtual.sim.ScenarioFile;
+import raft.harness.virtual.sim.Showed;
+import raft.harness.virtual.sim.SimRun;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+
+/**
+ * Runs many seeds on several threads. Each run stays in memory and on one thread, and depends only
+ * on its seed.
+ */
+final class SeedLoop implements SearchLoop {
+    private static final int USUAL_JOBS = 2;
+    private static final int ENOUGH_FAILURES = 5;
+
+    private static final int PROGRESS_SECONDS = 5;
+
+    /** Number of failures whose scenario is saved, so that later versions can repeat them. */
+    private static final int SAVED_MAX = 100;
+
+    private final SearchOptions options;
+    private final CampaignFolder.Parameters parameters;
+    private final CampaignFolder folder;
+    private final SearchListener listener;
+    private final NodeCode code;
+    private final ScenarioGenerator storms;
+    private final SeedFindings findings;
+    private final EpisodeCoverage episodes = new EpisodeCoverage();
+    private final long startNanos;
+    private final AtomicLong startedCount = new AtomicLong();
+
+    /** The seeds of the saved failures that came back. They do not run again. */
+    private final Set<Long> returned = new HashSet<>();
+
+    private SearchTotals totals = SearchTotals.NONE;
+    private volatile boolean isOver;
+
+    /** Why the runs cannot test or save anything, or null. */
+    private volatile @Nullable IOException error;
+
+    SeedLoop(
+            Subject subject,
+            SearchOptions options,
+            CampaignFolder.Parameters parameters,
+            CampaignFolder folder,
+            SearchListener listener)
+            throws IOException {
+        this.options = options;
+        this.parameters = parameters;
+        this.folder = folder;
+        this.listener = listener;
+        this.code = subject.code();
+        this.storms =
+                code.program() == null && options.faults() == null
+                        ? ScenarioGenerator.ofOwnNode(
+                                parameters.workSeconds() * 1_000L, options.workload())
+                        : new ScenarioGenerator(
+                                options.allowed(SearchOptions.usualFaults(subject)),
+                                options.nodes(),
+                                parameters.workSeconds() * 1_000L,
+                                Objects.requireNonNullElse(options.workload(), Scenario.REGISTER));
+        episodes.addPossible(Episodes.possibleOn(storms.largest()));
+        this.findings = new SeedFindings(subject, code, options, folder, listener);
+        String difference =
+                subject instanceof Programs bin
+                        ? bin.runs().difference(scenario(options.firstSeed()))
+                        : "";
+        if (!difference.isEmpty()) {
+            listener.tell("a seed does not repeat the run: " + difference);
+        }
+        this.startNanos = System.nanoTime();
+    }
+
+    private Scenario scenario(long seed) {
+        if (options.faults() != null) {
+            return storms.onlyFaults(seed);
+        }
+        return code.program() == null
+                ? Scenario.ofSeed(seed, storms.runMillis(), options.workload())
+                : storms.scenario(seed);
+    }
+
+    @Override
+    public SavedFailure.Result retry(SavedFailure saved, Deadline share, Deadline end) {
+        SavedFailure.Retry retry = SavedFailure.Retry.PASSED;
+        for (Scenario scenario : saved.scenarios()) {
+            SimRun.Result result = run(scenario);
+            if (result.failed() && !result.judgment().rule().equals(Rules.SIMULATOR)) {
+                if (returned.add(saved.seed())) {
+                    note(saved.seed(), scenario, result);
+                }
+                return saved.finding().isAmong(result.signatures())
+                        ? new SavedFailure.Result(SavedFailure.Retry.CAME_BACK, null)
+                        : new SavedFailure.Result(SavedFailure.Retry.UNCHECKED, result.signature());
+            }
+            retry =
+                    result.judgment().outcome() == Outcome.VALID
+                            ? saved.passed(result.messages(), options.waived())
+                            : SavedFailure.Retry.UNCHECKED;
+        }
+        return new SavedFailure.Result(retry, null);
+    }
+
+    @Override
+    public SearchTotals generate(Deadline budget) throws IOException, InterruptedException {
+        int jobs = options.jobs() > 0 ? options.jobs() : USUAL_JOBS;
+        try (ExecutorService workers = Executors.newFixedThreadPool(jobs)) {
+            for (int i = 0; i < jobs; i++) {
+                workers.execute(
+                        () -> {
+                            try {
+                                work(budget);
+                            } catch (RuntimeException e) {
+                                error = new IOException("the search failed: " + e, e);
+                                isOver = true;
+                            }
+                        });
+            }
+            workers.shutdown();
+            try {
+                while (!workers.awaitTermination(PROGRESS_SECONDS, TimeUnit.SECONDS)) {
+                    listener.progress("seeds", progress(budget));
+                }
+            } finally {
+                isOver = true;
+            }
+        }
+        if (error != null) {
+            throw error;
+        }
+        return totals.withHeap();
+    }
+
+    private void work(Deadline budget) {
+        while (!isOver && !listener.isStopped()) {
+            long number = startedCount.getAndIncrement();
+            // A search without any run would call its subject valid.
+            if (number >= options.share(parameters.count()) || (number > 0 && budget.hasPassed())) {
+                return;
+            }
+            long seed = options.seed(number);
+            if (!returned.contains(seed)) {
+                Scenario scenario = scenario(seed);
+                SimRun.Result result = run(scenario);
+                noteEpisodes(storms.tour(seed), result);
+                note(seed, scenario, result);
+            }
+        }
+    }
+
+    private void noteEpisodes(@Nullable EpisodeTour tour, SimRun.Result result) {
+        if (tour != null) {
+            result.faults().stream()
+                    .flatMap(fault -> Stream.ofNullable(tour.episodes().get(fault.planned.id())))
+                    .forEach(episodes::addPlayed);
+        }
+    }
+
+    @Override
+    public EpisodeCoverage episodes() {
+        return episodes;
+    }
+
+    private SimRun.Result run(Scenario scenario) {
+        try {
+            return SimRun.run(scenario, code, null);
+        } catch (RuntimeException e) {
+            // A failure of the simulator says nothing about the node, but it must be reported.
+            return SimRun.Result.ofSimulator(e);
+        }
+    }
+
+    private synchronized void note(long seed, Scenario scenario, SimRun.Result result) {
+        totals = totals.plus(SearchTotals.of(seed, result, seconds()));
+        try {
+            if (result.failed()) {
+                save(seed, scenario, result);
+            } else if (result.judgment().outcome() == Outcome.ERROR) {
+                error = new IOException(result.judgment().words());
+            }
+        } catch (IOException e) {
+            error = e;
+        }
+        long enough =
+                options.failsFast() ? 1 : options.hasLimit() ? Long.MAX_VALUE : ENOUGH_FAILURES;
+        if (error != null || totals.failureCount() >= enough) {
+            isOver = true;
+        }
+    }
+
+    private void save(long seed, Scenario scenario, SimRun.Result result) throws IOException {
+        FindingSignature signature = Objects.requireNonNull(result.signature());
+        long count = findings.add(seed, scenario, result, seconds());
+        // A night may have thousands of seeds that fail alike.
+        if (options.isOfTest() && count > 1) {
+            return;
+        }
+        listener.print("seed " + seed + ": " + signature.words());
+        boolean needsFile = options.faults() != null || returned.contains(seed);
+        List<String> words = new ArrayList<>(List.of(Seed.here(seed).toString()));
+        ShellWords.add(
+                words,
+                "--time-limit",
+                parameters.workSeconds() == SearchOptions.FULL_SECONDS
+                        ? null
+                        : parameters.workSeconds() + "s");
+        ShellWords.add(words, "--workload", options.workload());
+        ShellWords.add(words, "--nodes", options.nodes() == 0 ? null : options.nodes());
+        String run =
+                (needsFile
+                                ? ShortPath.argument(folder.wholeScenario(seed))
+                                : ShellWords.line(words))
+                        + parameters.nodes().words();
+        var failure =
+                new CampaignFolder.Failure(
+                        seed,
+                        code.program() == null ? scenario.words() : ProgramRuns.words(scenario),
+                        result.judgment().rule().name(),
+                        result.judgment().words(),
+                        Long.toHexString(result.digest()),
+                        ShellWords.lab("sim replay ") + run,
+                        ShellWords.lab("shell -c ")
+                                + ShellWords.doubleQuoted("load " + run + "; goto violation; why"),
+                        Simulation.name(),
+                        needsFile,
+                        signature.kind() == FindingKind.STALE_READ,
+                        signature);
+        if (needsFile || count == 1 || totals.failureCount() <= SAVED_MAX) {
+            ScenarioFile.write(
+                    folder.wholeScenario(seed),
+                    scenario,
+                    Showed.of(result, parameters.nodes()).by(code.program()));
+        }
+        folder.failed(failure);
+    }
+
+    @Override
+    public void saveFindings() throws IOException, InterruptedException {
+        findings.saveAll();
+    }
+
+    private double seconds() {
+        return (System.nanoTime() - startNanos) / 1e9;
+    }
+
+    private synchronized String progress(Deadline budget) {
+        return progress(
+                totals.seedCount(),
+                options.share(parameters.count()),
+                totals.failureCount(),
+                seconds(),
+                seconds() + budget.secondsLeft());
+    }
+
+    /**
+     * @param wanted number of runs; Integer.MAX_VALUE if only the budget ends the search
+     */
+    static String progress(long done, long wanted, long failed, double seconds, double budget) {
+        double left = Math.min(budget - seconds, seconds / done * (wanted - done));
+        return done
+                + (wanted < Integer.MAX_VALUE ? " of " + wanted : "")
+                + " runs, "
+                + failed
+                + " failed"
+                + (done == 0
+                        ? ""
+                        : left < 90
+                                ? ", " + Math.max(0, Math.round(left)) + " s left"
+                                : left < 5400
+                                        ? ", " + Math.round(left / 60) + " min left"
+                                        : ", " + Math.round(left / 3600) + " h left");
+    }
+}

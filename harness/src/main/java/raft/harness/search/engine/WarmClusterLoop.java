@@ -1,0 +1,447 @@
+package raft.harness.search.engine;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.explain.report.FirstWords;
+import raft.harness.judge.FindingSignature;
+import raft.harness.judge.Outcome;
+import raft.harness.plan.episodes.EpisodeAgenda;
+import raft.harness.plan.episodes.EpisodeCoverage;
+import raft.harness.plan.episodes.OutlinePosition;
+import raft.harness.search.CampaignFolder;
+import raft.harness.search.ClusterResults;
+import raft.harness.search.Deadline;
+import raft.harness.search.Finding;
+import raft.harness.search.RunPool;
+import raft.harness.search.RunResult;
+import raft.harness.search.SavedFailure;
+import raft.harness.search.SearchListener;
+import raft.harness.search.SearchOptions;
+import raft.harness.search.SearchStatistics;
+import raft.harness.search.SearchTotals;
+import raft.harness.search.triage.Triage;
+import raft.harness.search.warm.ClusterPool;
+import raft.harness.search.warm.ProcessRunner;
+import raft.harness.search.warm.Runner;
+import raft.harness.search.warm.ScheduledRunner;
+import raft.harness.subject.Subject;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/**
+ * Tries storms on real processes until its budget ends (docs/search.md).
+ *
+ * <p>The {@link TimeChoice} gives this loop the {@link StartPolicy} of one kind of time. Each
+ * cluster takes its episodes from a {@link StormFeed} until it retires or fails. Its violation, if
+ * it has one, goes to the {@link Triage}. When the budget ends, the clusters do their final reads.
+ */
+final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
+
+    private static final Duration STALL_GRACE = Duration.ofSeconds(45);
+    private static final Duration OVERTIME = Duration.ofMinutes(10);
+
+    /** The search keeps this many failed runs, and ends after as many in a row. */
+    private static final int FAILURES_MAX = 3;
+
+    /** The size for a command that does not tell its nodes their number. */
+    private static final int FIXED_SIZE = 5;
+
+    private final CampaignFolder folder;
+    private final SearchOptions options;
+    private final ClusterPool pool;
+    private final SearchListener listener;
+
+    private final ClusterRota rota;
+    private final EpisodeAgenda agenda;
+
+    private final Triage triage;
+    private final SearchStatistics statistics;
+    private final List<RunPool.Job> clusters = new ArrayList<>();
+
+    private final List<RunResult> failures = new ArrayList<>();
+    private final Retries retries;
+    private final TimeChoice time;
+    private final Ingredients ingredients;
+    private final Recurrences recurrences = new Recurrences();
+    private @Nullable RunResult sample;
+    private SearchBudget budget = SearchBudget.fixed(Deadline.after(Duration.ZERO));
+
+    private int failuresInARow;
+
+    static WarmClusterLoop of(
+            Subject subject, SearchOptions options, CampaignFolder folder, SearchListener listener)
+            throws IOException {
+        ProcessRunner runner =
+                new ProcessRunner(
+                        subject, options.root(), options.context().inSearch(), listener::tell);
+        Subject scheduled = TimeChoice.scheduled(subject, options, listener);
+        runner.buildImages();
+        int size = options.nodes() > 0 || subject.takesAnySize() ? options.nodes() : FIXED_SIZE;
+        return new WarmClusterLoop(
+                runner,
+                scheduled == null
+                        ? null
+                        : new ProcessRunner(
+                                scheduled,
+                                options.root(),
+                                options.context().inSearch(),
+                                listener::tell),
+                size,
+                options,
+                folder,
+                listener);
+    }
+
+    /**
+     * @param scheduled null if the nodes must run in real time
+     * @param size 0 if the sizes take turns
+     */
+    WarmClusterLoop(
+            Runner runner,
+            @Nullable ScheduledRunner scheduled,
+            int size,
+            SearchOptions options,
+            CampaignFolder folder,
+            SearchListener listener) {
+
+        this.options = options;
+        this.folder = folder;
+        this.listener = listener;
+        this.pool = new ClusterPool(runner, scheduled, listener);
+        long count = options.count() > 0 ? options.share(options.count()) : Integer.MAX_VALUE;
+        this.rota = new ClusterRota(size);
+        OutlinePosition start =
+                Objects.requireNonNullElse(
+                        options.isOfNight() ? OutlinePosition.read(options.root()) : null,
+                        new OutlinePosition(
+                                options.firstSeed(),
+                                options.shard().number(),
+                                options.shard().of(),
+                                Map.of()));
+        this.agenda =
+                new EpisodeAgenda(
+                        options.seed(0),
+                        LongStream.range(0, count).map(options::seed).iterator(),
+                        start,
+                        options.faults() == null);
+        this.statistics = new SearchStatistics(agenda);
+
+        this.triage = new Triage(options, pool, listener);
+        this.retries = new Retries(options, pool, statistics, listener);
+        this.ingredients = new Ingredients(options, listener::tell);
+        this.time = new TimeChoice(options, pool, rota, ingredients, listener);
+    }
+
+    @Override
+    public SavedFailure.Result retry(SavedFailure saved, Deadline share, Deadline end)
+            throws IOException, InterruptedException {
+        return retries.retry(saved, share, end);
+    }
+
+    @Override
+    public SearchTotals generate(Deadline end) throws IOException, InterruptedException {
+        budget =
+                options.hasLimit() || options.plan() != null
+                        ? SearchBudget.fixed(end)
+                        : SearchBudget.elastic(end, EpisodeAgenda.SIMPLE_CASE_COUNT);
+        retries.errors().stream().limit(FAILURES_MAX).forEach(failures::add);
+        failuresInARow = statistics.hasCompleteStorm() ? 0 : failures.size();
+        for (Finding one : retries.returned()) {
+            triage.saw(one, confirmationEnd());
+        }
+        reportFindings();
+        chooseTime();
+        while (goesOn()) {
+            time.look(budget());
+            time.policy().adjust(this);
+            listener.progress(
+                    triage.isConfirming() ? "confirming" : hasStorm() ? "storms" : "start",
+                    progress());
+            pool.poll();
+            triage.advanceConfirmations(confirmationEnd());
+            reportFindings();
+            clusters.removeIf(job -> !pool.isRunning(job));
+            pool.keepOnly(Stream.concat(clusters().runs().stream(), triage.undecided()).toList());
+        }
+        pool.abortAll();
+        reportFindings();
+        ClusterResults result = clusters();
+        if (result.findings().isEmpty()
+                && failuresInARow > 0
+                && (hasGivenUp() || pool.startSeconds() == 0)) {
+            RunResult last = failures.getLast();
+            pool.keepOnly(List.of(last));
+            // A later start may only have run out of time.
+            List<String> reasons =
+                    pool.stalledStart().isEmpty() ? last.results().reasons() : pool.stalledStart();
+            FirstWords.of(last.folder()).lines(reasons).forEach(listener::tell);
+            throw new IOException(String.join("; ", reasons));
+        }
+        pool.keepOnly(result.runs());
+        if (options.isOfNight()) {
+            agenda.position().write(options.root());
+        }
+        new FailureSaver(options, folder, triage).save(result);
+        statistics.coverage.reached(agenda.constellations());
+        return result.totals();
+    }
+
+    private void chooseTime() throws IOException, InterruptedException {
+        if (options.plan() != null || !goesOn()) {
+            return;
+        }
+        long sinceNanos = System.nanoTime();
+        RunResult trial = time.choose(budget());
+        if (!options.isOfNight()) {
+            budget.postpone(Duration.ofNanos(System.nanoTime() - sinceNanos));
+        }
+        if (trial != null) {
+            statistics.addTrial(trial);
+            Finding seen = Finding.of(trial);
+            if (seen != null) {
+                triage.saw(seen, budget());
+                reportFindings();
+            }
+        }
+    }
+
+    /**
+     * Without a budget from the user, a cluster that seems stuck may show whether it is, and a slow
+     * one may restart its nodes.
+     */
+    private Deadline lastEnd() {
+        Duration restarts = Duration.ofSeconds(2 * (long) pool.startSeconds());
+        return (triage.isConfirming() ? confirmationEnd() : budget())
+                .plus(options.budget().isZero() ? STALL_GRACE.plus(restarts) : RunPool.GRACE);
+    }
+
+    /** Without a budget from the user, a suspicion gets the time that it needs. */
+    private Deadline confirmationEnd() {
+        return options.budget().isZero() ? budget().plus(OVERTIME) : budget();
+    }
+
+    @Override
+    public void close() {
+        pool.close();
+    }
+
+    private boolean goesOn() {
+        budget.update(pool.startSeconds(), listener::tell);
+        return !triage.endsSearch()
+                && !listener.isStopped()
+                && !hasGivenUp()
+                && !lastEnd().hasPassed()
+                && (mayStart() || !clusters.isEmpty() || triage.isConfirming());
+    }
+
+    /**
+     * Nodes that have never started get one more try, in which the runner leaves their clocks
+     * alone.
+     */
+    private boolean hasGivenUp() {
+        return failuresInARow >= (pool.startSeconds() == 0 ? 2 : FAILURES_MAX);
+    }
+
+    // ---- Clusters
+
+    @Override
+    public List<RunPool.Job> running() {
+        return clusters;
+    }
+
+    @Override
+    public boolean mayStart() {
+        return options.plan() == null
+                && agenda.hasNextStorm()
+                && budget().secondsLeft()
+                        > time.policy().startsPerCluster(clusters) * pool.startSeconds();
+    }
+
+    @Override
+    public boolean hasStorm() {
+        return agenda.stormCount() > 0;
+    }
+
+    @Override
+    public boolean isConfirming() {
+        return triage.isConfirming();
+    }
+
+    @Override
+    public Deadline budget() {
+        return budget.end();
+    }
+
+    @Override
+    public double seconds() {
+        return options.repeatsIn(pool.mode()) ? rota.countedSeconds() : statistics.seconds();
+    }
+
+    @Override
+    public RunPool.Job start(ClusterRota.Shape shape) {
+        StormFeed feed =
+                new StormFeed(
+                        shape,
+                        options,
+                        agenda,
+                        rota,
+                        triage.waived(),
+                        kind -> recurrences.rulesOut(kind, shape),
+                        budget,
+                        ingredients,
+                        pool.mode());
+        RunPool.Job job =
+                pool.start(
+                        feed.scenario(),
+                        feed,
+                        feed.conditions(
+                                triage.endsRunsAtWrongAnswers(),
+                                time.policy().playsPastViolations()
+                                        && recurrences.areUnavoidable()),
+                        run -> ended(feed, run));
+        job.mayFail = shape.isExtra();
+        clusters.add(job);
+        return job;
+    }
+
+    private void ended(StormFeed feed, RunResult run) throws IOException {
+        budget.clusterEnded(feed.shape.number());
+        IngredientTrial trial = feed.trial;
+        // Nobody has promised that the store takes this, so what its trial shows is no finding.
+        if (trial != null && feed.isOnTrial() && !run.wasAborted() && !budget().hasPassed()) {
+            ingredients.leaveOut(trial);
+            return;
+        }
+        if (trial != null) {
+            ingredients.repeat(trial);
+            if (feed.isOnTrial() || trial.ingredient.isOfWorkload()) {
+                return;
+            }
+        }
+        if (feed.shape.isExtra()) {
+            rota.tinyEnded(seconds());
+            if (!run.wasAborted() && !run.hasWritten()) {
+                listener.tell(
+                        "a cluster of size "
+                                + feed.shape.size()
+                                + " took no write, so the search leaves that size out");
+                return;
+            }
+            rota.worked(feed.shape);
+            if (!run.hasWritten()) {
+                return;
+            }
+        }
+        statistics.add(feed.work(), run);
+        if (feed.hasNoFault) {
+            listener.tell(
+                    "none of the chosen faults is possible on these nodes; choose other --faults");
+            budget = SearchBudget.fixed(Deadline.after(Duration.ZERO));
+        }
+        boolean hasFailed = run.outcome() == Outcome.ERROR && !run.wasAborted();
+        if (hasFailed && time.leavesAfter(run)) {
+            return;
+        }
+        if (!run.wasAborted()) {
+            failuresInARow =
+                    hasFailed && feed.work().recoveredCount() == 0 ? failuresInARow + 1 : 0;
+        }
+        Finding seen = Finding.of(run);
+        if (!run.wasAborted() && !feed.shape.isExtra()) {
+            noteRecurrence(feed, run, seen == null ? null : triage.known(seen));
+        }
+        if (seen != null) {
+            triage.saw(seen, confirmationEnd());
+        } else if (hasFailed) {
+            if (failures.size() == FAILURES_MAX) {
+                failures.removeLast();
+            }
+            failures.add(run);
+        } else if (!feed.shape.isExtra()
+                && (sample == null || (run.isComplete() && !sample.isComplete()))) {
+            sample = run;
+        }
+    }
+
+    private void noteRecurrence(StormFeed feed, RunResult run, @Nullable Finding known)
+            throws IOException {
+        recurrences.clusterEnded(known);
+        if (time.policy(run.mode()).playsPastViolations() && recurrences.areUnavoidable()) {
+            for (FindingSignature later : run.results().signatures()) {
+                triage.saw(Finding.of(run, later), budget());
+            }
+        } else if (known != null && feed.lastEpisode != null) {
+            agenda.avoid(feed.lastEpisode);
+        }
+    }
+
+    /** The time for shrinking is not part of the budget. */
+    private void reportFindings() throws IOException, InterruptedException {
+        for (Finding sure = triage.nextCertain(); sure != null; sure = triage.nextCertain()) {
+            long sinceNanos = System.nanoTime();
+            listener.tell(
+                    "found %s after %d s"
+                            .formatted(sure.title(), Math.round(statistics.seconds())));
+            double seconds = statistics.seconds();
+            Finding reported =
+                    triage.report(
+                            sure,
+                            time.policy(sure.run().mode()).replayWidth(),
+                            !sure.isOfStart() && agenda.stormCount() > 0);
+            if (reported != null) {
+                folder.findings().add(reported.saved(1), seconds);
+            }
+            budget.postpone(Duration.ofNanos(System.nanoTime() - sinceNanos));
+            time.policy().resumeAt(statistics.seconds());
+        }
+    }
+
+    // ---- Results
+
+    private String progress() {
+        String left =
+                options.count() > 0
+                        ? ""
+                        : ", " + Math.max(0, Math.round(budget().secondsLeft())) + " s left";
+        if (agenda.stormCount() == 0 && !triage.isConfirming()) {
+            return time.policy().startWords() + left;
+        }
+        return "schedule %d, %d leaders%s%s%s"
+                .formatted(
+                        agenda.stormCount(),
+                        statistics.leaderCount()
+                                + clusters.stream()
+                                        .mapToLong(job -> job.handle.leaderChanges())
+                                        .sum(),
+                        time.policy().clusterWords(clusters),
+                        triage.isConfirming() ? ", confirming" : "",
+                        left);
+    }
+
+    @Override
+    public EpisodeCoverage episodes() {
+        return agenda.coverage();
+    }
+
+    @Override
+    public ClusterResults clusters() {
+        List<Finding> findings = triage.findings();
+        return new ClusterResults(
+                options,
+                findings,
+                triage.unconfirmed(),
+                List.copyOf(failures),
+                findings.isEmpty() ? sample : null,
+                statistics,
+                statistics.seconds(),
+                triage.waived(),
+                statistics.messages().plus(pool.replayedMessages()));
+    }
+}

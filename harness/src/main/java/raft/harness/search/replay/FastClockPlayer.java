@@ -1,0 +1,163 @@
+package raft.harness.search.replay;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.cluster.ExecutionMode;
+import raft.harness.faults.FaultKind;
+import raft.harness.faults.FaultPlan;
+import raft.harness.judge.FindingKind;
+import raft.harness.judge.FindingSignature;
+import raft.harness.judge.Rules;
+import raft.harness.plan.Load;
+import raft.harness.plan.Scenario;
+import raft.harness.plan.episodes.StormPlanner;
+import raft.harness.search.Deadline;
+import raft.harness.search.Finding;
+import raft.harness.search.PlanParts;
+import raft.harness.search.RunHandle;
+import raft.harness.search.RunResult;
+import raft.harness.search.SavedFailure;
+import raft.harness.search.SearchOptions;
+import raft.harness.search.WarmScenarios;
+import raft.harness.search.warm.ClusterProgress;
+import raft.harness.search.warm.Runner;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
+
+/**
+ * Plays the plans of a search's finding in real time, with fast clocks. One cluster plays them
+ * several times, each under another load.
+ */
+public final class FastClockPlayer implements PlanPlayer {
+
+    private final Runner runner;
+    private final SavedFailure saved;
+    private final SearchOptions options;
+    private final int roundsMax;
+    private final Deadline end;
+    private final AtomicInteger roundCount = new AtomicInteger();
+
+    /**
+     * Whether the nodes have shown stale reads, which would end a run before it can show a lost
+     * write.
+     */
+    private volatile boolean hasStaleReads;
+
+    /**
+     * @param roundsMax how often one cluster plays each plan
+     * @param end after this, a cluster plays only one round
+     */
+    public FastClockPlayer(
+            Runner runner,
+            SavedFailure saved,
+            SearchOptions options,
+            int roundsMax,
+            Deadline end,
+            boolean hasStaleReads) {
+        this.runner = runner;
+        this.saved = saved;
+        this.options = options;
+        this.roundsMax = roundsMax;
+        this.end = end;
+        this.hasStaleReads = hasStaleReads;
+    }
+
+    @Override
+    public ExecutionMode mode() {
+        return ExecutionMode.REAL;
+    }
+
+    /** Returns how many plans all its clusters have played to their end. */
+    public int roundCount() {
+        return roundCount.get();
+    }
+
+    @Override
+    public @Nullable ReplayRun play(Variation variation, RunHandle handle)
+            throws IOException, InterruptedException {
+        FindingSignature finding = saved.finding();
+        boolean endsAtWrongAnswer =
+                finding.kind() == FindingKind.STALE_READ
+                        || (Rules.named(finding.rule()).isOfHistory() && !hasStaleReads);
+        Rounds rounds = new Rounds(variation);
+        boolean hasDiskFaults =
+                rounds.plans.stream()
+                        .flatMap(plan -> plan.faults().stream())
+                        .anyMatch(fault -> fault.kind().family() == FaultKind.Family.DISK);
+        RunResult run =
+                runner.run(
+                        rounds.empty,
+                        rounds,
+                        new Runner.Conditions(
+                                options.waived(), false, hasDiskFaults, endsAtWrongAnswer, true),
+                        handle);
+        roundCount.addAndGet(Math.max(0, rounds.playedCount));
+        Finding seen = run == null ? null : Finding.of(run);
+        // An abort can look like a crash or a stall.
+        if (run == null
+                || (run.wasAborted() && (seen == null || !seen.kind().countsAtAnySpeed()))) {
+            return null;
+        }
+        boolean isStale = seen != null && seen.kind() == FindingKind.STALE_READ;
+        if (isStale) {
+            hasStaleReads = true;
+        }
+        // Only a stale read lets the run go on, and hides no other violation.
+        boolean wasWhole =
+                rounds.playedCount > 0 && (seen == null || (isStale && !endsAtWrongAnswer));
+        return new ReplayRun(
+                variation,
+                run.outcome(),
+                run.results().signatures(),
+                seen == null || seen.isCertain(),
+                wasWhole && run.hasTested(finding),
+                run,
+                "");
+    }
+
+    /** A search does not close its players, because it goes on with the same runner. */
+    @Override
+    public void close() {
+        runner.cleanUp();
+    }
+
+    /** Hands the plans to one cluster. */
+    private final class Rounds implements Runner.EpisodeSource {
+        final Scenario empty;
+        final List<FaultPlan> plans;
+        int playedCount = -1;
+
+        private final Variation variation;
+        private final UnaryOperator<FaultPlan> varied;
+
+        Rounds(Variation variation) {
+            this.variation = variation;
+            this.varied = variation.plans(roundsMax);
+            this.plans =
+                    saved.scenarios().stream()
+                            .map(one -> PlanParts.only(one.plan(), one.plan().faults()))
+                            .toList();
+            this.empty =
+                    WarmScenarios.emptyCluster(
+                            saved.seed() + variation.number(),
+                            saved.scenarios().getFirst().options().nodeCount(),
+                            options);
+        }
+
+        @Override
+        public @Nullable Scenario next(ClusterProgress progress) {
+            if (++playedCount == roundsMax * plans.size() || (playedCount > 0 && end.hasPassed())) {
+                return null;
+            }
+            int turn = variation.number() * roundsMax + playedCount / plans.size();
+            Load load =
+                    progress.calibration()
+                            .load(StormPlanner.requestsPerElection(turn), turn % 2 == 0);
+            return WarmScenarios.episode(
+                    empty, varied.apply(plans.get(playedCount % plans.size())), load);
+        }
+    }
+}

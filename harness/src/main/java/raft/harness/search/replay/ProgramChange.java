@@ -1,0 +1,212 @@
+package raft.harness.search.replay;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.clients.program.Program;
+import raft.harness.clients.program.ProgramFiles;
+import raft.harness.explain.report.Parameters;
+import raft.harness.explain.report.ProjectLocator;
+import raft.harness.explain.report.SavedRun;
+import raft.harness.explain.why.Project;
+import raft.harness.plan.Recording;
+import raft.harness.search.Recordings;
+import raft.harness.subject.ProgramDigest;
+import raft.harness.subject.Programs;
+import raft.harness.subject.Subject;
+import raft.harness.support.files.Git;
+import raft.harness.support.files.UserJson;
+import raft.harness.virtual.sim.ScenarioFile;
+import raft.harness.virtual.sim.Showed;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * Whether the user's program has changed since a run was saved. Only evidence makes it count as
+ * changed, because that mistake could call a bug fixed.
+ *
+ * @param parts the names of the changed files or images, as far as they are known
+ */
+public record ProgramChange(State state, List<String> parts) {
+
+    /** Only the files of older releases leave it unknown. */
+    public enum State {
+        CHANGED,
+        UNCHANGED,
+        UNKNOWN
+    }
+
+    static final ProgramChange NONE = new ProgramChange(State.UNCHANGED, List.of());
+    static final ProgramChange UNKNOWN = new ProgramChange(State.UNKNOWN, List.of());
+    static final ProgramChange SOME = new ProgramChange(State.CHANGED, List.of());
+
+    /** Files that are copied or unpacked together get times that differ by less than this. */
+    private static final Duration SAME_COPY = Duration.ofSeconds(2);
+
+    /** Compares a prepared subject with the program that a saved run or file has tested. */
+    static ProgramChange of(ReplaySource source, Subject subject) throws IOException {
+        SavedRun run = source.run();
+        Path scenario = source.scenario();
+        Recording recording = source.recording();
+        ProgramDigest listed = run == null ? null : Recordings.program(run.folder());
+        if (listed != null) {
+            List<String> parts = ProgramDigest.of(subject).changesSince(listed);
+            return parts.isEmpty() ? NONE : new ProgramChange(State.CHANGED, parts);
+        }
+        String checksum =
+                recording != null
+                        ? recording.program()
+                        : scenario == null ? null : ScenarioFile.project(scenario);
+        if (checksum != null) {
+            ProgramDigest today = ProgramDigest.of(subject);
+            if (recording != null && !today.options().equals(recording.options())) {
+                return new ProgramChange(State.CHANGED, List.of(ProgramDigest.OPTIONS));
+            }
+            return checksum.equals(today.checksum()) ? NONE : SOME;
+        }
+        if (scenario != null
+                && subject instanceof Programs bin
+                && !evidence(
+                                scenario,
+                                ScenarioFile.showed(scenario),
+                                ProgramFiles.of(bin.program()))
+                        .isEmpty()) {
+            return SOME;
+        }
+        return run == null ? UNKNOWN : byTimes(run, subject);
+    }
+
+    /**
+     * Judges a run without checksums. The times of a copy's files say nothing, and neither does a
+     * program without sources.
+     */
+    private static ProgramChange byTimes(SavedRun run, Subject subject) {
+        Parameters.Source before = run.parameters().source();
+        Project project = ProjectLocator.of(run);
+        if (before == null
+                || project == null
+                || !Path.of("").toAbsolutePath().toString().equals(before.folder())) {
+            return UNKNOWN;
+        }
+        String part =
+                before.arguments().equals(subject.arguments())
+                        ? project.changedSince(
+                                run.folder().resolve(SavedRun.TEST).toFile().lastModified())
+                        : ProgramDigest.OPTIONS;
+        if (!part.isEmpty()) {
+            return new ProgramChange(State.CHANGED, List.of(part));
+        }
+        return subject.needsEngine() ? UNKNOWN : NONE;
+    }
+
+    public boolean isCertain() {
+        return state == State.CHANGED;
+    }
+
+    /** Returns it as a clause. */
+    public String words() {
+        if (state != State.CHANGED) {
+            return state == State.UNCHANGED
+                    ? "the program is unchanged"
+                    : "the saved file does not say which program failed";
+        }
+        return switch (parts.size()) {
+            case 0 -> "the program has changed";
+            case 1 -> parts.getFirst() + " has changed";
+            case 2 -> parts.getFirst() + " and " + parts.getLast() + " have changed";
+            default -> parts.getFirst() + " and " + (parts.size() - 1) + " more files have changed";
+        };
+    }
+
+    /** Returns the evidence of a change, as a clause for the user, or "" if there is none. */
+    static String evidence(Path scenario, Showed showed, ProgramFiles now) {
+        if (now.fingerprint().isEmpty()) {
+            return "";
+        }
+        if (showed.program() != null) {
+            return showed.program().equals(now.fingerprint()) ? "" : "its checksum differs";
+        }
+        try {
+            String edit = edit(scenario, now);
+            return edit.isEmpty() ? replacement(scenario, showed, now) : edit;
+        } catch (IOException e) {
+            return "";
+        }
+    }
+
+    /** Looks for a file of the program that was edited after the scenario was saved. */
+    private static String edit(Path scenario, ProgramFiles now) throws IOException {
+        Path saved = scenario.toRealPath();
+
+        for (Path named : now.files()) {
+            Path file = named.toRealPath();
+            Path folder = file.resolveSibling("");
+            String commit = Git.ask(folder, "log", "-1", "--format=%H", "--", saved.toString());
+            // A checkout gives files new times, so only Git knows the age of its files.
+            if (!commit.isEmpty() && Git.tracks(folder, file)) {
+                if (differsInGit(folder, commit, file)) {
+                    return "Git shows a change to " + file.getFileName();
+                }
+            } else if (Files.getLastModifiedTime(file)
+                    .toInstant()
+                    .isAfter(Files.getLastModifiedTime(saved).toInstant().plus(SAME_COPY))) {
+                return file.getFileName() + " is newer than the scenario";
+            }
+        }
+        return "";
+    }
+
+    /** A fix and its regression test are often one commit, so that commit counts too. */
+    private static boolean differsInGit(Path folder, String commit, Path file) {
+        for (String base : List.of(commit, commit + "^")) {
+            if (!Git.ask(
+                            folder,
+                            "diff",
+                            "--name-only",
+                            "--diff-filter=M",
+                            base,
+                            "--",
+                            file.toString())
+                    .isEmpty()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Compares the program with the one that failed, if that one still exists unchanged. */
+    private static String replacement(Path scenario, Showed showed, ProgramFiles now)
+            throws IOException {
+        String bin = failedProgram(scenario, showed);
+        if (bin == null) {
+            return "";
+        }
+        ProgramFiles failed = ProgramFiles.of(Program.find(bin, List.of()));
+        // The record lacks the arguments after "--".
+        boolean isOther =
+                !failed.fingerprint().isEmpty()
+                        && !failed.fingerprint().equals(now.fingerprint())
+                        && Collections.indexOfSubList(
+                                        now.program().command(), failed.program().command())
+                                != 0;
+        return isOther && edit(scenario, failed).isEmpty() ? "it differs from " + bin : "";
+    }
+
+    /** Returns the value of --bin that the scenario, its run or its search names, or null. */
+    private static @Nullable String failedProgram(Path scenario, Showed showed) throws IOException {
+        if (showed.nodes() != null) {
+            return showed.nodes().bin();
+        }
+        if (scenario.endsWith(ScenarioFile.NAME)) {
+            return new SavedRun(scenario.resolveSibling("")).parameters().bin();
+        }
+        return UserJson.read(scenario.resolveSibling("campaign.json"), "a record of a run")
+                .tree()
+                .path("program")
+                .stringValue(null);
+    }
+}

@@ -1,0 +1,136 @@
+package raft.harness.search.replay;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.checker.history.Value;
+import raft.harness.explain.report.RunDifference;
+import raft.harness.explain.report.SavedRun;
+import raft.harness.judge.FindingSignature;
+import raft.harness.plan.FailureRate;
+import raft.harness.plan.NodeEnvironment;
+import raft.harness.plan.Recording;
+import raft.harness.search.RunResult;
+import raft.harness.subject.Subject;
+import raft.harness.virtual.sim.Showed;
+
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * What the runs of a replay are compared with.
+ *
+ * @param finding null if any violation counts as the saved one
+ * @param hasFailed false if the original has passed, or does not say
+ * @param source null if only a scenario in memory is known
+ * @param today what nodes inherit now; null unless the scheduler runs them
+ */
+public record ReplayBaseline(
+        @Nullable FindingSignature finding,
+        boolean hasFailed,
+        FailureRate rate,
+        ProgramChange change,
+        boolean isOfOtherSimulation,
+        @Nullable ReplaySource source,
+        @Nullable NodeEnvironment today) {
+
+    /** How the exact run of a replay relates to the original. */
+    enum Likeness {
+        SAME,
+        DIFFERENT,
+        UNKNOWN
+    }
+
+    /**
+     * @param subject prepared, in the mode of the replay
+     */
+    public static ReplayBaseline of(ReplaySource source, Subject subject) throws IOException {
+        return new ReplayBaseline(
+                source.finding(),
+                source.hasFailed(),
+                source.rate(),
+                ProgramChange.of(source, subject),
+                subject.mode().runsInMemory() && source.showed().isFailureElsewhere(),
+                source,
+                subject.environment());
+    }
+
+    /** Returns the baseline of a finding about whose run nothing is known. */
+    public static ReplayBaseline of(FindingSignature finding) {
+        return new ReplayBaseline(
+                finding, true, FailureRate.UNKNOWN, ProgramChange.UNKNOWN, false, null, null);
+    }
+
+    /** Returns whether the original had other paths or variables, which a run can restore. */
+    boolean hasOtherEnvironment() {
+        return then() != null
+                && today != null
+                && !today.withoutImages().equals(then().withoutImages());
+    }
+
+    /** Returns a sentence for each image that is not the original's. */
+    List<String> otherImages() {
+        NodeEnvironment then = then();
+        if (then == null || today == null) {
+            return List.of();
+        }
+        return then.otherImages(today).stream()
+                .map(
+                        name ->
+                                "the image %s is not that of the saved run: it was %.19s, and is %.19s"
+                                        .formatted(
+                                                Value.shortened(name),
+                                                then.images().get(name),
+                                                today.images().get(name)))
+                .toList();
+    }
+
+    /** Returns what the nodes of the original inherited, or null. */
+    @Nullable NodeEnvironment then() {
+        return source == null ? null : source.environment();
+    }
+
+    Likeness likeness(ReplayRun exact) throws IOException {
+        RunResult saved = exact.saved();
+        if (source == null || saved == null || !saved.mode().repeatsExactly()) {
+            return Likeness.UNKNOWN;
+        }
+        SavedRun replay = new SavedRun(saved.folder());
+        Recording recording = source.recording();
+        if (isComparable(replay)) {
+            return difference(exact) == null ? Likeness.SAME : Likeness.DIFFERENT;
+        }
+        if (recording != null
+                && recording.history() != null
+                && replay.isWhole()
+                && saved.mode().usesScheduler()) {
+            return recording.history().equals(RunDifference.historyChecksum(replay))
+                    ? Likeness.SAME
+                    : Likeness.DIFFERENT;
+        }
+        return Likeness.UNKNOWN;
+    }
+
+    /** Returns null if the runs are the same, or if the files of one are missing. */
+    @Nullable RunDifference difference(ReplayRun exact) throws IOException {
+        RunResult saved = exact.saved();
+        SavedRun original = original();
+        SavedRun replay = saved == null ? null : new SavedRun(saved.folder());
+        return original != null && replay != null && isComparable(replay)
+                ? RunDifference.of(original, replay)
+                : null;
+    }
+
+    @Nullable SavedRun original() {
+        return source == null ? null : source.run();
+    }
+
+    private boolean isComparable(SavedRun replay) {
+        SavedRun original = original();
+        return source != null
+                && original != null
+                && original.isWhole()
+                && replay.isWhole()
+                && original.parameters().kind() == replay.parameters().kind()
+                && !source.showed().simulation().equals(Showed.REAL_TIME);
+    }
+}

@@ -1,0 +1,83 @@
+package raft.harness.search.replay;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.cluster.ExecutionMode;
+import raft.harness.plan.FailureRate;
+
+import java.util.function.BooleanSupplier;
+
+/**
+ * How many runs a replay plays after the exact one.
+ *
+ * @param passesNeeded how many runs of the saved plan must pass to show a fix
+ * @param nearbyNeeded how many runs of nearby plans a fix needs besides
+ * @param assumedPeriod see {@link FailureRate#passesNeeded}
+ * @param runsMax the most runs of the saved plan
+ * @param budget says whether there is time for another run; null if only the counts decide
+ * @param fillsBudget whether runs go on beyond the counts
+ */
+public record ReplayQuota(
+        int passesNeeded,
+        int nearbyNeeded,
+        int assumedPeriod,
+        int runsMax,
+        @Nullable BooleanSupplier budget,
+        boolean fillsBudget) {
+
+    private ReplayQuota(int passesNeeded, int nearbyNeeded, int assumedPeriod, int runsMax) {
+        this(passesNeeded, nearbyNeeded, assumedPeriod, runsMax, null, false);
+    }
+
+    /**
+     * Half a fix fails less often than the bug did. So even a bug that always failed needs some
+     * runs.
+     */
+    private static final ReplayQuota IN_VIRTUAL_TIME = new ReplayQuota(20, 30, 20, 200);
+
+    /** Runs are costly here, and only a frequent failure is likely to be found at all. */
+    private static final ReplayQuota IN_REAL_TIME = new ReplayQuota(5, 5, 5, 30);
+
+    /** Returns the runs that can show a fix of a failure with this rate. */
+    public static ReplayQuota of(ExecutionMode mode, FailureRate before) {
+        ReplayQuota least = least(mode);
+        return new ReplayQuota(
+                Math.max(least.passesNeeded, before.passesNeeded(least.assumedPeriod)),
+                least.nearbyNeeded,
+                least.assumedPeriod,
+                least.runsMax);
+    }
+
+    /**
+     * Returns the runs for a plan that has not failed. Only in real time may another run of it
+     * differ.
+     */
+    static ReplayQuota withoutFinding(ExecutionMode mode) {
+        int count = mode.repeatsExactly() ? 0 : least(mode).passesNeeded;
+        return new ReplayQuota(count, 0, 1, count);
+    }
+
+    private static ReplayQuota least(ExecutionMode mode) {
+        return mode.repeatsExactly() ? IN_VIRTUAL_TIME : IN_REAL_TIME;
+    }
+
+    /** Returns a quota of at most so many runs of the saved plan, of which so many must pass. */
+    public static ReplayQuota brief(int passes, int runsMax) {
+        return new ReplayQuota(passes, 0, 1, runsMax);
+    }
+
+    /** Returns this quota, cut short if the time ends first. */
+    public ReplayQuota atMost(BooleanSupplier hasTime) {
+        return new ReplayQuota(passesNeeded, nearbyNeeded, assumedPeriod, runsMax, hasTime, false);
+    }
+
+    /** Returns this quota with as many runs as fit into the time. */
+    public ReplayQuota filling(BooleanSupplier hasTime) {
+        return new ReplayQuota(passesNeeded, nearbyNeeded, assumedPeriod, runsMax, hasTime, true);
+    }
+
+    /** Returns about how many runs it takes if all pass. */
+    int total() {
+        return Math.min(passesNeeded, runsMax) + nearbyNeeded;
+    }
+}

@@ -1,0 +1,241 @@
+package raft.harness.search.replay;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.google.common.collect.Iterables;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.cluster.ExecutionMode;
+import raft.harness.explain.report.RunDifference;
+import raft.harness.judge.FindingSignature;
+import raft.harness.judge.Outcome;
+import raft.harness.plan.FailureRate;
+import raft.harness.search.Finding;
+import raft.harness.search.Precondition;
+import raft.harness.search.RunResult;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Decides what the runs of a {@link Replay} prove. No other class does. */
+public final class ReplayResult {
+
+    /** The four ways in which a replay ends. */
+    public enum Kind {
+        CAME_BACK,
+        FIXED,
+        NOT_SHOWN,
+        DIVERGED;
+
+        /** Returns its name in JSON. */
+        public String label() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+
+        public String heading() {
+            return name().replace('_', ' ');
+        }
+    }
+
+    final ReplayBaseline baseline;
+    final ReplayQuota quota;
+    final ExecutionMode mode;
+    final ReplayBaseline.Likeness likeness;
+    final boolean wasStopped;
+    private final List<ReplayRun> runs;
+
+    /**
+     * @param runs the exact one first
+     */
+    ReplayResult(
+            ReplayBaseline baseline,
+            ReplayQuota quota,
+            ExecutionMode mode,
+            ReplayBaseline.Likeness likeness,
+            List<ReplayRun> runs,
+            boolean wasStopped) {
+        this.baseline = baseline;
+        this.quota = quota;
+        this.mode = mode;
+        this.likeness = likeness;
+        this.runs = runs;
+        this.wasStopped = wasStopped;
+    }
+
+    public Kind kind() {
+        if (baseline.hasFailed() && shown() != null) {
+            return Kind.CAME_BACK;
+        }
+        if (showsFix()) {
+            return Kind.FIXED;
+        }
+        return hasDiverged() && !baseline.change().isCertain() ? Kind.DIVERGED : Kind.NOT_SHOWN;
+    }
+
+    /** Returns the verdict, which gives the exit status. */
+    public Outcome outcome() {
+        if (shown() != null || other() != null) {
+            return Outcome.VIOLATION;
+        }
+        if (exact().outcome() == Outcome.ERROR) {
+            return Outcome.ERROR;
+        }
+        if (runs.stream().noneMatch(ReplayRun::wasTested)) {
+            return exact().outcome() == Outcome.UNKNOWN
+                    ? Outcome.UNKNOWN
+                    : Outcome.INSUFFICIENT_EVIDENCE;
+        }
+        if (!baseline.hasFailed() || showsFix()) {
+            return Outcome.VALID;
+        }
+        boolean isDoubtful =
+                switch (baseline.change().state()) {
+                    case CHANGED -> false;
+                    case UNCHANGED -> true;
+                    // In one simulation, only other code gives other events.
+                    case UNKNOWN ->
+                            baseline.isOfOtherSimulation()
+                                    || (hasDiverged() && mode.usesScheduler());
+                };
+        return isDoubtful || wasStopped ? Outcome.UNKNOWN : Outcome.VALID;
+    }
+
+    private boolean showsFix() {
+        boolean mayBeFixed =
+                switch (baseline.change().state()) {
+                    case CHANGED -> true;
+                    case UNCHANGED -> false;
+                    case UNKNOWN ->
+                            baseline.rate().wasMeasured()
+                                    || (mode.runsInMemory() && !baseline.isOfOtherSimulation());
+                };
+        return baseline.hasFailed()
+                && mayBeFixed
+                && shown() == null
+                && passCount() >= quota.passesNeeded()
+                && nearbyCount() >= quota.nearbyNeeded();
+    }
+
+    boolean hasDiverged() {
+        return likeness == ReplayBaseline.Likeness.DIFFERENT || baseline.isOfOtherSimulation();
+    }
+
+    public List<ReplayRun> runs() {
+        return runs;
+    }
+
+    public ReplayRun exact() {
+        return runs.getFirst();
+    }
+
+    /** Returns the first run with the saved finding, or null. */
+    public @Nullable ReplayRun shown() {
+        return runs.stream().filter(run -> run.shows(baseline.finding())).findFirst().orElse(null);
+    }
+
+    /** Returns the first run with only other findings, or null. */
+    public @Nullable ReplayRun other() {
+        return runs.stream()
+                .filter(run -> run.shows(null) && run.isCertain() && !run.shows(baseline.finding()))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /**
+     * Returns the first run with any violation, also one that fast clocks may have caused; or null.
+     */
+    public @Nullable ReplayRun firstViolation() {
+        return runs.stream().filter(run -> run.shows(null)).findFirst().orElse(null);
+    }
+
+    /** Returns the run that the user should look at. */
+    public ReplayRun chief() {
+        return Stream.of(shown(), other()).filter(Objects::nonNull).findFirst().orElse(exact());
+    }
+
+    /** Returns the finding of the {@link #chief} run, or null. */
+    public @Nullable FindingSignature chiefFinding() {
+        FindingSignature saved = baseline.finding();
+        List<FindingSignature> all = chief().isCertain() ? chief().signatures() : List.of();
+        return all.stream()
+                .filter(one -> saved != null && saved.isAmong(List.of(one)))
+                .findFirst()
+                .orElse(Iterables.getFirst(all, null));
+    }
+
+    /** Returns the rare circumstances of that finding; see {@link Precondition#words}. */
+    public List<String> chiefPreconditions() throws IOException {
+        RunResult saved = chief().saved();
+        FindingSignature finding = chiefFinding();
+        return saved == null || finding == null || !saved.scenario().plan().isPaced()
+                ? List.of()
+                : Finding.of(saved, finding).saved(1).preconditions();
+    }
+
+    /** Returns how often the plan of the {@link #chief} run fails, for its own replay. */
+    public FailureRate chiefRate() {
+        boolean isAsBefore =
+                chief().equals(shown())
+                        && (chief().variation().isExact() || !baseline.change().isCertain());
+        return isAsBefore && chief().variation().kind() != Variation.Kind.NEARBY
+                ? baseline.rate()
+                : new FailureRate(chief().shows(null) ? 1 : 0, runs.size());
+    }
+
+    /** Returns how many runs of the saved plan would have shown the finding, but did not. */
+    public int passCount() {
+        return count(
+                run ->
+                        run.wasTested()
+                                && run.variation().kind() != Variation.Kind.NEARBY
+                                && !run.shows(baseline.finding()));
+    }
+
+    /** Returns how many runs had a nearby plan. */
+    public int nearbyCount() {
+        return count(run -> run.variation().kind() == Variation.Kind.NEARBY);
+    }
+
+    private int count(Predicate<ReplayRun> test) {
+        return (int) runs.stream().filter(test).count();
+    }
+
+    /**
+     * The field "replay" of the JSON output.
+     *
+     * @param program whether it has changed: "changed", "unchanged" or "unknown"
+     * @param sameRun whether the exact run repeated the original; null if that is unknown, as in
+     *     real time
+     */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    public record Figures(
+            String program,
+            List<String> changed,
+            @Nullable Boolean sameRun,
+            @Nullable RunDifference difference,
+            FailureRate before,
+            int runs,
+            int passes,
+            int passesNeeded,
+            int nearbyRuns) {}
+
+    public Figures figures() throws IOException {
+        ProgramChange change = baseline.change();
+        return new Figures(
+                change.state().name().toLowerCase(Locale.ROOT),
+                change.parts(),
+                likeness == ReplayBaseline.Likeness.UNKNOWN
+                        ? null
+                        : likeness == ReplayBaseline.Likeness.SAME,
+                likeness == ReplayBaseline.Likeness.DIFFERENT ? baseline.difference(exact()) : null,
+                baseline.rate(),
+                runs.size(),
+                passCount(),
+                quota.passesNeeded(),
+                nearbyCount());
+    }
+}

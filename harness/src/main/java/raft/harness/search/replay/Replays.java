@@ -1,0 +1,312 @@
+package raft.harness.search.replay;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.cluster.ExecutionMode;
+import raft.harness.explain.report.SavedRun;
+import raft.harness.faults.Promise;
+import raft.harness.judge.FindingSignature;
+import raft.harness.plan.Asked;
+import raft.harness.plan.FailureRate;
+import raft.harness.plan.PlanFile;
+import raft.harness.plan.RecordedTest;
+import raft.harness.plan.Reproducer;
+import raft.harness.plan.Scenario;
+import raft.harness.plan.Settings;
+import raft.harness.plan.SimOptions;
+import raft.harness.run.RunFolder;
+import raft.harness.search.Deadline;
+import raft.harness.search.Playback;
+import raft.harness.search.Recordings;
+import raft.harness.search.RunPool;
+import raft.harness.search.RunResult;
+import raft.harness.search.SavedFailure;
+import raft.harness.search.SearchListener;
+import raft.harness.search.SearchOptions;
+import raft.harness.search.warm.ProcessRunner;
+import raft.harness.subject.Subject;
+import raft.harness.virtual.sim.ScenarioFile;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Replays a saved run or file for the user: chooses its {@link PlanPlayer} and its quota, and keeps
+ * the runs that matter.
+ */
+public final class Replays {
+
+    private static final int USUAL_NODES = 5;
+
+    /** With fast clocks, a round costs less than the start of its cluster. */
+    private static final int ROUNDS_PER_CLUSTER = 3;
+
+    private final ReplaySource source;
+    private final ReplayOptions options;
+    private final SearchListener listener;
+    private final Set<Promise> waived;
+
+    /** Each run makes itself the latest one, but most are deleted. */
+    private @Nullable Path latest;
+
+    Replays(ReplaySource source, ReplayOptions options, SearchListener listener) {
+        this.source = source;
+        this.options = options;
+        this.listener = listener;
+        this.latest = source.run() == null ? null : source.path();
+        this.waived = Set.copyOf(Sets.union(source.waived(), options.project().waived()));
+    }
+
+    /**
+     * @throws IOException with one sentence for the user
+     * @throws IllegalArgumentException with one sentence, if the saved files do not fit the nodes
+     */
+    public static ReplayResult run(
+            Subject subject, ReplaySource source, ReplayOptions options, SearchListener listener)
+            throws IOException, InterruptedException {
+        Replays replays = new Replays(source, options, listener);
+        try {
+            return replays.run(subject);
+        } finally {
+            replays.pointLatest();
+        }
+    }
+
+    private ReplayResult run(Subject given) throws IOException, InterruptedException {
+        boolean wantsScheduler =
+                options.mode() == null ? source.wasScheduled() : options.mode().usesScheduler();
+        Subject subject = wantsScheduler ? given.inVirtualTime(listener::tell) : given;
+        List<String> members = members(subject);
+        subject.prepare(members);
+        ReplayBaseline baseline = ReplayBaseline.of(source, subject);
+        FindingSignature finding = source.finding();
+        listener.tell(
+                subject.words(members)
+                        + (finding == null ? "" : "; looking for " + finding.words()));
+        if (source.hasFailed() || baseline.change().isCertain()) {
+            listener.tell(baseline.change().words());
+        }
+
+        baseline.otherImages().forEach(listener::tell);
+        Deadline end = options.budget() == null ? null : Deadline.after(options.budget());
+        try (RunPool pool = new RunPool(listener);
+                PlanPlayer player = player(subject, members, end)) {
+            ExecutionMode mode = player.mode();
+            ReplayQuota quota =
+                    source.hasFailed()
+                            ? ReplayQuota.of(mode, source.rate())
+                            : ReplayQuota.withoutFinding(mode);
+            boolean usesBudget = end != null && quota.total() > 0;
+            ReplayResult result =
+                    new Replay(
+                                    player,
+                                    baseline,
+                                    usesBudget
+                                            ? quota.filling(
+                                                    () ->
+                                                            hasTime(
+                                                                    Objects.requireNonNull(end),
+                                                                    mode))
+                                            : quota,
+                                    pool,
+                                    listener)
+                            .play(
+                                    mode.repeatsExactly() ? SearchOptions.usualVirtualWidth() : 1,
+                                    Deadline.NEVER);
+            keep(result, subject, pool);
+            if (result == null) {
+                throw new IOException("interrupted before the first run had ended");
+            }
+            return result;
+        }
+    }
+
+    /** Plays only the exact run, in the original's environment. Returns null if it left nothing. */
+    @Nullable RunResult playExact(Subject subject) throws IOException, InterruptedException {
+        List<String> members = members(subject);
+        subject.prepare(members);
+        boolean restores = ReplayBaseline.of(source, subject).hasOtherEnvironment();
+        try (RunPool pool = new RunPool(listener);
+                PlanPlayer player = player(subject, members, null)) {
+            RunPool.Work work =
+                    handle -> {
+                        ReplayRun run =
+                                player.play(
+                                        restores ? Variation.RESTORED : Variation.EXACT, handle);
+                        return run == null ? null : run.saved();
+                    };
+            return pool.await(pool.start(work, _ -> {}), () -> false, "");
+        }
+    }
+
+    /** In real time, a run takes as long as the original did. */
+    private boolean hasTime(Deadline end, ExecutionMode mode) {
+        SavedRun run = source.run();
+        boolean isSlow = !mode.repeatsExactly() && run != null && !source.suitsFastClocks();
+        return end.secondsLeft()
+                > (isSlow ? Math.max(0, Objects.requireNonNull(run).results().seconds()) : 0);
+    }
+
+    List<String> members(Subject subject) throws IOException {
+        if (source.scenario() != null) {
+            return Scenario.members(ScenarioFile.read(source.scenario()).options());
+        }
+        if (!subject.nodes().isEmpty()) {
+            return subject.nodes();
+        }
+        RecordedTest test = source.settings();
+        Reproducer episodes = Objects.requireNonNull(source.content()).reproducer();
+        int count =
+                IntStream.of(
+                                episodes == null ? 0 : episodes.nodes(),
+                                test == null ? 0 : test.nodes(),
+                                PlanFile.nodeCount(Objects.requireNonNull(source.plan())),
+                                options.nodes())
+                        .filter(one -> one != 0)
+                        .findFirst()
+                        .orElse(USUAL_NODES);
+        if (count < 1 || count > SearchOptions.NODES_MAX) {
+            throw new IllegalArgumentException(
+                    source.path()
+                            + " has "
+                            + count
+                            + " nodes; it must have 1 to "
+                            + SearchOptions.NODES_MAX);
+        }
+        return Scenario.members(SimOptions.defaults(1, count));
+    }
+
+    private PlanPlayer player(Subject subject, List<String> members, @Nullable Deadline end)
+            throws IOException {
+        Path plan = source.plan();
+        if (plan != null && subject.mode().usesScheduler() && source.hasEpisodes()) {
+            return new EpisodePlayer(
+                    runner(subject),
+                    Objects.requireNonNull(Playback.read(plan)).on(subject.nodes()),
+                    source.finding(),
+                    subject.policy().waived(waived),
+                    source.environment());
+        }
+        if (plan != null && !subject.mode().repeatsExactly() && source.suitsFastClocks()) {
+            return withFastClocks(subject, plan, end);
+        }
+        if (source.scenario() == null) {
+            return new TestPlayer(
+                    subject, source, testSettings(subject, members), null, options, listener);
+        }
+        Scenario scenario = ScenarioFile.read(source.scenario());
+        SavedRun run = source.run();
+        Asked asked =
+                Asked.NOTHING
+                        .repeating(scenario)
+                        .withFinding(source.finding())
+                        .waiving(waived)
+                        .withAvailability(run == null ? null : run.parameters().availability());
+        var test =
+                new TestPlayer(
+                        subject,
+                        source,
+                        Settings.of(asked, subject.policy(), members, scenario.options().seed()),
+                        scenario,
+                        options,
+                        listener);
+        // A run in memory knows no waivers, and no promise of availability.
+        boolean fitsMemory =
+                subject.mode().runsInMemory() && waived.isEmpty() && asked.availability() == null;
+        return fitsMemory
+                ? new SimulationPlayer(
+                        new MemoryPlayer(scenario, source.showed(), subject.code()),
+                        test,
+                        run != null)
+                : test;
+    }
+
+    private ProcessRunner runner(Subject subject) {
+        return new ProcessRunner(
+                subject, options.root(), options.context().inSearch(), listener::tell);
+    }
+
+    private PlanPlayer withFastClocks(Subject subject, Path plan, @Nullable Deadline end)
+            throws IOException {
+        RecordedTest test = source.settings();
+        String workload = test == null ? options.project().workload() : test.workload();
+        var builder = new SearchOptions.Builder(options.root());
+        // A search chooses the keys of its registers itself.
+        builder.workload =
+                workload.replaceFirst(":.*", "").equals(Scenario.REGISTER) ? null : workload;
+        builder.waived = waived;
+        SearchOptions search = builder.build(subject);
+        SavedFailure saved = SavedFailure.ofPlan(plan, search);
+        ProcessRunner runner = runner(subject);
+        runner.buildImages();
+        return new FastClockPlayer(
+                runner,
+                saved,
+                search,
+                ROUNDS_PER_CLUSTER,
+                end == null ? Deadline.NEVER : end,
+                false);
+    }
+
+    private Settings testSettings(Subject subject, List<String> members) {
+        RecordedTest test = source.settings();
+        SavedRun run = source.run();
+        String unplanned = run == null ? null : run.unplannedFaults();
+        Asked asked = (test == null ? options.project() : test.asked()).waiving(waived);
+        asked.check();
+        try {
+            asked =
+                    unplanned != null
+                            ? asked.withFaults(unplanned)
+                            : subject.withPlan(
+                                    asked, Objects.requireNonNull(source.plan()), members);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+        return Settings.of(asked, subject.policy(), members, test == null ? 1 : test.seed());
+    }
+
+    /** Keeps the exact run and the chief one, which becomes the latest. */
+    private void keep(@Nullable ReplayResult result, Subject subject, RunPool pool)
+            throws IOException {
+        List<ReplayRun> kept =
+                result == null
+                        ? List.of()
+                        : Stream.of(result.exact(), result.chief()).distinct().toList();
+        pool.keepOnly(kept.stream().map(ReplayRun::saved).filter(Objects::nonNull).toList());
+        for (ReplayRun run : kept) {
+            if (result != null && run.saved() != null) {
+                boolean isChief = run.equals(result.chief());
+                latest = run.saved().folder();
+                Subject nodes =
+                        run.variation().kind() == Variation.Kind.RESTORED
+                                ? subject.inEnvironment(
+                                        Objects.requireNonNull(source.environment()))
+                                : subject;
+                Recordings.keep(
+                        nodes,
+                        latest,
+                        isChief
+                                ? result.chiefFinding()
+                                : Iterables.getFirst(run.signatures(), null),
+                        isChief ? result.chiefRate() : FailureRate.UNKNOWN,
+                        source.path());
+            }
+        }
+    }
+
+    private void pointLatest() throws IOException {
+        if (latest != null && Files.isSymbolicLink(options.root().resolve("latest"))) {
+            RunFolder.pointLatest(options.root().toRealPath(), latest.toRealPath());
+        }
+    }
+}

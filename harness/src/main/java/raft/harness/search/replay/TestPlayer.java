@@ -1,0 +1,155 @@
+package raft.harness.search.replay;
+
+import com.google.common.collect.Sets;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.checker.Budget;
+import raft.harness.cluster.ExecutionMode;
+import raft.harness.explain.report.Results;
+import raft.harness.faults.FaultPlan;
+import raft.harness.judge.Outcome;
+import raft.harness.plan.Asked;
+import raft.harness.plan.Policy;
+import raft.harness.plan.RecordedTest;
+import raft.harness.plan.Scenario;
+import raft.harness.plan.Settings;
+import raft.harness.plan.SimOptions;
+import raft.harness.run.TestRun;
+import raft.harness.search.RunHandle;
+import raft.harness.search.RunResult;
+import raft.harness.search.SearchListener;
+import raft.harness.search.SubjectRun;
+import raft.harness.subject.Subject;
+import raft.harness.support.files.FileTools;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/** Plays a saved test with its own settings. Each run is saved. */
+final class TestPlayer implements PlanPlayer {
+
+    private static final Duration CHECK_TIME = Duration.ofSeconds(60);
+
+    private final Subject subject;
+    private final ReplaySource source;
+    private final Settings settings;
+    private final @Nullable Scenario scenario;
+    private final ReplayOptions options;
+    private final SearchListener listener;
+    private final Set<String> runIds = Sets.newConcurrentHashSet();
+
+    /**
+     * @param scenario null unless the lab delivers the nodes' messages
+     */
+    TestPlayer(
+            Subject subject,
+            ReplaySource source,
+            Settings settings,
+            @Nullable Scenario scenario,
+            ReplayOptions options,
+            SearchListener listener) {
+        this.subject = subject;
+        this.source = source;
+        this.settings = settings;
+        this.scenario = scenario;
+        this.options = options;
+        this.listener = listener;
+    }
+
+    @Override
+    public ExecutionMode mode() {
+        return subject.mode();
+    }
+
+    @Override
+    public @Nullable ReplayRun play(Variation variation, RunHandle handle)
+            throws IOException, InterruptedException {
+        Subject nodes =
+                variation.kind() == Variation.Kind.RESTORED
+                        ? subject.inEnvironment(Objects.requireNonNull(source.environment()))
+                        : subject;
+        Settings varied = settings(variation);
+        List<String> members = settings.members();
+        SimOptions simulation =
+                scenario == null
+                        ? SimOptions.defaults(varied.seed(), members.size()).withNames(members)
+                        : scenario.options().withSeed(varied.seed());
+        var run =
+                new SubjectRun(
+                        nodes,
+                        varied,
+                        simulation,
+                        SubjectRun.ProgramOrigin.of(nodes, members),
+                        variation.isExact() ? source.scenario() : null,
+                        options.context());
+        var control =
+                new TestRun.Control(
+                        options.root(),
+                        new Budget(CHECK_TIME, Runtime.getRuntime().maxMemory() / 2),
+                        variation.equals(Variation.EXACT) ? listener::tell : _ -> {},
+                        _ -> {},
+                        handle::isAborted,
+                        List.of(),
+                        nodes.choice().nodes().newSecrets(),
+                        null);
+        Policy policy =
+                nodes.policyFor(varied)
+                        .with(
+                                Policy.Trait.OWNS_PLAN,
+                                !variation.isExact() && varied.plan() != null);
+        RecordedTest original = source.settings();
+        if (original != null && !original.selfTest()) {
+            policy = policy.with(Policy.Trait.TESTS_CLIENT, false);
+        }
+        Results results =
+                run.run(
+                        policy,
+                        setup -> {
+                            runIds.add(setup.runId());
+                            try (var _ = run.hasScenario() ? null : handle.starting.enter()) {
+                                return nodes.start(setup);
+                            }
+                        },
+                        control);
+        if (handle.isAborted()) {
+            FileTools.deleteTree(Path.of(results.run()));
+            return null;
+        }
+        var saved =
+                new RunResult(
+                        run.played(results),
+                        varied.asked().waived(),
+                        results,
+                        mode(),
+                        1,
+                        0,
+                        false,
+                        RunResult.Cost.NONE);
+        return ReplayRun.of(variation, saved, saved.outcome() == Outcome.VALID);
+    }
+
+    private Settings settings(Variation variation) {
+        FaultPlan plan = settings.plan();
+        Asked asked =
+                variation.isExact() || plan == null
+                        ? settings.asked()
+                        : settings.asked().withPlan(variation.plans(1).apply(plan), null);
+        return Settings.of(
+                asked, subject.policy(), settings.members(), settings.seed() + variation.number());
+    }
+
+    @Override
+    public String progress() {
+        return "";
+    }
+
+    @Override
+    public void close() {
+        subject.cleanUp(runIds);
+    }
+}

@@ -1,0 +1,380 @@
+package raft.harness.search.triage;
+
+import com.google.common.collect.Sets;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.faults.Promise;
+import raft.harness.judge.FindingKind;
+import raft.harness.plan.Scenario;
+import raft.harness.search.ClusterResults;
+import raft.harness.search.Deadline;
+import raft.harness.search.Finding;
+import raft.harness.search.Playback;
+import raft.harness.search.Precondition;
+import raft.harness.search.RunPool;
+import raft.harness.search.RunResult;
+import raft.harness.search.SearchListener;
+import raft.harness.search.SearchOptions;
+import raft.harness.search.warm.ClusterPool;
+import raft.harness.search.warm.Runner;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Decides which violations of a search count, and owns its findings. A new violation is confirmed
+ * if it must be, announced, shrunk and reported. If a waiver takes it out of the way, the search
+ * goes on with that waiver. A stall gets none, because that would hide all other stalls.
+ */
+public final class Triage {
+    /** Shrinking gets the time of this many starts, but at most twice its usual time. */
+    private static final int STARTS_PER_SHRINKING = 10;
+
+    private static final long SHRINK_SECONDS = 30;
+
+    /** A search without a limit ends after so many deep findings; in real time, after one. */
+    private static final int ENOUGH_IN_VIRTUAL_TIME = 3;
+
+    private final SearchOptions options;
+    private final ClusterPool pool;
+    private final SearchListener observer;
+    private final Deque<Finding> certain = new ArrayDeque<>();
+    private final Deque<Finding> suspicions = new ArrayDeque<>();
+    private final List<Confirmation> confirmations = new ArrayList<>();
+    private final List<Finding> findings = new ArrayList<>();
+
+    /** The findings before shrinking, which may have had more preconditions. */
+    private final List<Finding> seenAs = new ArrayList<>();
+
+    private final Map<FindingKind, ClusterResults.Unconfirmed> unconfirmed =
+            new EnumMap<>(FindingKind.class);
+    private final Set<Promise> waived = EnumSet.noneOf(Promise.class);
+    private final IdentityHashMap<Finding, Scenario> unshrunk = new IdentityHashMap<>();
+    private final Set<FindingKind> triedKinds = EnumSet.noneOf(FindingKind.class);
+    private final StallSymptoms stalls = new StallSymptoms();
+    private boolean endsSearch;
+    private int deepCount;
+
+    public Triage(SearchOptions options, ClusterPool pool, SearchListener observer) {
+        this.options = options;
+        this.pool = pool;
+        this.observer = observer;
+        waived.addAll(options.waived());
+    }
+
+    /** Takes the violation of a run. */
+    public void saw(Finding seen, Deadline budget) throws IOException {
+        stalls.learn(seen);
+        // A finding with this signature has had a worse diagnosis, and so no waiver.
+        if (seen.signature().isOnlyStale()
+                && findings.stream()
+                        .anyMatch(one -> one.isSame(seen) && !one.signature().isOnlyStale())
+                && waiver(seen, Promise.FRESH_READS) == Promise.FRESH_READS
+                && seen.isCertain()
+                && waived.add(Promise.FRESH_READS)) {
+            observer.tell(
+                    "it has stale reads too, so the search goes on as with --waive "
+                            + Promise.labels(waived));
+        }
+        // An abort can look like a crash or a stall.
+        if (!isNews(seen)
+                || (seen.run().wasAborted()
+                        && !seen.kind().countsAtAnySpeed()
+                        && seen.run().results().explanation() == null)) {
+            return;
+        }
+        if (seen.isCertain()) {
+            certain.add(seen);
+            return;
+        }
+        unconfirmed.putIfAbsent(seen.kind(), new ClusterResults.Unconfirmed(seen, false));
+        if (!seen.run().wasAborted()) {
+            // The newest run of a bug replaces the one that still waits.
+            suspicions.removeIf(one -> one.explains(seen) && seen.explains(one));
+            suspicions.add(seen);
+            confirmNext(budget);
+        }
+    }
+
+    private void confirmNext(Deadline budget) throws IOException {
+        suspicions.removeIf(one -> !isNews(one) || budget.hasPassed());
+        Finding seen = suspicions.stream().filter(this::mayBeConfirmedNow).findFirst().orElse(null);
+        if (seen == null || !certain.isEmpty()) {
+            return;
+        }
+        suspicions.remove(seen);
+        boolean isRepeated = !triedKinds.add(seen.kind());
+        double seconds =
+                isRepeated
+                        ? Math.min(budget.secondsLeft(), Math.ceil(seen.run().results().seconds()))
+                        : 0;
+        Confirmation one =
+                new Confirmation(seen, pool, Duration.ofSeconds((long) seconds), certain::add);
+        confirmations.add(one);
+        double limit =
+                Math.min(one.deadline.secondsLeft(), budget.plus(RunPool.GRACE).secondsLeft());
+        observer.tell(
+                "saw %s; trying it at normal speed for up to %d s"
+                        .formatted(seen.title(), Math.round(limit)));
+    }
+
+    private boolean mayBeConfirmedNow(Finding seen) {
+        return confirmations.size() < (pool.startsCheaply() ? 2 : 1)
+                && (seen.kind() == FindingKind.STALL
+                        || confirmations.stream().noneMatch(one -> one.suspicion.explains(seen)));
+    }
+
+    /** Returns the reported finding that is another case of this one, or null. */
+    public @Nullable Finding known(Finding seen) {
+        return findings.stream().filter(seen::isSame).findFirst().orElse(null);
+    }
+
+    private boolean isNews(Finding seen) {
+        Promise needed = neededPromise(seen);
+        return !endsSearch
+                && Stream.concat(findings.stream(), seenAs.stream())
+                        .noneMatch(one -> explains(one, seen))
+                && (needed == null || !waived.contains(needed));
+    }
+
+    private boolean explains(Finding known, Finding other) {
+        return known.explains(other) && stalls.areAlike(known, other);
+    }
+
+    /**
+     * Returns the promise that a finding breaks, so that a waiver takes it out of the way; or null.
+     */
+    private static @Nullable Promise excuse(Finding finding) {
+        Promise needed = neededPromise(finding);
+        if (needed == Promise.FRESH_READS) {
+            return finding.signature().isOnlyStale() ? needed : null;
+        }
+        return needed != Promise.DURABILITY
+                        || finding.showsFailedRestart()
+                        || finding.showsForgetting()
+                ? needed
+                : null;
+    }
+
+    /** Returns the promise without which the search would not have had this run, or null. */
+    private static @Nullable Promise neededPromise(Finding finding) {
+        return switch (finding.kind()) {
+            case STALE_READ -> Promise.FRESH_READS;
+            case STALL -> Promise.PROGRESS;
+            default ->
+                    finding.run().scenario().plan().faults().stream()
+                                    .anyMatch(fault -> fault.kind().restarts())
+                            ? Promise.DURABILITY
+                            : null;
+        };
+    }
+
+    public void advanceConfirmations(Deadline budget) throws IOException {
+        confirmNext(budget);
+        for (Confirmation one : List.copyOf(confirmations)) {
+            if (one.advance()) {
+                confirmations.remove(one);
+                Finding sure = one.confirmed();
+                if (sure != null) {
+                    certain.add(sure);
+                } else {
+                    unconfirmed.put(one.suspicion.kind(), one.unconfirmed());
+                }
+            }
+        }
+    }
+
+    /** Returns a finding that counts and is not reported yet, or null. */
+    public @Nullable Finding nextCertain() {
+        certain.removeIf(one -> !isNews(one));
+        return certain.pollFirst();
+    }
+
+    /**
+     * Aborts all other runs if it shrinks the finding or waives a promise.
+     *
+     * @param hasBegun whether the search has had a storm. Before that, a finding does not end it
+     * @return the finding with its smallest plan; null if that shows it to be an earlier one
+     */
+    public @Nullable Finding report(Finding sure, int width, boolean hasBegun)
+            throws IOException, InterruptedException {
+        Finding best =
+                sure.run().mode().repeatsExactly() && options.plan() == null && sure.runCount() == 0
+                        ? replayed(sure)
+                        : sure;
+        long usual = options.shrinking() == null ? SHRINK_SECONDS : options.shrinking().toSeconds();
+        boolean repeats = sure.run().mode().repeatsExactly();
+        // A finding with a count was shrunk by an earlier search.
+        if (usual > 0
+                && sure.runCount() == 0
+                && (repeats || !sure.run().scenario().plan().faults().isEmpty())
+                && !observer.isStopped()) {
+            pool.abortAll();
+            long seconds =
+                    repeats
+                            ? 2 * usual
+                            : Math.clamp(
+                                    Math.round(STARTS_PER_SHRINKING * pool.startSeconds()),
+                                    usual,
+                                    2 * usual);
+            observer.tell(
+                    "shrinking its plan for up to " + seconds + " s; Ctrl-C keeps the finding");
+            best =
+                    new ClusterOracle(
+                                    best,
+                                    options.usualWorkload(),
+                                    pool,
+                                    width,
+                                    Duration.ofSeconds(seconds),
+                                    observer)
+                            .smallest(!options.budget().isZero());
+        }
+        stalls.learn(sure);
+        stalls.learn(best);
+        seenAs.add(sure);
+        // Fewer faults may lead to a stall that is known, and so lose the new one.
+        best = isReported(best) && !stalls.areAlike(best, sure) ? sure : best;
+        if (isReported(best)) {
+            observer.tell("its smallest plan shows an earlier finding");
+            return null;
+        }
+        pool.record(best);
+        if (repeats && usual > 0 && sure.runCount() == 0 && best.isFirstOfRun()) {
+            long seconds = Math.min(2 * usual, usual + 2 * (long) best.run().cost().seconds());
+            best = new Experiments(best, pool, observer, Duration.ofSeconds(seconds)).run();
+            if (isReported(best)) {
+                observer.tell("its replays show an earlier finding");
+                return null;
+            }
+        }
+        findings.add(best);
+        unshrunk.put(best, sure.scenario());
+        observer.found(best.saved(1), best);
+        Promise excuse = excuse(best);
+        boolean isDeep = excuse == null && best.kind() != FindingKind.WRONG_DELIVERY;
+        deepCount += isDeep ? 1 : 0;
+        boolean hasEnough = isDeep && (!repeats || deepCount >= ENOUGH_IN_VIRTUAL_TIME);
+        endsSearch = options.failsFast() || (!options.hasLimit() && hasEnough && hasBegun);
+        Promise waiver = excuse == null ? null : waiver(best, excuse);
+        if (waiver != null && !endsSearch && !observer.isStopped() && waived.add(waiver)) {
+            pool.abortAll();
+            observer.tell("the search goes on as with --waive " + Promise.labels(waived));
+        }
+        return best;
+    }
+
+    private boolean isReported(Finding finding) {
+        return findings.stream().anyMatch(one -> explains(one, finding));
+    }
+
+    /** Tests whether a run in virtual time repeats. The finding is true in either case. */
+    private Finding replayed(Finding sure) throws IOException, InterruptedException {
+        if (observer.isStopped()) {
+            return sure;
+        }
+        if (options.failsFast() || !Objects.equals(options.shrinking(), Duration.ZERO)) {
+            pool.abortAll();
+        }
+        Deadline end =
+                Deadline.after(
+                        Duration.ofSeconds(
+                                SHRINK_SECONDS + 2 * (long) sure.run().cost().seconds()));
+        RunResult replay =
+                pool.playToEnd(
+                        Playback.of(sure.run()),
+                        Runner.Conditions.ofReplay(sure, false),
+                        end,
+                        "replaying it");
+        if (replay == null) {
+            return sure;
+        }
+        Finding again = sure.in(replay);
+        // An aborted run has not played its last episode to the end.
+        Repetition repetition =
+                sure.run().wasAborted()
+                        ? new Repetition(true, "")
+                        : Repetition.of(sure.run(), replay);
+        if (again == null || !repetition.hasSameHistory()) {
+            observer.tell(
+                    "its replay was another run, so this finding may not repeat; see"
+                            + " docs/virtual-time.md");
+            repetition.tellDifference(observer);
+        }
+        return again == null ? sure : again;
+    }
+
+    /**
+     * A bug that needs rare circumstances is in nobody's way, and a waiver would hide the next one.
+     */
+    private @Nullable Promise waiver(Finding finding, Promise excuse) {
+        Set<Precondition> rare = Sets.newEnumSet(finding.preconditions(), Precondition.class);
+        if (options.nodes() > 0) {
+            rare.removeAll(Precondition.of(options.nodes(), List.of()));
+        }
+        if (excuse == Promise.FRESH_READS && rare.equals(Set.of(Precondition.WRONG_CLOCK))) {
+            return Promise.WRONG_CLOCKS;
+        }
+        return rare.isEmpty() && excuse != Promise.PROGRESS ? excuse : null;
+    }
+
+    /** Returns the scenario in which the search first saw a finding. That run is not kept. */
+    public Scenario unshrunk(Finding reported) {
+        return Objects.requireNonNull(unshrunk.get(reported));
+    }
+
+    public boolean endsSearch() {
+        return endsSearch;
+    }
+
+    public boolean isConfirming() {
+        return !confirmations.isEmpty() || !suspicions.isEmpty();
+    }
+
+    /** A lease that fast clocks break would otherwise end every cluster. */
+    public boolean endsRunsAtWrongAnswers() {
+        ClusterResults.Unconfirmed read = unconfirmed.get(FindingKind.STALE_READ);
+        return read == null
+                || !read.suspicion().preconditions().isEmpty()
+                || waived.contains(Promise.FRESH_READS);
+    }
+
+    public Set<Promise> waived() {
+        return Set.copyOf(waived);
+    }
+
+    public List<Finding> findings() {
+        return findings.stream().sorted(Comparator.comparing(Finding::kind)).toList();
+    }
+
+    public List<ClusterResults.Unconfirmed> unconfirmed() {
+        return unconfirmed.values().stream()
+                .filter(
+                        one ->
+                                findings.stream()
+                                        .noneMatch(sure -> sure.kind() == one.suspicion().kind()))
+                .toList();
+    }
+
+    /** Returns the runs that may still become part of the result. */
+    public Stream<RunResult> undecided() {
+        return Stream.concat(
+                        Stream.concat(certain.stream(), suspicions.stream()),
+                        confirmations.stream()
+                                .flatMap(one -> Stream.of(one.suspicion, one.confirmed())))
+                .filter(Objects::nonNull)
+                .map(Finding::run);
+    }
+}

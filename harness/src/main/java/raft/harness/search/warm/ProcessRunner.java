@@ -1,0 +1,297 @@
+package raft.harness.search.warm;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.checker.Budget;
+import raft.harness.cluster.Cluster;
+import raft.harness.cluster.UnservedException;
+import raft.harness.explain.report.Parameters;
+import raft.harness.explain.report.Results;
+import raft.harness.explain.report.SavedRun;
+import raft.harness.plan.Asked;
+import raft.harness.plan.FailureRate;
+import raft.harness.plan.Load;
+import raft.harness.plan.NodeEnvironment;
+import raft.harness.plan.PlanFile;
+import raft.harness.plan.Policy;
+import raft.harness.plan.Reproducer;
+import raft.harness.plan.Scenario;
+import raft.harness.plan.Settings;
+import raft.harness.run.Steering;
+import raft.harness.run.TestRun;
+import raft.harness.search.Finding;
+import raft.harness.search.Playback;
+import raft.harness.search.Recordings;
+import raft.harness.search.RunHandle;
+import raft.harness.search.RunResult;
+import raft.harness.search.SubjectRun;
+import raft.harness.subject.Programs;
+import raft.harness.subject.Subject;
+import raft.harness.support.files.FileTools;
+import raft.harness.virtual.scheduled.ScheduledCluster;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Runs scenarios on real processes, in real or in virtual time. Its first run is like a single
+ * test: it tests the client, and fits the load to the nodes. What the runs learn is in the {@link
+ * ProgramProfile}.
+ */
+public final class ProcessRunner implements ScheduledRunner {
+    private static final Duration CHECK_TIME = Duration.ofSeconds(10);
+
+    private final Subject subject;
+    private final Path root;
+    private final SubjectRun.Context context;
+    private final Consumer<String> notices;
+    private final ProgramProfile profile;
+    private volatile List<String> stalledStart = List.of();
+    private final String searchId = Parameters.newRunId();
+
+    /** The search's own ID, and those of its runs. */
+    private final Set<String> ids = Sets.newConcurrentHashSet(List.of(searchId));
+
+    /**
+     * @param root the folder of all runs
+     * @param notices receives sentences for the user, on any thread
+     */
+    public ProcessRunner(
+            Subject subject, Path root, SubjectRun.Context context, Consumer<String> notices) {
+        this.subject = subject;
+        this.root = root;
+        this.context = context;
+        this.notices = notices;
+        this.profile = new ProgramProfile(subject.mode(), notices);
+    }
+
+    @Override
+    public double startSeconds() {
+        return profile.startSeconds();
+    }
+
+    @Override
+    public List<String> stalledStart() {
+        return startSeconds() > 0 ? List.of() : stalledStart;
+    }
+
+    @Override
+    public double bootSeconds() {
+        return profile.bootSeconds();
+    }
+
+    @Override
+    public @Nullable RunResult run(
+            Scenario first, EpisodeSource more, Conditions conditions, RunHandle handle)
+            throws IOException, InterruptedException {
+        return run(
+                first,
+                new WarmCluster(profile, first, more, conditions, handle),
+                null,
+                conditions,
+                handle);
+    }
+
+    @Override
+    public @Nullable RunResult play(Playback playback, Conditions conditions, RunHandle handle)
+            throws IOException, InterruptedException {
+        Scenario first = playback.scenarios().getFirst();
+        var warm =
+                new WarmCluster(
+                        new ProgramProfile(subject.mode(), _ -> {}),
+                        first,
+                        EpisodeSource.NONE,
+                        conditions,
+                        handle);
+        return run(first, warm, playback, conditions, handle);
+    }
+
+    private @Nullable RunResult run(
+            Scenario first,
+            WarmCluster warm,
+            @Nullable Playback playback,
+            Conditions conditions,
+            RunHandle handle)
+            throws IOException, InterruptedException {
+        boolean isFirst = playback == null && profile.calibration() == null;
+        boolean testsClient = isFirst || (playback != null && playback.testsClient());
+        Policy policy = testsClient ? policy() : policy().with(Policy.Trait.TESTS_CLIENT, false);
+        List<String> members = Scenario.members(first.options());
+        Settings settings =
+                Settings.of(
+                        asked(first, conditions, isFirst), policy, members, first.options().seed());
+        SubjectRun run =
+                new SubjectRun(
+                        subject,
+                        settings,
+                        first.options(),
+                        SubjectRun.ProgramOrigin.of(subject, members),
+                        null,
+                        context);
+        List<Path> folders = new ArrayList<>();
+        List<UnservedException> unserved = new ArrayList<>();
+        ScheduledSteering scheduled =
+                profile.mode.usesScheduler() ? new ScheduledSteering(warm, first, playback) : null;
+        SubjectRun.Starter starter =
+                setup -> {
+                    folders.add(setup.folder());
+                    ids.add(setup.runId());
+                    try {
+                        Cluster cluster = warm.start(subject, setup);
+                        if (playback != null && playback.intervention() != null) {
+                            ((ScheduledCluster) cluster).intervene(playback.intervention());
+                        }
+                        return cluster;
+                    } catch (UnservedException e) {
+                        unserved.add(e);
+                        throw e;
+                    }
+                };
+        try (warm) {
+            Results results =
+                    run.run(
+                            policy,
+                            starter,
+                            control(
+                                    warm,
+                                    scheduled == null ? warm : scheduled,
+                                    handle,
+                                    playback == null));
+            if (unserved.stream()
+                    .anyMatch(
+                            one -> one.obstacle() == UnservedException.Obstacle.FAILED_ELECTIONS)) {
+                stalledStart = results.reasons();
+            }
+            // A second try would only wait as long again.
+            if (profile.startSeconds() == 0
+                    && unserved.stream().anyMatch(one -> isLasting(one, warm))) {
+                throw new IOException(String.join("; ", results.reasons()), unserved.getFirst());
+            }
+            if (warm.hasBegun() || !handle.isFinishing()) {
+                if (scheduled != null) {
+                    handle.setEndedAtLoop(scheduled.loopNanos() > 0);
+                    PlanFile.keep(
+                            Reproducer.of(scheduled.played(), testsClient),
+                            Iterables.getFirst(results.signatures(), null),
+                            Path.of(results.run()).resolve(SavedRun.PLAN));
+                }
+                return new RunResult(
+                        run.played(results),
+                        conditions.waived(),
+                        results,
+                        subject.mode(),
+                        warm.clock.topSpeed(),
+                        warm.trueFromFault(),
+                        handle.isAborted(),
+                        warm.cost());
+            }
+        } catch (IOException | InterruptedException e) {
+            if (warm.hasBegun() || !handle.isFinishing()) {
+                throw e;
+            }
+        }
+        for (Path folder : folders) {
+            FileTools.deleteTree(folder);
+        }
+        return null;
+    }
+
+    /** Fast clocks and virtual time may spoil elections that work in real time. */
+    private boolean isLasting(UnservedException unserved, WarmCluster warm) {
+        return switch (unserved.obstacle()) {
+            case SILENCE -> true;
+            case FAILED_ELECTIONS -> !profile.mode.usesScheduler() && warm.clock.topSpeed() == 1;
+            case MAYBE_NO_LEADER, OTHER -> false;
+        };
+    }
+
+    @Override
+    public Runner apart() {
+        return new ProcessRunner(subject, root, context, _ -> {});
+    }
+
+    @Override
+    public ScheduledRunner inEnvironment(NodeEnvironment saved) throws IOException {
+        return new ProcessRunner(subject.inEnvironment(saved), root, context, notices);
+    }
+
+    @Override
+    public Subject subject() {
+        return subject;
+    }
+
+    @Override
+    public void record(Finding finding) {
+        Recordings.keep(
+                subject,
+                finding.run().folder(),
+                finding.signature(),
+                new FailureRate(finding.failedCount(), finding.runCount()),
+                null);
+    }
+
+    @Override
+    public void buildImages() throws IOException {
+        try {
+            subject.buildImages(searchId, root.toAbsolutePath(), notices);
+        } catch (IOException | RuntimeException e) {
+            cleanUp();
+            throw e;
+        }
+    }
+
+    private Policy policy() {
+        return subject instanceof Programs
+                ? subject.policy()
+                : subject.policy().with(Policy.Trait.MEASURES_PACE, true);
+    }
+
+    @Override
+    public void cleanUp() {
+        subject.cleanUp(ids);
+    }
+
+    private static Asked asked(Scenario scenario, Conditions conditions, boolean fitsLoad) {
+        Load load = scenario.load();
+        return new Asked(
+                new Asked.Clients(
+                        load.workload(),
+                        fitsLoad ? null : load.rate(),
+                        load.clients(),
+                        fitsLoad ? null : load.timeout(),
+                        Duration.ZERO,
+                        null),
+                new Asked.Faults(null, null, null, scenario.plan(), null, false, null),
+                Duration.ofNanos(scenario.runNanos()),
+                null,
+                conditions.waived());
+    }
+
+    private TestRun.Control control(
+            WarmCluster warm, Steering steering, RunHandle handle, boolean tells) {
+        // The lines of the first start may show a mistake in the options.
+        Consumer<String> progress =
+                line -> {
+                    if (tells && profile.startSeconds() == 0 && !handle.isFinishing()) {
+                        notices.accept(line);
+                    }
+                };
+        return new TestRun.Control(
+                root,
+                new Budget(CHECK_TIME, Runtime.getRuntime().maxMemory() / 2),
+                progress,
+                warm::recorded,
+                handle::isAborted,
+                List.of(),
+                subject.choice().nodes().newSecrets(),
+                steering);
+    }
+}

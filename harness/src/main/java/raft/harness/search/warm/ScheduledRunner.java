@@ -1,0 +1,25 @@
+package raft.harness.search.warm;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.plan.NodeEnvironment;
+import raft.harness.search.Playback;
+import raft.harness.search.RunHandle;
+import raft.harness.search.RunResult;
+
+import java.io.IOException;
+
+/** Runs scenarios under the scheduler, where the list of a run's episodes repeats it exactly. */
+public interface ScheduledRunner extends Runner {
+    /**
+     * Like {@link #run}, for episodes that are given. The search learns nothing from such a run.
+     */
+    @Nullable RunResult play(Playback playback, Conditions conditions, RunHandle handle)
+            throws IOException, InterruptedException;
+
+    /** Returns a runner of the same nodes, with the paths and variables of a saved run. */
+    ScheduledRunner inEnvironment(NodeEnvironment saved) throws IOException;
+
+    /** Builds what all its clusters share, so that their starts do not wait for it. */
+    void buildImages() throws IOException;
+}

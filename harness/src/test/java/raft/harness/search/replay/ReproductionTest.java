@@ -1,0 +1,49 @@
+package raft.harness.search.replay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+import raft.harness.judge.FaultTotals;
+import raft.harness.judge.Judgment;
+import raft.harness.judge.Outcome;
+import raft.harness.judge.Overheard;
+import raft.harness.judge.Readings;
+import raft.harness.plan.Scenario;
+import raft.harness.plan.Simulation;
+import raft.harness.virtual.sim.Showed;
+import raft.harness.virtual.sim.SimRun;
+
+import java.util.List;
+
+final class ReproductionTest {
+    private static SimRun.Result pass(Overheard.Reading messages) {
+        return new SimRun.Result(
+                Judgment.VALID,
+                0,
+                0,
+                0,
+                0,
+                List.of(),
+                null,
+                List.of(),
+                false,
+                messages,
+                null,
+                FaultTotals.NONE,
+                null);
+    }
+
+    @Test
+    void aReplayIsInconclusiveIfTheSavedRuleWasOff() {
+        Showed showed =
+                new Showed(Simulation.name(), "violation", Readings.VOTE, null, null, null, null);
+        Reproduction saved =
+                new Reproduction(
+                        Scenario.ofSeed(1, 5_000, null), "", Reproduction.Pass.PLAIN, showed);
+
+        assertThat(saved.outcome(pass(Readings.off("of a restart")), Outcome.VALID))
+                .isEqualTo(Outcome.INSUFFICIENT_EVIDENCE);
+        assertThat(saved.outcome(pass(Readings.on(0)), Outcome.VALID)).isEqualTo(Outcome.VALID);
+    }
+}
