@@ -98,7 +98,7 @@ public final class CampaignFolder {
             String commit,
             String java) {
         /** Earlier releases saved no digest of the command. */
-        boolean testsTheSameAs(Parameters now) {
+        public boolean testsTheSameAs(Parameters now) {
             return nodes().isSame(now.nodes())
                     && Objects.equals(workload, now.workload)
                     && (commandDigest == null || commandDigest.equals(now.commandDigest));
@@ -369,7 +369,7 @@ public final class CampaignFolder {
      * @param root the folder of all runs
      * @param planned the scenario that this simulation plans for the seed
      */
-    public static @Nullable Found find(Path root, Seed seed, Scenario planned, Query query)
+    static @Nullable Found find(Path root, Seed seed, Scenario planned, Query query)
             throws IOException {
         for (CampaignFolder search : newestFirst(root)) {
             try {
@@ -525,7 +525,7 @@ public final class CampaignFolder {
         }
     }
 
-    Parameters parameters() throws IOException {
+    public Parameters parameters() throws IOException {
         JsonNode document = document("campaign.json", FileFormat.SEARCH);
         // Version 0.1.0 had no shards, and another way to say that each seed picks its workload.
         if (!document.has("shard") && document instanceof ObjectNode older) {

@@ -1,82 +1,175 @@
 package raft.harness.search;
 
+import com.google.common.collect.Iterables;
+
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.explain.report.ShortPath;
+import raft.harness.explain.report.SavedRun;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Promise;
 import raft.harness.judge.FindingSignature;
-import raft.harness.judge.Overheard;
+import raft.harness.judge.Outcome;
+import raft.harness.plan.FailureRate;
 import raft.harness.plan.Load;
+import raft.harness.plan.NodeEnvironment;
 import raft.harness.plan.PlanFile;
+import raft.harness.plan.RecordedTest;
+import raft.harness.plan.Recording;
+import raft.harness.plan.Reproducer;
 import raft.harness.plan.Scenario;
+import raft.harness.plan.Seed;
 import raft.harness.subject.Subject;
 import raft.harness.virtual.sim.ScenarioFile;
+import raft.harness.virtual.sim.Showed;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * A failure of an earlier search of the same nodes. Only its faults and requests are used, and
- * never a program or a name from its files.
+ * What a command plays again: a saved run, a copy of its plan or scenario, a seed, or a failure of
+ * an earlier search. No other type reads those for a replay. A user may also name a run that has
+ * passed.
  *
- * @param scenarios the smallest first. In real time, only their plans and their size count
- * @param planFile the plan that the user has named, or one that the scheduler can repeat
+ * <p>The factories throw an IOException with one sentence for the user. Their result never changes.
  */
-public record SavedFailure(
-        long seed, FindingSignature finding, List<Scenario> scenarios, @Nullable Path planFile) {
-    private static final int COUNT_MAX = 10;
+public final class SavedFailure {
+    /** In real time, a search retries so many episodes of a whole storm. */
     private static final int LAST_EPISODES = 3;
 
-    /** What became of it. */
-    public enum Retry {
-        CAME_BACK("came back"),
-        SUSPECTED("came back, but with fast clocks"),
+    private @Nullable SavedRun run;
+    private @Nullable Path planFile;
+    private PlanFile.@Nullable Content plan;
+    private @Nullable Path scenarioFile;
+    private List<Scenario> scenarios = List.of();
+    private Showed showed = Showed.NOTHING;
+    private @Nullable Seed seed;
 
-        PASSED("did not come back this time"),
-        UNCHECKED("could not be checked"),
-        NO_TIME("got no time; raise --budget");
+    /** What the search that has saved it says about it, or null. */
+    private @Nullable FindingSignature findingOfSearch;
 
-        private final String words;
+    private SavedFailure() {}
 
-        Retry(String words) {
-            this.words = words;
+    // ---- What the user names
+
+    public static SavedFailure ofRun(SavedRun run) throws IOException {
+        var saved = new SavedFailure();
+        saved.run = run;
+        saved.readPlan(run.folder().resolve(SavedRun.PLAN));
+        Path scenario = run.folder().resolve(ScenarioFile.NAME);
+        if (Files.exists(scenario)) {
+            saved.readScenario(scenario);
         }
+        return saved;
+    }
+
+    /** Reads a plan, and the run in whose folder it lies. */
+    public static SavedFailure ofPlan(Path file) throws IOException {
+        SavedRun run = new SavedRun(file.toAbsolutePath().resolveSibling(""));
+        if (file.endsWith(SavedRun.PLAN) && Files.exists(run.history())) {
+            return ofRun(run);
+        }
+        var saved = new SavedFailure();
+        saved.readPlan(file);
+        return saved;
+    }
+
+    public static SavedFailure ofScenario(Path file) throws IOException {
+        var saved = new SavedFailure();
+        saved.readScenario(file);
+        return saved;
     }
 
     /**
-     * @param other what showed instead of it, or null
-     * @param evidence sentences about its runs, or ""
+     * @param planned the scenario that this simulation plans for the seed
      */
-    public record Result(Retry retry, @Nullable FindingSignature other, String evidence) {
-        public static final Result NO_TIME = new Result(Retry.NO_TIME, null);
-
-        public Result(Retry retry, @Nullable FindingSignature other) {
-            this(retry, other, "");
-        }
+    public static SavedFailure ofSeed(Seed seed, Scenario planned, Showed showed) {
+        var saved = new SavedFailure();
+        saved.seed = seed;
+        saved.scenarios = List.of(planned);
+        saved.showed = showed;
+        return saved;
     }
 
     /**
-     * Reads the plan that the user has named.
+     * Looks a seed up in the saved searches. If it failed in another simulation, it stands for the
+     * scenario that its search has saved.
      *
-     * @throws IOException with one sentence, if a search cannot play it
+     * @param root the folder of all runs
+     * @param planned the scenario that this simulation plans for the seed
      */
-    public static SavedFailure named(
-            Path file, Subject subject, SearchOptions options, CampaignFolder.Parameters wanted)
+    public static SavedFailure findSeed(
+            Path root, Seed seed, Scenario planned, CampaignFolder.Query query) throws IOException {
+        CampaignFolder.Found found = CampaignFolder.find(root, seed, planned, query);
+        if (found == null) {
+            // The lab prints a seed for 'sim replay' only if its run failed.
+            Showed showed =
+                    seed.isOfOtherSimulation()
+                            ? Showed.violation(String.valueOf(seed.simulation()), null)
+                            : Showed.NOTHING;
+            return ofSeed(seed, planned, showed);
+        }
+        SavedFailure saved = ofSeed(seed, planned, found.failure().showed());
+        Path file = found.scenarioInsteadOfSeed();
+        if (file != null) {
+            saved.readScenario(file);
+        }
+        return saved;
+    }
+
+    private void readPlan(Path file) throws IOException {
+        planFile = file;
+        plan = PlanFile.content(file);
+    }
+
+    private void readScenario(Path file) throws IOException {
+        scenarioFile = file;
+        scenarios = List.of(ScenarioFile.read(file));
+        showed = ScenarioFile.showed(file);
+    }
+
+    // ---- What a search plays
+
+    /**
+     * Reads the plan of a search's finding, for warm clusters with these options.
+     *
+     * @throws IOException if it is another plan
+     */
+    public static SavedFailure ofFindingPlan(Path file, SearchOptions options) throws IOException {
+        if (size(file) < 1 || size(file) > SearchOptions.NODES_MAX) {
+            throw refusal(file);
+        }
+        Scenario storm = stormOfPlan(file, options.firstSeed(), options);
+        if (PlanFile.content(file).finding() == null || !storm.plan().isPaced()) {
+            throw refusal(file);
+        }
+        SavedFailure saved = ofPlan(file);
+        saved.seed = Seed.here(options.firstSeed());
+        saved.scenarios = List.of(storm);
+        return saved;
+    }
+
+    /**
+     * Reads the plan of {@code search --plan}.
+     *
+     * @throws IOException if this search cannot play it
+     */
+    public static SavedFailure ofPlanOption(Path file, Subject subject, SearchOptions options)
             throws IOException {
         if (subject.mode().runsInMemory()) {
             throw refusal(file);
         }
-        SavedFailure saved = ofPlan(file, options);
-        if (!fits(saved.scenarios.getFirst(), options, wanted, subject)) {
+        SavedFailure saved = ofFindingPlan(file, options);
+        if (!fits(saved.scenario(), subject, options)) {
             throw new IOException(
                     file
                             + " has nodes or faults that this search rules out; check --nodes,"
@@ -85,106 +178,56 @@ public record SavedFailure(
         return saved;
     }
 
-    /**
-     * @throws IOException with one sentence, unless the plan is that of a search's finding
-     */
-    public static SavedFailure ofPlan(Path file, SearchOptions options) throws IOException {
-        if (size(file) < 1 || size(file) > SearchOptions.NODES_MAX) {
-            throw refusal(file);
-        }
-        Scenario whole = ofPlan(file, options.firstSeed(), options);
-        FindingSignature finding =
-                PlanFile.content(file, Scenario.members(whole.options())).finding();
-        if (finding == null || !whole.plan().isPaced()) {
-            throw refusal(file);
-        }
-        return new SavedFailure(options.firstSeed(), finding, List.of(whole), file);
-    }
-
     private static IOException refusal(Path file) {
         return new IOException(
                 file + " is not the plan of a search's finding; play it with 'raft test --plan'");
     }
 
-    public String words(Result result) {
-        String other =
-                result.other == null ? "" : ". Another finding showed: " + result.other.words();
-        return "Saved failure %d (%s) %s%s%s"
-                .formatted(
-                        seed,
-                        finding.words(),
-                        result.retry.words,
-                        other,
-                        result.evidence.isEmpty() ? "" : ". " + result.evidence);
-    }
-
-    /** Returns what a valid run of it means. */
-    public Retry passed(Overheard.@Nullable Reading messages, Set<Promise> waived) {
-
-        return finding.failedGate(messages, waived) == null ? Retry.PASSED : Retry.UNCHECKED;
-    }
-
-    /** Returns the newest failures that the options allow, each once. */
-    public static List<SavedFailure> all(
+    /**
+     * Reads a failure of an earlier search of the same nodes. Only its faults and requests are
+     * used, and never a program or a name from its files.
+     *
+     * @return null if today's options rule it out
+     */
+    public static @Nullable SavedFailure ofSearch(
+            CampaignFolder search,
+            CampaignFolder.Failure failure,
             Subject subject,
-            SearchOptions options,
-            CampaignFolder.Parameters wanted,
-            SearchListener listener)
+            SearchOptions options)
             throws IOException {
-        Map<List<Object>, SavedFailure> all = new LinkedHashMap<>();
-        for (CampaignFolder search : CampaignFolder.newestFirst(options.root())) {
-            Path record = search.path().resolve("campaign.json");
-            try {
-                if (!Files.isRegularFile(record)
-                        || !listener.trusts(record)
-                        || !search.parameters().testsTheSameAs(wanted)) {
-                    continue;
-                }
-                for (CampaignFolder.Failure failure : search.failures()) {
-                    if (all.size() == COUNT_MAX) {
-                        return List.copyOf(all.values());
-                    }
-                    List<Scenario> scenarios =
-                            read(search, failure.seed(), subject.mode().runsInMemory(), options);
-                    scenarios.removeIf(one -> !fits(one, options, wanted, subject));
-                    if (!scenarios.isEmpty()) {
-                        all.putIfAbsent(
-                                List.of(failure.seed(), failure.finding()),
-                                new SavedFailure(
-                                        failure.seed(),
-                                        failure.finding(),
-                                        scenarios,
-                                        ifFitting(
-                                                search.plan(failure.seed()),
-                                                options,
-                                                wanted,
-                                                subject)));
-                    }
-                }
-            } catch (IOException | RuntimeException e) {
-                listener.tell(
-                        "the saved failures in "
-                                + ShortPath.of(search.path())
-                                + " cannot be read, so they are left out");
-            }
+        var saved = new SavedFailure();
+        saved.seed = Seed.here(failure.seed());
+        saved.findingOfSearch = failure.finding();
+        saved.scenarios =
+                scenarios(search, failure.seed(), subject.mode().runsInMemory(), options).stream()
+                        .filter(one -> fits(one, subject, options))
+                        .sorted(Comparator.comparingInt(one -> one.plan().faults().size()))
+                        .toList();
+        if (saved.scenarios.isEmpty()) {
+            return null;
         }
-        return List.copyOf(all.values());
+        Path plan = search.plan(failure.seed());
+        if (Files.isRegularFile(plan)
+                && Playback.read(plan) != null
+                && fits(stormOfPlan(plan, 0, options), subject, options)) {
+            saved.readPlan(plan);
+        }
+        return saved;
     }
 
-    public static List<Scenario> read(
+    private static List<Scenario> scenarios(
             CampaignFolder search, long seed, boolean runsInMemory, SearchOptions options)
             throws IOException {
         List<Scenario> all = new ArrayList<>();
         Path shrunk = runsInMemory ? search.scenario(seed) : search.plan(seed);
         if (Files.isRegularFile(shrunk)) {
-            all.add(runsInMemory ? ScenarioFile.read(shrunk) : ofPlan(shrunk, seed, options));
+            all.add(runsInMemory ? ScenarioFile.read(shrunk) : stormOfPlan(shrunk, seed, options));
         }
         if (Files.isRegularFile(search.wholeScenario(seed))) {
             Scenario whole = ScenarioFile.read(search.wholeScenario(seed));
             all.add(runsInMemory ? whole : lastEpisodes(whole));
         }
         all.removeIf(one -> !runsInMemory && one.plan().faults().isEmpty());
-        all.sort(Comparator.comparingInt(one -> one.plan().faults().size()));
         return all;
     }
 
@@ -198,7 +241,8 @@ public record SavedFailure(
                 whole.options().seed(), Scenario.members(whole.options()), plan, Load.USUAL);
     }
 
-    private static Scenario ofPlan(Path file, long seed, SearchOptions options) throws IOException {
+    private static Scenario stormOfPlan(Path file, long seed, SearchOptions options)
+            throws IOException {
         List<String> members = options.members(size(file));
         FaultPlan plan = PlanFile.read(file, members);
         Playback playback = Playback.read(file);
@@ -219,22 +263,8 @@ public record SavedFailure(
                 : playback.scenarios().getFirst().options().nodeCount();
     }
 
-    private static @Nullable Path ifFitting(
-            Path plan, SearchOptions options, CampaignFolder.Parameters wanted, Subject subject)
-            throws IOException {
-        return Files.isRegularFile(plan)
-                        && Playback.read(plan) != null
-                        && fits(ofPlan(plan, 0, options), options, wanted, subject)
-                ? plan
-                : null;
-    }
-
     /** A file must not make the search do what it would not do by itself. */
-    private static boolean fits(
-            Scenario saved,
-            SearchOptions options,
-            CampaignFolder.Parameters wanted,
-            Subject subject) {
+    private static boolean fits(Scenario saved, Subject subject, SearchOptions options) {
         int size = saved.options().nodeCount();
         Set<FaultKind> allowed =
                 options.allowed(
@@ -247,7 +277,169 @@ public record SavedFailure(
                 && Scenario.members(saved.options()).equals(options.members(size))
                 && saved.plan().isPaced() != subject.mode().runsInMemory()
                 && saved.runNanos() / 1e9
-                        <= Math.max(SearchOptions.FULL_SECONDS, wanted.workSeconds())
+                        <= Math.max(SearchOptions.FULL_SECONDS, options.workSeconds(subject))
                 && saved.plan().faults().stream().allMatch(fault -> allowed.contains(fault.kind()));
+    }
+
+    // ---- Where it is
+
+    /** Returns the folder or file that the user has named. A seed has none. */
+    public Path path() {
+        return run != null
+                ? run.folder()
+                : Objects.requireNonNull(planFile != null ? planFile : scenarioFile);
+    }
+
+    /** Returns null for a copy of a file. */
+    public @Nullable SavedRun run() {
+        return run;
+    }
+
+    public @Nullable Path planFile() {
+        return planFile;
+    }
+
+    /** Returns null if it has no scenario, or if this simulation has planned that from a seed. */
+    public @Nullable Path scenarioFile() {
+        return scenarioFile;
+    }
+
+    /** Returns null if the user has named a file. */
+    public @Nullable Seed seed() {
+        return seed;
+    }
+
+    /**
+     * Returns what this run has replayed, if it has not failed itself and that still exists;
+     * otherwise null.
+     */
+    public @Nullable Path replayed() throws IOException {
+        Recording recording = recording();
+        if (run == null || recording == null || recording.replayOf() == null || hasFailed()) {
+            return null;
+        }
+        Path original =
+                run.folder()
+                        .toRealPath()
+                        .resolve(recording.replayOf().replace("\0", ""))
+                        .normalize();
+        return Files.exists(original) ? original : null;
+    }
+
+    // ---- What it has shown
+
+    /** Returns what its scenario or its seed has shown. */
+    public Showed showed() {
+        return showed;
+    }
+
+    /** Returns null if the run has passed, or if its files do not say what it showed. */
+    public @Nullable FindingSignature finding() {
+        return Stream.of(
+                        plan == null ? null : plan.finding(),
+                        run == null ? null : Iterables.getFirst(run.results().signatures(), null),
+                        findingOfSearch,
+                        showed.finding())
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    public boolean hasFailed() {
+        return finding() != null
+                || Outcome.VIOLATION
+                        .label()
+                        .equals(run == null ? showed.verdict() : run.results().verdict());
+    }
+
+    public FailureRate rate() {
+        return plan == null ? FailureRate.UNKNOWN : plan.rate();
+    }
+
+    // ---- How to play it
+
+    /**
+     * Returns its scenarios, the smallest first. A search may have saved two, and a plan has none.
+     * For warm clusters in real time, only their faults and their size count.
+     */
+    public List<Scenario> scenarios() {
+        return scenarios;
+    }
+
+    public Scenario scenario() {
+        return scenarios.getFirst();
+    }
+
+    /** Returns the number of nodes that its plan was made for, or 0 if the files do not say. */
+    public int nodeCount() throws IOException {
+        RecordedTest test = settings();
+        Reproducer episodes = Objects.requireNonNull(plan).reproducer();
+        return IntStream.of(
+                        episodes == null ? 0 : episodes.nodes(),
+                        test == null ? 0 : test.nodes(),
+                        PlanFile.nodeCount(Objects.requireNonNull(planFile)))
+                .filter(count -> count != 0)
+                .findFirst()
+                .orElse(0);
+    }
+
+    public @Nullable Recording recording() {
+        return plan == null ? null : plan.recording();
+    }
+
+    public Set<Promise> waived() {
+        Recording recording = recording();
+        List<String> labels =
+                run != null
+                        ? run.results().waived()
+                        : recording == null ? List.of() : recording.waived();
+        return labels.stream().map(Promise::ofLabel).collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Returns the settings of its test, or null if the file has none. */
+    public @Nullable RecordedTest settings() {
+        Recording recording = recording();
+        return run != null && plan != null
+                ? run.settings(plan.plan())
+                : recording == null ? null : recording.test();
+    }
+
+    /** Returns whether a search has played its episodes under the scheduler. */
+    public boolean hasEpisodes() {
+        return plan != null && plan.reproducer() != null;
+    }
+
+    /**
+     * Returns the exact repetition of those episodes. Only if it {@link #hasEpisodes}.
+     *
+     * @param names those of the nodes; empty for n1, n2, …
+     */
+    public Playback episodes(List<String> names) throws IOException {
+        return Objects.requireNonNull(Playback.read(Objects.requireNonNull(planFile))).on(names);
+    }
+
+    public boolean wasScheduled() {
+        RecordedTest settings = settings();
+        return hasEpisodes() || (settings != null && settings.scheduled());
+    }
+
+    /**
+     * Returns whether a search's finding can show with fast clocks, which give more tries in the
+     * same time.
+     */
+    public boolean suitsFastClocks() {
+        FindingSignature finding = finding();
+        return plan != null
+                && (run == null || run.parameters().fromSearch())
+                && finding != null
+                && finding.kind().countsAtAnySpeed()
+                && plan.plan().isPaced()
+                && !plan.plan().faults().isEmpty();
+    }
+
+    /** Returns null unless the scheduler has run it. */
+    public @Nullable NodeEnvironment environment() {
+        Recording recording = recording();
+        return recording == null ? null : recording.environment();
     }
 }

@@ -17,6 +17,7 @@ import raft.harness.plan.episodes.Episodes;
 import raft.harness.search.shards.Shard;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
+import raft.harness.virtual.bin.ProgramRuns;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -197,6 +198,15 @@ public record SearchOptions(
 
     public List<String> members(int size) {
         return names.isEmpty() ? Scenario.members(SimOptions.defaults(1, size)) : names;
+    }
+
+    /** Returns how long the clients of a run in memory send requests; 0 for other runs. */
+    public int workSeconds(Subject subject) {
+        if (!subject.mode().runsInMemory()) {
+            return 0;
+        }
+        int usual = subject.choice().isOwnNode() ? FULL_SECONDS : ProgramRuns.SEARCH_MILLIS / 1_000;
+        return time == null ? usual : Math.toIntExact(time.toSeconds());
     }
 
     /** Without a limit, a search also ends when it has found enough. */

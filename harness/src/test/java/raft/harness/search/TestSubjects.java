@@ -50,14 +50,23 @@ public final class TestSubjects implements Installation {
      * @param bug the ID or the file of a planted bug, or null
      */
     public static Subject ownNode(Object bug) {
+        return ownNode(Objects.toString(bug, null), ClusterKind.SIM);
+    }
+
+    /** Returns a subject in real time that needs nothing until it is started. */
+    public static Subject inContainers() {
+        return ownNode(null, ClusterKind.DOCKER);
+    }
+
+    private static Subject ownNode(String bug, ClusterKind place) {
         return Subjects.of(
                 new Choice(
                         null,
                         List.of(),
                         null,
                         null,
-                        Objects.toString(bug, null),
-                        ClusterKind.SIM,
+                        bug,
+                        place,
                         false,
                         null,
                         null,

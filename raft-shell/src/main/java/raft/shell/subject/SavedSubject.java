@@ -10,7 +10,7 @@ import raft.harness.explain.report.ProjectLocator;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.ShortPath;
 import raft.harness.plan.NodeChoice;
-import raft.harness.search.replay.ReplaySource;
+import raft.harness.search.SavedFailure;
 import raft.harness.subject.Choice;
 import raft.harness.subject.ProjectFiles;
 import raft.harness.subject.Subject;
@@ -60,11 +60,11 @@ public final class SavedSubject {
     /**
      * @throws UsageException if the run may not start its nodes, or its files are damaged
      */
-    public static Choice of(ReplaySource source, Consent consent) {
+    public static Choice of(SavedFailure source, Consent consent) {
         if (source.run() != null) {
             return ofRun(source.run(), consent);
         }
-        return source.scenario() == null ? ofProject() : ofScenario(source, consent);
+        return source.scenarioFile() == null ? ofProject() : ofScenario(source, consent);
     }
 
     /** Returns a sentence if the replay starts code outside the project. */
@@ -103,7 +103,7 @@ public final class SavedSubject {
                 : choice;
     }
 
-    private static Choice ofScenario(ReplaySource source, Consent consent) {
+    private static Choice ofScenario(SavedFailure source, Consent consent) {
         NodeChoice nodes =
                 Objects.requireNonNullElse(source.showed().nodes(), new NodeChoice(null, null));
         if (source.showed().simulation().equals(Showed.REAL_TIME) && nodes.bin() == null) {

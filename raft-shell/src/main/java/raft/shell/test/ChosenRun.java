@@ -11,7 +11,8 @@ import picocli.CommandLine.Parameters;
 import raft.harness.plan.NodeChoice;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Seed;
-import raft.harness.search.replay.Original;
+import raft.harness.search.SavedFailure;
+import raft.harness.search.replay.Reproduction;
 import raft.harness.virtual.bin.ProgramRuns;
 import raft.harness.virtual.sim.NodeCode;
 import raft.harness.virtual.sim.ScenarioFile;
@@ -94,7 +95,7 @@ final class ChosenRun implements InSession {
      *
      * @param known what the run showed; null to look that up
      */
-    Original original(CommandSpec spec, @Nullable Showed known)
+    SavedFailure original(CommandSpec spec, @Nullable Showed known)
             throws IOException, InterruptedException {
         Seed seed = Seed.parse(what);
         Scenario scenario =
@@ -106,17 +107,17 @@ final class ChosenRun implements InSession {
                                         programs.workload(workload))
                         : scenario(spec, seed);
         if (seed == null) {
-            return Original.ofFile(Path.of(what));
+            return SavedFailure.ofScenario(Path.of(what));
         }
-        Original original =
+        SavedFailure original =
                 known != null
-                        ? new Original(scenario, known, null, seed)
-                        : Original.ofSeed(
+                        ? SavedFailure.ofSeed(seed, scenario, known)
+                        : SavedFailure.findSeed(
                                 Home.histories(session),
                                 seed,
                                 scenario,
                                 programs.query(scenario, bug, workload, nodes));
-        SimOutput.note(spec.commandLine().getOut(), original.substitution());
+        SimOutput.note(spec.commandLine().getOut(), Reproduction.substitution(original));
         return original;
     }
 

@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
+import raft.harness.search.SavedFailure;
 import raft.harness.search.replay.DebugReplay;
 import raft.harness.search.replay.ReplayOptions;
-import raft.harness.search.replay.ReplaySource;
 import raft.harness.subject.Subject;
 import raft.harness.support.files.FileTools;
 import raft.harness.virtual.debug.Terminal;
@@ -62,7 +62,7 @@ final class DebugOptions {
     }
 
     /** Returns the exit status. The run has no verdict, so it is not kept. */
-    int run(Subject subject, ReplaySource source, ReplayOptions options, CommandLine command)
+    int run(Subject subject, SavedFailure source, ReplayOptions options, CommandLine command)
             throws IOException, InterruptedException {
         Path root = Files.createTempDirectory("raftlab-debug");
         Thread removal = new Thread(() -> remove(root), "remove-run");

@@ -14,11 +14,11 @@ import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.ShortPath;
 import raft.harness.plan.NodeChoice;
 import raft.harness.search.CampaignFolder;
+import raft.harness.search.SavedFailure;
 import raft.harness.search.SavedFinding;
 import raft.harness.search.nightly.SavedNight;
 import raft.harness.search.replay.ReplayOptions;
 import raft.harness.search.replay.ReplayResult;
-import raft.harness.search.replay.ReplaySource;
 import raft.harness.search.replay.Replays;
 import raft.harness.subject.Subject;
 import raft.harness.virtual.sim.NodeCode;
@@ -112,7 +112,7 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
     @Override
     public Integer call() throws IOException, InterruptedException {
         debug.check(session != null && session.isInteractive(), histories.json(), budget != null);
-        ReplaySource source;
+        SavedFailure source;
         try {
             Path found = find();
             Path journey = Files.isDirectory(found) ? found.resolve(RepeatCommand.JOURNEY) : found;
@@ -136,10 +136,10 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
         }
     }
 
-    private int replay(ReplaySource source) throws IOException, InterruptedException {
+    private int replay(SavedFailure source) throws IOException, InterruptedException {
         Subject subject = SubjectOptions.subject(SavedSubject.of(source, consent));
         ProjectOptions project = new ProjectOptions();
-        if (source.run() == null && source.scenario() == null) {
+        if (source.run() == null && source.scenarioFile() == null) {
             ProjectFile.fill(project);
         }
         MaelstromOptions maelstrom = new MaelstromOptions();
@@ -191,7 +191,7 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
         return ending.outcome().exitStatus();
     }
 
-    private static ReplaySource source(Path found) throws IOException {
+    private static SavedFailure source(Path found) throws IOException {
         Path folder = Files.isDirectory(found) ? found : found.toAbsolutePath().resolveSibling("");
         boolean isOfRun =
                 (found.endsWith(SavedRun.PLAN) || found.endsWith(ScenarioFile.NAME))
@@ -209,10 +209,10 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
                                         ? "'check' judges its history again"
                                         : "it was made by: " + own));
             }
-            return ReplaySource.ofRun(saved);
+            return SavedFailure.ofRun(saved);
         }
         if (ScenarioFile.isOne(found)) {
-            return ReplaySource.ofScenario(found);
+            return SavedFailure.ofScenario(found);
         }
         if (!ScenarioFile.hasField(found, "faults")) {
             throw new UsageException(
@@ -220,7 +220,7 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
                             + " is no plan, scenario or saved session; name one, or the folder of a"
                             + " run");
         }
-        return ReplaySource.ofPlan(found);
+        return SavedFailure.ofPlan(found);
     }
 
     /** A search or a night stands for its first finding. */

@@ -12,8 +12,8 @@ import raft.harness.explain.report.Explained;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.NodeChoice;
 import raft.harness.plan.Scenario;
+import raft.harness.search.SavedFailure;
 import raft.harness.search.SelfCheck;
-import raft.harness.search.replay.Original;
 import raft.harness.search.replay.Reproduction;
 import raft.harness.virtual.sim.NodeCode;
 import raft.harness.virtual.sim.RecordedReplay;
@@ -88,7 +88,7 @@ public class SimReplayCommand implements Callable<Integer> {
         if (JourneyFile.isOne(Path.of(chosen.what))) {
             return journey(JourneyFile.read(Path.of(chosen.what)), out);
         }
-        Original original = chosen.original(spec, asked);
+        SavedFailure original = chosen.original(spec, asked);
         Scenario scenario = original.scenario();
         SimOutput.print(out, chosen.programs.words(scenario));
         NodeCode code = chosen.code(spec);
@@ -108,7 +108,7 @@ public class SimReplayCommand implements Callable<Integer> {
         if (events) {
             SimRun.Result result = SimRun.run(found.scenario(), code, told(out));
             SimOutput.note(out, found.note(result, chosen.nodeChoice()));
-            return verdict(out, original, found, result);
+            return verdict(out, found, result);
         }
         try (RecordedReplay replay = new RecordedReplay(code)) {
             SimRun.Result result = SimRun.run(found.scenario(), replay.code(), null);
@@ -119,7 +119,7 @@ public class SimReplayCommand implements Callable<Integer> {
                 return ExitStatus.VIOLATION;
             }
             explained = replay.explain(result);
-            return verdict(out, original, found, result);
+            return verdict(out, found, result);
         }
     }
 
@@ -134,8 +134,7 @@ public class SimReplayCommand implements Callable<Integer> {
                         Locale.ROOT, "%7d %11.6f %016x %s%n", number, nanos / 1e9, digest, words);
     }
 
-    private int verdict(
-            PrintWriter out, Original original, Reproduction found, SimRun.Result result) {
+    private int verdict(PrintWriter out, Reproduction found, SimRun.Result result) {
         if (result.messages() != null) {
             SimOutput.printWrapped(out, result.messages().lines());
         }
@@ -164,7 +163,7 @@ public class SimReplayCommand implements Callable<Integer> {
                             Integer.getInteger("raft.terminal.columns", 80))
                     .forEach(line -> SimOutput.print(out, line));
         }
-        SimOutput.note(out, outcome == Outcome.VALID ? original.caveat() : "");
+        SimOutput.note(out, outcome == Outcome.VALID ? found.seedCaveat() : "");
         return outcome.exitStatus();
     }
 

@@ -9,9 +9,9 @@ import picocli.CommandLine.Spec;
 import raft.harness.explain.report.RepeatCommand;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.Scenario;
+import raft.harness.search.SavedFailure;
 import raft.harness.search.Shrinker;
 import raft.harness.search.Shrunk;
-import raft.harness.search.replay.Original;
 import raft.harness.search.replay.Reproduction;
 import raft.harness.virtual.sim.NodeCode;
 import raft.harness.virtual.sim.SimRun;
@@ -66,14 +66,14 @@ final class SimShrinkCommand implements Callable<Integer> {
         }
         chosen.useNodesOfItsRun(out, consent);
         NodeCode code = chosen.code(spec);
-        Original original = chosen.original(spec, null);
+        SavedFailure original = chosen.original(spec, null);
         Reproduction found = Reproduction.of(original, code);
         Scenario scenario = found.scenario();
         SimRun.Result first = SimRun.run(scenario, code, null);
         SimOutput.note(out, found.note(first, chosen.nodeChoice()));
         if (!first.failed()) {
             SimOutput.print(out, "this run does not fail, so there is nothing to shrink");
-            SimOutput.note(out, original.caveat());
+            SimOutput.note(out, found.seedCaveat());
             return found.outcome(first, Outcome.VALID).exitStatus();
         }
         Files.createDirectories(file.toAbsolutePath().getParent());

@@ -494,7 +494,7 @@ public final class TestCommand
         if (saved != null) {
             Reproduction found = Reproduction.ofTest(saved, test.request.subject());
             note = found.note();
-            isDoubtful = found.pass() == Reproduction.Pass.DOUBTFUL;
+            isDoubtful = found.isDoubtful();
         } else if (named != null) {
             isDoubtful = named.isOfOtherSimulation();
             note =

@@ -24,7 +24,7 @@ import raft.harness.plan.Seed;
 import raft.harness.plan.SimOptions;
 import raft.harness.run.PlantedBug;
 import raft.harness.run.SessionWaivers;
-import raft.harness.search.replay.Original;
+import raft.harness.search.SavedFailure;
 import raft.harness.search.replay.Reproduction;
 import raft.harness.subject.Simulated;
 import raft.harness.subject.follow.EventCursor;
@@ -149,7 +149,7 @@ public final class LoadCommand extends Verb {
             findProgram();
             return JourneyFile.isOne(file)
                     ? journey(JourneyFile.read(file), file)
-                    : repeat(Original.ofFile(file), what);
+                    : repeat(SavedFailure.ofScenario(file), what);
         }
         findProgram();
         return seed == null
@@ -277,44 +277,44 @@ public final class LoadCommand extends Verb {
             Recorded recorded =
                     Session.canCheck(scenario.workload()) ? Recorded.of(scenario, code) : null;
             if (recorded != null && recorded.isSeenToFail()) {
-                Original original = original(Seed.here(seed), scenario);
+                SavedFailure original = original(Seed.here(seed), scenario);
                 Reproduction found = Reproduction.of(original, code);
-                return begin(original, found, recorded, code, Seed.here(seed).toString());
+                return begin(found, recorded, code, Seed.here(seed).toString());
             }
         }
         sayOrTell("none", "no failure in " + SEEDS_MAX + " seeds");
         return 2;
     }
 
-    private Original original(Seed seed, Scenario planned) throws IOException {
-        return Original.ofSeed(
+    private SavedFailure original(Seed seed, Scenario planned) throws IOException {
+        return SavedFailure.findSeed(
                 session().histories(),
                 seed,
                 planned,
                 programs.query(planned, bug, workload, nodes));
     }
 
-    private int repeat(Original original, String words) throws IOException, InterruptedException {
+    private int repeat(SavedFailure original, String words)
+            throws IOException, InterruptedException {
         var _ = checkable(original.scenario());
         NodeCode code = code(bug);
         Reproduction found = Reproduction.of(original, code);
         Recorded run = Recorded.of(found.scenario(), code);
-        return begin(original, found, run, code, lastingName(original, run, words));
+        return begin(found, run, code, lastingName(original, run, words));
     }
 
     /** Names a failed run for the session's script, so that later versions do not mistake it. */
-    private static String lastingName(Original original, Recorded run, String given) {
+    private static String lastingName(SavedFailure original, Recorded run, String given) {
         Seed seed = original.seed();
-        if (seed != null && original.file() != null) {
-            return ShellWords.quoted(original.file().toString());
+        if (seed != null && original.scenarioFile() != null) {
+            return ShellWords.quoted(original.scenarioFile().toString());
         }
         return seed != null && seed.simulation() == null && run.result().failed()
                 ? Seed.here(seed.number()).toString()
                 : given;
     }
 
-    private int begin(
-            Original original, Reproduction found, Recorded run, NodeCode code, String words)
+    private int begin(Reproduction found, Recorded run, NodeCode code, String words)
             throws IOException {
         LiveCluster up =
                 take(
@@ -338,9 +338,9 @@ public final class LoadCommand extends Verb {
         Judgment judgment = run.result().judgment();
         String note =
                 Stream.of(
-                                original.substitution(),
+                                Reproduction.substitution(found.saved()),
                                 found.note(run.result(), programs.with(bug)),
-                                judgment.outcome() == Outcome.VALID ? original.caveat() : "")
+                                judgment.outcome() == Outcome.VALID ? found.seedCaveat() : "")
                         .filter(sentence -> !sentence.isEmpty())
                         .collect(Collectors.joining(" "));
         int status = found.outcome(run.result(), Outcome.VALID).exitStatus();

@@ -1,11 +1,12 @@
 package raft.harness.search.engine;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.judge.FindingKind;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.search.Deadline;
 import raft.harness.search.Finding;
-import raft.harness.search.Playback;
 import raft.harness.search.RunPool;
 import raft.harness.search.RunResult;
 import raft.harness.search.SavedFailure;
@@ -20,8 +21,6 @@ import raft.harness.search.replay.ReplayBaseline;
 import raft.harness.search.replay.ReplayQuota;
 import raft.harness.search.replay.ReplayResult;
 import raft.harness.search.replay.ReplayRun;
-import raft.harness.search.replay.ReplaySource;
-import raft.harness.search.replay.ReplayWords;
 import raft.harness.search.warm.ClusterPool;
 import raft.harness.search.warm.Runner;
 
@@ -72,24 +71,19 @@ final class Retries {
     }
 
     /** See {@link SearchLoop#retry}. */
-    SavedFailure.Result retry(SavedFailure saved, Deadline share, Deadline end)
+    @Nullable ReplayResult retry(SavedFailure saved, Deadline share, Deadline end)
             throws IOException, InterruptedException {
-        ReplaySource source =
-                saved.planFile() == null ? null : ReplaySource.ofPlan(saved.planFile());
-        boolean isScheduled = source != null && source.hasEpisodes() && pool.hasVirtualTime();
+        boolean isScheduled = saved.hasEpisodes() && pool.hasVirtualTime();
         boolean hasStaleReads =
                 returned.stream().anyMatch(one -> one.kind() == FindingKind.STALE_READ);
         PlanPlayer player =
-                source != null && isScheduled
+                isScheduled
                         ? new EpisodePlayer(
                                 pool.scheduled(),
-                                Objects.requireNonNull(
-                                                Playback.read(
-                                                        Objects.requireNonNull(saved.planFile())))
-                                        .on(options.names()),
+                                saved.episodes(options.names()),
                                 saved.finding(),
                                 options.waived(),
-                                source.environment())
+                                saved.environment())
                         : new FastClockPlayer(
                                 pool.real(),
                                 saved,
@@ -98,10 +92,7 @@ final class Retries {
                                 share,
                                 hasStaleReads);
         Runner runner = isScheduled ? pool.scheduled() : pool.real();
-        ReplayBaseline baseline =
-                source == null
-                        ? ReplayBaseline.of(saved.finding())
-                        : ReplayBaseline.of(source, runner.subject());
+        ReplayBaseline baseline = ReplayBaseline.of(saved, runner.subject());
         ReplayQuota quota =
                 options.plan() != null
                         ? ReplayQuota.of(player.mode(), baseline.rate())
@@ -115,7 +106,7 @@ final class Retries {
                 new Replay(player, baseline, quota, pool, listener)
                         .play(isScheduled ? options.virtualWidth() : 1, last);
         if (result == null) {
-            return SavedFailure.Result.NO_TIME;
+            return null;
         }
         noteFindings(result);
         List<RunResult> runs =
@@ -128,19 +119,7 @@ final class Retries {
                     runs,
                     player instanceof FastClockPlayer fast ? fast.roundCount() : runs.size());
         }
-        ReplayRun other = result.shown() == null ? result.firstViolation() : null;
-        return new SavedFailure.Result(
-                retry(result),
-                other == null ? null : other.signatures().getFirst(),
-                options.plan() != null || isScheduled ? new ReplayWords(result).evidence() : "");
-    }
-
-    private SavedFailure.Retry retry(ReplayResult result) {
-        ReplayRun shown = result.shown();
-        if (shown != null) {
-            return shown.isCertain() ? SavedFailure.Retry.CAME_BACK : SavedFailure.Retry.SUSPECTED;
-        }
-        return result.passCount() > 0 ? SavedFailure.Retry.PASSED : SavedFailure.Retry.UNCHECKED;
+        return result;
     }
 
     /** The search confirms what only fast clocks have shown. */

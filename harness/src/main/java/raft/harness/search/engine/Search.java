@@ -12,14 +12,12 @@ import raft.harness.plan.coverage.Coverage;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.ClusterResults;
 import raft.harness.search.Deadline;
-import raft.harness.search.SavedFailure;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.SearchResult;
 import raft.harness.search.SearchTotals;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Subject;
-import raft.harness.virtual.bin.ProgramRuns;
 import raft.harness.workload.Workloads;
 
 import java.io.IOException;
@@ -90,12 +88,7 @@ public final class Search {
 
         CampaignFolder.Parameters parameters = parameters(subject, options);
         tellUnusedFaults(subject, options, listener);
-        List<SavedFailure> saved =
-                options.plan() != null
-                        ? List.of(SavedFailure.named(options.plan(), subject, options, parameters))
-                        : options.retries()
-                                ? SavedFailure.all(subject, options, parameters, listener)
-                                : List.of();
+        EarlierFailures earlier = EarlierFailures.of(subject, options, parameters, listener);
         CampaignFolder folder =
                 CampaignFolder.create(options.root(), options.firstSeed(), Instant.now());
         try (SearchLoop loop =
@@ -109,15 +102,9 @@ public final class Search {
                             ? Deadline.NEVER
                             : Deadline.after(time);
             if (options.plan() == null) {
-                retry(saved, loop, Deadline.after(time.dividedBy(BUDGET_PER_RETRIES)), listener);
+                earlier.replayAll(loop, Deadline.after(time.dividedBy(BUDGET_PER_RETRIES)));
             } else {
-                listener.print(
-                        saved.getFirst()
-                                .words(
-                                        loop.retry(
-                                                saved.getFirst(),
-                                                Deadline.after(time),
-                                                Deadline.NEVER)));
+                earlier.replayPlan(loop, Deadline.after(time));
                 // The plan has used up the budget, and what it has shown may need a confirmation.
                 budget = Deadline.after(USUAL_BUDGET);
             }
@@ -175,33 +162,16 @@ public final class Search {
         }
     }
 
-    private static void retry(
-            List<SavedFailure> saved, SearchLoop loop, Deadline end, SearchListener listener)
-            throws IOException, InterruptedException {
-        int left = saved.size();
-        for (SavedFailure one : saved) {
-            Deadline share =
-                    Deadline.after(Duration.ofMillis((long) (1e3 * end.secondsLeft() / left--)));
-            boolean hasTime = !end.hasPassed() && !listener.isStopped();
-            listener.print(
-                    one.words(hasTime ? loop.retry(one, share, end) : SavedFailure.Result.NO_TIME));
-        }
-    }
-
     private static CampaignFolder.Parameters parameters(Subject subject, SearchOptions options) {
         Choice choice = subject.choice();
         int usualCount =
                 subject.mode().runsInMemory() && !options.hasLimit()
                         ? USUAL_COUNT
                         : Integer.MAX_VALUE;
-        int usualSeconds =
-                choice.isOwnNode() ? SearchOptions.FULL_SECONDS : ProgramRuns.SEARCH_MILLIS / 1_000;
-        int seconds =
-                options.time() == null ? usualSeconds : Math.toIntExact(options.time().toSeconds());
         return new CampaignFolder.Parameters(
                 options.firstSeed(),
                 options.count() > 0 ? options.count() : usualCount,
-                subject.mode().runsInMemory() ? seconds : 0,
+                options.workSeconds(subject),
                 choice.bug(),
                 options.workload(),
                 choice.bin(),

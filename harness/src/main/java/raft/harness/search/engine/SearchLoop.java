@@ -7,6 +7,7 @@ import raft.harness.search.ClusterResults;
 import raft.harness.search.Deadline;
 import raft.harness.search.SavedFailure;
 import raft.harness.search.SearchTotals;
+import raft.harness.search.replay.ReplayResult;
 
 import java.io.IOException;
 
@@ -20,8 +21,9 @@ interface SearchLoop extends AutoCloseable {
      *
      * @param share when to stop repeating it
      * @param end when to give up
+     * @return null if the time has ended before its first run
      */
-    SavedFailure.Result retry(SavedFailure saved, Deadline share, Deadline end)
+    @Nullable ReplayResult retry(SavedFailure saved, Deadline share, Deadline end)
             throws IOException, InterruptedException;
 
     /** Runs new storms, until there were enough of them or of their findings. */

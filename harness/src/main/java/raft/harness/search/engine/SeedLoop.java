@@ -2,6 +2,7 @@ package raft.harness.search.engine;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.ExecutionMode;
 import raft.harness.explain.report.ShortPath;
 import raft.harness.judge.FindingKind;
 import raft.harness.judge.FindingSignature;
@@ -16,10 +17,18 @@ import raft.harness.plan.episodes.EpisodeTour;
 import raft.harness.plan.episodes.Episodes;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.Deadline;
+import raft.harness.search.RunHandle;
 import raft.harness.search.SavedFailure;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.SearchTotals;
+import raft.harness.search.replay.PlanPlayer;
+import raft.harness.search.replay.Replay;
+import raft.harness.search.replay.ReplayBaseline;
+import raft.harness.search.replay.ReplayQuota;
+import raft.harness.search.replay.ReplayResult;
+import raft.harness.search.replay.ReplayRun;
+import raft.harness.search.replay.Variation;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
 import raft.harness.support.files.ShellWords;
@@ -54,6 +63,7 @@ final class SeedLoop implements SearchLoop {
     /** Number of failures whose scenario is saved, so that later versions can repeat them. */
     private static final int SAVED_MAX = 100;
 
+    private final Subject subject;
     private final SearchOptions options;
     private final CampaignFolder.Parameters parameters;
     private final CampaignFolder folder;
@@ -81,6 +91,7 @@ final class SeedLoop implements SearchLoop {
             CampaignFolder folder,
             SearchListener listener)
             throws IOException {
+        this.subject = subject;
         this.options = options;
         this.parameters = parameters;
         this.folder = folder;
@@ -117,24 +128,48 @@ final class SeedLoop implements SearchLoop {
     }
 
     @Override
-    public SavedFailure.Result retry(SavedFailure saved, Deadline share, Deadline end) {
-        SavedFailure.Retry retry = SavedFailure.Retry.PASSED;
-        for (Scenario scenario : saved.scenarios()) {
-            SimRun.Result result = run(scenario);
-            if (result.failed() && !result.judgment().rule().equals(Rules.SIMULATOR)) {
-                if (returned.add(saved.seed())) {
-                    note(saved.seed(), scenario, result);
-                }
-                return saved.finding().isAmong(result.signatures())
-                        ? new SavedFailure.Result(SavedFailure.Retry.CAME_BACK, null)
-                        : new SavedFailure.Result(SavedFailure.Retry.UNCHECKED, result.signature());
-            }
-            retry =
-                    result.judgment().outcome() == Outcome.VALID
-                            ? saved.passed(result.messages(), options.waived())
-                            : SavedFailure.Retry.UNCHECKED;
+    public ReplayResult retry(SavedFailure saved, Deadline share, Deadline end)
+            throws IOException, InterruptedException {
+        int count = saved.scenarios().size();
+        var player = new RetryPlayer(saved);
+        ReplayQuota quota = ReplayQuota.brief(count, count).atMost(() -> !player.hasFailed);
+        return Replay.inMemory(player, ReplayBaseline.of(saved, subject), quota);
+    }
+
+    /**
+     * Plays each scenario of a saved failure once. A run that fails is a failure of this search.
+     */
+    private final class RetryPlayer implements PlanPlayer {
+        private final SavedFailure saved;
+        volatile boolean hasFailed;
+
+        RetryPlayer(SavedFailure saved) {
+            this.saved = saved;
         }
-        return new SavedFailure.Result(retry, null);
+
+        @Override
+        public ExecutionMode mode() {
+            return ExecutionMode.SIMULATED;
+        }
+
+        @Override
+        public ReplayRun play(Variation variation, RunHandle handle) {
+            Scenario scenario = saved.scenarios().get(variation.number());
+            SimRun.Result result = run(scenario);
+            hasFailed = result.failed() && !result.judgment().rule().equals(Rules.SIMULATOR);
+            long seed = Objects.requireNonNull(saved.seed()).number();
+            if (hasFailed && returned.add(seed)) {
+                note(seed, scenario, result);
+            }
+            boolean wasTested =
+                    result.judgment().outcome() == Outcome.VALID
+                            && Objects.requireNonNull(saved.finding())
+                                            .failedGate(result.messages(), options.waived())
+                                    == null;
+            Outcome outcome =
+                    hasFailed ? Outcome.VIOLATION : wasTested ? Outcome.VALID : Outcome.UNKNOWN;
+            return ReplayRun.inMemory(variation, outcome, result, wasTested);
+        }
     }
 
     @Override

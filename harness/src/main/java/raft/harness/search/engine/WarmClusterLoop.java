@@ -19,6 +19,7 @@ import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.SearchStatistics;
 import raft.harness.search.SearchTotals;
+import raft.harness.search.replay.ReplayResult;
 import raft.harness.search.triage.Triage;
 import raft.harness.search.warm.ClusterPool;
 import raft.harness.search.warm.ProcessRunner;
@@ -140,7 +141,7 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
     }
 
     @Override
-    public SavedFailure.Result retry(SavedFailure saved, Deadline share, Deadline end)
+    public @Nullable ReplayResult retry(SavedFailure saved, Deadline share, Deadline end)
             throws IOException, InterruptedException {
         return retries.retry(saved, share, end);
     }

@@ -13,6 +13,7 @@ import raft.harness.explain.why.Trigger;
 import raft.harness.plan.NodeEnvironment;
 import raft.harness.real.docker.engine.ProjectFolder;
 import raft.harness.search.RunResult;
+import raft.harness.search.SavedFailure;
 import raft.harness.search.SearchListener;
 import raft.harness.subject.Subject;
 import raft.harness.virtual.debug.DebugSession;
@@ -42,7 +43,7 @@ public record DebugReplay(@Nullable String node, @Nullable Duration at, Terminal
      * @throws IllegalArgumentException with one sentence, if the options do not fit the run
      */
     public void run(
-            Subject given, ReplaySource source, ReplayOptions options, SearchListener listener)
+            Subject given, SavedFailure source, ReplayOptions options, SearchListener listener)
             throws IOException, InterruptedException {
         SavedRun saved = source.run();
         if (saved == null) {

@@ -24,6 +24,7 @@ import raft.harness.search.warm.Runner;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 
@@ -78,7 +79,7 @@ public final class FastClockPlayer implements PlanPlayer {
     @Override
     public @Nullable ReplayRun play(Variation variation, RunHandle handle)
             throws IOException, InterruptedException {
-        FindingSignature finding = saved.finding();
+        FindingSignature finding = Objects.requireNonNull(saved.finding());
         boolean endsAtWrongAnswer =
                 finding.kind() == FindingKind.STALE_READ
                         || (Rules.named(finding.rule()).isOfHistory() && !hasStaleReads);
@@ -142,8 +143,8 @@ public final class FastClockPlayer implements PlanPlayer {
                             .toList();
             this.empty =
                     WarmScenarios.emptyCluster(
-                            saved.seed() + variation.number(),
-                            saved.scenarios().getFirst().options().nodeCount(),
+                            Objects.requireNonNull(saved.seed()).number() + variation.number(),
+                            saved.scenario().options().nodeCount(),
                             options);
         }
 

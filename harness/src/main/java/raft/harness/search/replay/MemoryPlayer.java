@@ -69,14 +69,7 @@ final class MemoryPlayer implements PlanPlayer {
                 outcome == Outcome.VALID
                         && failedGate(showed, run) == null
                         && (showed.isRepeatable() || faultsRan(varied, run));
-        return new ReplayRun(
-                variation,
-                outcome,
-                run.signatures(),
-                true,
-                wasTested,
-                null,
-                run.judgment().words());
+        return ReplayRun.inMemory(variation, outcome, run, wasTested);
     }
 
     /** Returns null unless a run has passed while the rule of the saved failure was off. */

@@ -10,6 +10,7 @@ import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.why.Project;
 import raft.harness.plan.Recording;
 import raft.harness.search.Recordings;
+import raft.harness.search.SavedFailure;
 import raft.harness.subject.ProgramDigest;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
@@ -48,9 +49,9 @@ public record ProgramChange(State state, List<String> parts) {
     private static final Duration SAME_COPY = Duration.ofSeconds(2);
 
     /** Compares a prepared subject with the program that a saved run or file has tested. */
-    static ProgramChange of(ReplaySource source, Subject subject) throws IOException {
+    static ProgramChange of(SavedFailure source, Subject subject) throws IOException {
         SavedRun run = source.run();
-        Path scenario = source.scenario();
+        Path scenario = source.scenarioFile();
         Recording recording = source.recording();
         ProgramDigest listed = run == null ? null : Recordings.program(run.folder());
         if (listed != null) {
@@ -70,11 +71,7 @@ public record ProgramChange(State state, List<String> parts) {
         }
         if (scenario != null
                 && subject instanceof Programs bin
-                && !evidence(
-                                scenario,
-                                ScenarioFile.showed(scenario),
-                                ProgramFiles.of(bin.program()))
-                        .isEmpty()) {
+                && !evidence(scenario, source.showed(), ProgramFiles.of(bin.program())).isEmpty()) {
             return SOME;
         }
         return run == null ? UNKNOWN : byTimes(run, subject);

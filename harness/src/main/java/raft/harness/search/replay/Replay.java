@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
@@ -56,6 +57,17 @@ public final class Replay {
         this.quota = quota;
         this.pool = pool;
         this.listener = listener;
+    }
+
+    /** Plays runs in memory one after the other, and tells the user nothing. */
+    public static ReplayResult inMemory(
+            PlanPlayer player, ReplayBaseline baseline, ReplayQuota quota)
+            throws IOException, InterruptedException {
+        SearchListener silent = new SearchListener() {};
+        try (RunPool pool = new RunPool(silent)) {
+            return Objects.requireNonNull(
+                    new Replay(player, baseline, quota, pool, silent).play(1, Deadline.NEVER));
+        }
     }
 
     /**

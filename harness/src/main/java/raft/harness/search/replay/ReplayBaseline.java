@@ -3,6 +3,7 @@ package raft.harness.search.replay;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.Value;
+import raft.harness.cluster.ExecutionMode;
 import raft.harness.explain.report.RunDifference;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.judge.FindingSignature;
@@ -10,6 +11,7 @@ import raft.harness.plan.FailureRate;
 import raft.harness.plan.NodeEnvironment;
 import raft.harness.plan.Recording;
 import raft.harness.search.RunResult;
+import raft.harness.search.SavedFailure;
 import raft.harness.subject.Subject;
 import raft.harness.virtual.sim.Showed;
 
@@ -20,17 +22,15 @@ import java.util.List;
  * What the runs of a replay are compared with.
  *
  * @param finding null if any violation counts as the saved one
- * @param hasFailed false if the original has passed, or does not say
- * @param source null if only a scenario in memory is known
+ * @param mode that of the replay
  * @param today what nodes inherit now; null unless the scheduler runs them
  */
 public record ReplayBaseline(
+        SavedFailure source,
         @Nullable FindingSignature finding,
-        boolean hasFailed,
         FailureRate rate,
         ProgramChange change,
-        boolean isOfOtherSimulation,
-        @Nullable ReplaySource source,
+        ExecutionMode mode,
         @Nullable NodeEnvironment today) {
 
     /** How the exact run of a replay relates to the original. */
@@ -43,21 +43,23 @@ public record ReplayBaseline(
     /**
      * @param subject prepared, in the mode of the replay
      */
-    public static ReplayBaseline of(ReplaySource source, Subject subject) throws IOException {
+    public static ReplayBaseline of(SavedFailure source, Subject subject) throws IOException {
         return new ReplayBaseline(
+                source,
                 source.finding(),
-                source.hasFailed(),
                 source.rate(),
                 ProgramChange.of(source, subject),
-                subject.mode().runsInMemory() && source.showed().isFailureElsewhere(),
-                source,
+                subject.mode(),
                 subject.environment());
     }
 
-    /** Returns the baseline of a finding about whose run nothing is known. */
-    public static ReplayBaseline of(FindingSignature finding) {
-        return new ReplayBaseline(
-                finding, true, FailureRate.UNKNOWN, ProgramChange.UNKNOWN, false, null, null);
+    /** Returns false if the original has passed, or does not say. */
+    boolean hasFailed() {
+        return source.hasFailed();
+    }
+
+    boolean isOfOtherSimulation() {
+        return mode.runsInMemory() && source.showed().isFailureElsewhere();
     }
 
     /** Returns whether the original had other paths or variables, which a run can restore. */
@@ -86,12 +88,12 @@ public record ReplayBaseline(
 
     /** Returns what the nodes of the original inherited, or null. */
     @Nullable NodeEnvironment then() {
-        return source == null ? null : source.environment();
+        return source.environment();
     }
 
     Likeness likeness(ReplayRun exact) throws IOException {
         RunResult saved = exact.saved();
-        if (source == null || saved == null || !saved.mode().repeatsExactly()) {
+        if (saved == null || !saved.mode().repeatsExactly()) {
             return Likeness.UNKNOWN;
         }
         SavedRun replay = new SavedRun(saved.folder());
@@ -121,13 +123,12 @@ public record ReplayBaseline(
     }
 
     @Nullable SavedRun original() {
-        return source == null ? null : source.run();
+        return source.run();
     }
 
     private boolean isComparable(SavedRun replay) {
         SavedRun original = original();
-        return source != null
-                && original != null
+        return original != null
                 && original.isWhole()
                 && replay.isWhole()
                 && original.parameters().kind() == replay.parameters().kind()

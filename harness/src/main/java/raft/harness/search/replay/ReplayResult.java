@@ -43,7 +43,7 @@ public final class ReplayResult {
 
     final ReplayBaseline baseline;
     final ReplayQuota quota;
-    final ExecutionMode mode;
+    private final ExecutionMode mode;
     final ReplayBaseline.Likeness likeness;
     final boolean wasStopped;
     private final List<ReplayRun> runs;
@@ -124,6 +124,10 @@ public final class ReplayResult {
         return likeness == ReplayBaseline.Likeness.DIFFERENT || baseline.isOfOtherSimulation();
     }
 
+    public ExecutionMode mode() {
+        return mode;
+    }
+
     public List<ReplayRun> runs() {
         return runs;
     }
@@ -148,7 +152,7 @@ public final class ReplayResult {
     /**
      * Returns the first run with any violation, also one that fast clocks may have caused; or null.
      */
-    public @Nullable ReplayRun firstViolation() {
+    @Nullable ReplayRun firstViolation() {
         return runs.stream().filter(run -> run.shows(null)).findFirst().orElse(null);
     }
 

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.search.RunResult;
+import raft.harness.virtual.sim.SimRun;
 
 import java.util.List;
 
@@ -29,6 +30,18 @@ public record ReplayRun(
     static ReplayRun of(Variation variation, RunResult run, boolean wasTested) {
         return new ReplayRun(
                 variation, run.outcome(), run.results().signatures(), true, wasTested, run, "");
+    }
+
+    public static ReplayRun inMemory(
+            Variation variation, Outcome outcome, SimRun.Result run, boolean wasTested) {
+        return new ReplayRun(
+                variation,
+                outcome,
+                run.signatures(),
+                true,
+                wasTested,
+                null,
+                run.judgment().words());
     }
 
     /**

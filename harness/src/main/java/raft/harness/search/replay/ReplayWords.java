@@ -28,6 +28,19 @@ public record ReplayWords(ReplayResult result) {
                 .toList();
     }
 
+    /** Returns what became of the failure, for a search that has replayed it first. */
+    public String inSearch() {
+        ReplayRun shown = result.shown();
+        if (shown != null) {
+            return shown.isCertain() ? "came back" : "came back, but with fast clocks";
+        }
+        ReplayRun other = result.firstViolation();
+        return (result.passCount() > 0 ? "did not come back this time" : "could not be checked")
+                + (other == null
+                        ? ""
+                        : ". Another finding showed: " + other.signatures().getFirst().words());
+    }
+
     /** Returns how the runs compare with the original, for a search that has replayed it. */
     public String evidence() throws IOException {
         return (likeness() + " " + counts()).strip();
@@ -154,7 +167,7 @@ public record ReplayWords(ReplayResult result) {
                     + variables
                     + ", so use the environment of that run.";
         }
-        return result.mode.runsInMemory()
+        return result.mode().runsInMemory()
                 ? "the program is not deterministic, or a file outside the project has changed;"
                         + " 'sim replay --check' tells which."
                 : "a file outside the project is different, or the program reads something that the"

@@ -11,15 +11,12 @@ import raft.harness.faults.Promise;
 import raft.harness.judge.FindingSignature;
 import raft.harness.plan.Asked;
 import raft.harness.plan.FailureRate;
-import raft.harness.plan.PlanFile;
 import raft.harness.plan.RecordedTest;
-import raft.harness.plan.Reproducer;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
 import raft.harness.plan.SimOptions;
 import raft.harness.run.RunFolder;
 import raft.harness.search.Deadline;
-import raft.harness.search.Playback;
 import raft.harness.search.Recordings;
 import raft.harness.search.RunPool;
 import raft.harness.search.RunResult;
@@ -28,7 +25,6 @@ import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.warm.ProcessRunner;
 import raft.harness.subject.Subject;
-import raft.harness.virtual.sim.ScenarioFile;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,7 +46,7 @@ public final class Replays {
     /** With fast clocks, a round costs less than the start of its cluster. */
     private static final int ROUNDS_PER_CLUSTER = 3;
 
-    private final ReplaySource source;
+    private final SavedFailure source;
     private final ReplayOptions options;
     private final SearchListener listener;
     private final Set<Promise> waived;
@@ -58,7 +54,7 @@ public final class Replays {
     /** Each run makes itself the latest one, but most are deleted. */
     private @Nullable Path latest;
 
-    Replays(ReplaySource source, ReplayOptions options, SearchListener listener) {
+    Replays(SavedFailure source, ReplayOptions options, SearchListener listener) {
         this.source = source;
         this.options = options;
         this.listener = listener;
@@ -71,7 +67,7 @@ public final class Replays {
      * @throws IllegalArgumentException with one sentence, if the saved files do not fit the nodes
      */
     public static ReplayResult run(
-            Subject subject, ReplaySource source, ReplayOptions options, SearchListener listener)
+            Subject subject, SavedFailure source, ReplayOptions options, SearchListener listener)
             throws IOException, InterruptedException {
         Replays replays = new Replays(source, options, listener);
         try {
@@ -157,20 +153,14 @@ public final class Replays {
     }
 
     List<String> members(Subject subject) throws IOException {
-        if (source.scenario() != null) {
-            return Scenario.members(ScenarioFile.read(source.scenario()).options());
+        if (source.scenarioFile() != null) {
+            return Scenario.members(source.scenario().options());
         }
         if (!subject.nodes().isEmpty()) {
             return subject.nodes();
         }
-        RecordedTest test = source.settings();
-        Reproducer episodes = Objects.requireNonNull(source.content()).reproducer();
         int count =
-                IntStream.of(
-                                episodes == null ? 0 : episodes.nodes(),
-                                test == null ? 0 : test.nodes(),
-                                PlanFile.nodeCount(Objects.requireNonNull(source.plan())),
-                                options.nodes())
+                IntStream.of(source.nodeCount(), options.nodes())
                         .filter(one -> one != 0)
                         .findFirst()
                         .orElse(USUAL_NODES);
@@ -187,11 +177,11 @@ public final class Replays {
 
     private PlanPlayer player(Subject subject, List<String> members, @Nullable Deadline end)
             throws IOException {
-        Path plan = source.plan();
-        if (plan != null && subject.mode().usesScheduler() && source.hasEpisodes()) {
+        Path plan = source.planFile();
+        if (subject.mode().usesScheduler() && source.hasEpisodes()) {
             return new EpisodePlayer(
                     runner(subject),
-                    Objects.requireNonNull(Playback.read(plan)).on(subject.nodes()),
+                    source.episodes(subject.nodes()),
                     source.finding(),
                     subject.policy().waived(waived),
                     source.environment());
@@ -199,11 +189,11 @@ public final class Replays {
         if (plan != null && !subject.mode().repeatsExactly() && source.suitsFastClocks()) {
             return withFastClocks(subject, plan, end);
         }
-        if (source.scenario() == null) {
+        if (source.scenarioFile() == null) {
             return new TestPlayer(
                     subject, source, testSettings(subject, members), null, options, listener);
         }
-        Scenario scenario = ScenarioFile.read(source.scenario());
+        Scenario scenario = source.scenario();
         SavedRun run = source.run();
         Asked asked =
                 Asked.NOTHING
@@ -245,7 +235,7 @@ public final class Replays {
                 workload.replaceFirst(":.*", "").equals(Scenario.REGISTER) ? null : workload;
         builder.waived = waived;
         SearchOptions search = builder.build(subject);
-        SavedFailure saved = SavedFailure.ofPlan(plan, search);
+        SavedFailure saved = SavedFailure.ofFindingPlan(plan, search);
         ProcessRunner runner = runner(subject);
         runner.buildImages();
         return new FastClockPlayer(
@@ -268,7 +258,7 @@ public final class Replays {
                     unplanned != null
                             ? asked.withFaults(unplanned)
                             : subject.withPlan(
-                                    asked, Objects.requireNonNull(source.plan()), members);
+                                    asked, Objects.requireNonNull(source.planFile()), members);
         } catch (IOException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }

@@ -8,9 +8,8 @@ import raft.harness.judge.Outcome;
 import raft.harness.plan.FailureRate;
 import raft.harness.plan.NodeChoice;
 import raft.harness.plan.Scenario;
-import raft.harness.search.Deadline;
-import raft.harness.search.RunPool;
-import raft.harness.search.SearchListener;
+import raft.harness.plan.Seed;
+import raft.harness.search.SavedFailure;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
 import raft.harness.support.files.ShellWords;
@@ -21,117 +20,107 @@ import raft.harness.virtual.sim.SimRun;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Objects;
 
 /**
  * Finds a saved failure again, for the commands that show one simulated run. Another version of the
  * simulation gives other events for the same scenario, so a replay can miss a bug that is still
  * there.
  *
+ * <p>A {@link Replay} decides. This class puts its result into the sentences of those commands.
+ *
  * @param scenario the run to show: the saved one, or a similar one that fails
  * @param note what the user must know about it, or ""
- * @param pass what it means if the run passes
- * @param original what the saved run showed
+ * @param isDoubtful whether a pass of that run says nothing about the saved failure
  */
-public record Reproduction(Scenario scenario, String note, Pass pass, Showed original) {
-    /** The meaning of a run that passes. */
-    public enum Pass {
-        /** No failure of another simulation is in question, or the run fails. */
-        PLAIN,
-        /** The program has changed, and the saved failure is gone. */
-        FIXED,
-        /** The pass says nothing about the saved failure. */
-        DOUBTFUL
-    }
-
+public record Reproduction(SavedFailure saved, Scenario scenario, String note, boolean isDoubtful) {
     private static final int SEEDS_MAX = 300;
     private static final Duration SEARCH = Duration.ofSeconds(10);
 
     /** After a change to the program, a pass is expected, and regression tests must stay fast. */
     private static final Duration SEARCH_AFTER_CHANGE = Duration.ofSeconds(3);
 
-    public static Reproduction of(Original original, NodeCode code)
+    /** Returns the saved run itself, which needs no note. */
+    private static Reproduction plain(SavedFailure saved) {
+        return new Reproduction(saved, saved.scenario(), "", false);
+    }
+
+    public static Reproduction of(SavedFailure saved, NodeCode code)
             throws IOException, InterruptedException {
-        Scenario saved = original.scenario();
-        Showed showed = original.showed();
-        if (!showed.isFailureElsewhere()) {
-            return new Reproduction(saved, "", Pass.PLAIN, showed);
+        if (!saved.showed().isFailureElsewhere()) {
+            return plain(saved);
         }
-        String change = change(original, code);
-        var player = new MemoryPlayer(saved, showed, code);
-        ReplayResult result = replay(player, !change.isEmpty());
+        var player = new MemoryPlayer(saved.scenario(), saved.showed(), code);
+        String change = change(saved, code);
+        ReplayResult result = replay(saved, player, change);
         ReplayRun failed = result.shown();
-        if (failed != null) {
-            Scenario near = player.scenario(failed.variation());
-            String note =
-                    failed.variation().isExact()
-                            ? ""
-                            : showed.notReproduced()
-                                    + " The same scenario fails with the nearby seed "
-                                    + near.options().seed()
-                                    + ", so that run is used.";
-            return new Reproduction(near, note, Pass.PLAIN, showed);
-        }
-        int tried = result.runs().size() - 1;
-        if (result.outcome() == Outcome.VALID) {
+        if (failed == null) {
             return new Reproduction(
                     saved,
-                    "The program has changed since the failure was saved: "
-                            + change
-                            + ". The scenario and "
-                            + tried
-                            + " nearby seeds pass.",
-                    Pass.FIXED,
-                    showed);
+                    saved.scenario(),
+                    passes(result, code, change),
+                    result.outcome() != Outcome.VALID);
         }
-        return new Reproduction(
-                saved,
-                showed.notReproduced()
-                        + " "
-                        + tried
-                        + " nearby seeds pass too, but the bug may still be there; 'raft search'"
-                        + " searches further."
-                        + obstacle(original, code, change),
-                Pass.DOUBTFUL,
-                showed);
+        if (failed.variation().isExact()) {
+            return plain(saved);
+        }
+        Scenario near = player.scenario(failed.variation());
+        String note =
+                saved.showed().notReproduced()
+                        + " The same scenario fails with the nearby seed "
+                        + near.options().seed()
+                        + ", so that run is used.";
+        return new Reproduction(saved, near, note, false);
     }
 
     /**
      * Any violation counts as the saved one, because the other simulation may have judged it
      * otherwise.
      */
-    private static ReplayResult replay(MemoryPlayer player, boolean hasChanged)
+    private static ReplayResult replay(SavedFailure saved, MemoryPlayer player, String change)
             throws IOException, InterruptedException {
-        Duration time = hasChanged ? SEARCH_AFTER_CHANGE : SEARCH;
+        Duration time = change.isEmpty() ? SEARCH : SEARCH_AFTER_CHANGE;
         var baseline =
                 new ReplayBaseline(
+                        saved,
                         null,
-                        true,
                         FailureRate.UNKNOWN,
-                        hasChanged ? ProgramChange.SOME : ProgramChange.UNKNOWN,
-                        true,
-                        null,
+                        change.isEmpty() ? ProgramChange.UNKNOWN : ProgramChange.SOME,
+                        player.mode(),
                         null);
         ReplayQuota quota =
                 ReplayQuota.brief(1 + SEEDS_MAX, 1 + SEEDS_MAX)
                         .atMost(() -> player.runCount() < 2 || player.spent().compareTo(time) < 0);
-        SearchListener silent = new SearchListener() {};
-        try (RunPool pool = new RunPool(silent)) {
-            return Objects.requireNonNull(
-                    new Replay(player, baseline, quota, pool, silent).play(1, Deadline.NEVER));
-        }
+        return Replay.inMemory(player, baseline, quota);
+    }
+
+    /** Says what it means that no run of a replay has failed. */
+    private static String passes(ReplayResult result, NodeCode code, String change) {
+        SavedFailure saved = result.baseline.source();
+        int tried = result.runs().size() - 1;
+        return result.outcome() == Outcome.VALID
+                ? "The program has changed since the failure was saved: "
+                        + change
+                        + ". The scenario and "
+                        + tried
+                        + " nearby seeds pass."
+                : saved.showed().notReproduced()
+                        + " "
+                        + tried
+                        + " nearby seeds pass too, but the bug may still be there; 'raft search'"
+                        + " searches further."
+                        + obstacle(saved, code, change);
     }
 
     /** Returns the evidence that the program has changed since the scenario was saved, or "". */
-    private static String change(Original original, NodeCode code) {
-        Path file = original.file();
+    private static String change(SavedFailure saved, NodeCode code) {
+        Path file = saved.scenarioFile();
         ProgramFiles program = code.program();
         // A program that has gained virtual time has changed, but it need not be fixed.
         return file == null
                         || program == null
-                        || Showed.REAL_TIME.equals(original.showed().simulation())
+                        || Showed.REAL_TIME.equals(saved.showed().simulation())
                 ? ""
-                : ProgramChange.evidence(file, original.showed(), program);
+                : ProgramChange.evidence(file, saved.showed(), program);
     }
 
     /**
@@ -139,35 +128,35 @@ public record Reproduction(Scenario scenario, String note, Pass pass, Showed ori
      */
     public static Reproduction ofTest(Path file, Subject subject)
             throws IOException, InterruptedException {
-        Original original = Original.ofFile(file);
-        Showed showed = original.showed();
-        if (!showed.isFailureElsewhere()) {
-            return new Reproduction(original.scenario(), "", Pass.PLAIN, showed);
-        }
-        Reproduction found =
-                subject instanceof Programs programs ? of(original, programs.runs().code()) : null;
-        if (found != null && found.pass == Pass.FIXED) {
-            return found;
+        SavedFailure saved = SavedFailure.ofScenario(file);
+        if (!saved.showed().isFailureElsewhere()) {
+            return plain(saved);
         }
         String doubt =
-                found != null && found.pass == Pass.DOUBTFUL
-                        ? found.note
-                        : "Another version of the simulation saved a failure of this test, and this"
-                                + " run does not show that it is fixed.";
-        return new Reproduction(
-                original.scenario(),
-                doubt
-                        + " To repeat the saved run: "
-                        + ShellWords.lab("sim replay ")
+                "Another version of the simulation saved a failure of this test, and this run does"
+                        + " not show that it is fixed.";
+        if (subject instanceof Programs programs) {
+            NodeCode code = programs.runs().code();
+            String change = change(saved, code);
+            ReplayResult result =
+                    replay(saved, new MemoryPlayer(saved.scenario(), saved.showed(), code), change);
+            if (result.outcome() == Outcome.VALID) {
+                return new Reproduction(
+                        saved, saved.scenario(), passes(result, code, change), false);
+            }
+            doubt = result.shown() == null ? passes(result, code, change) : doubt;
+        }
+        String command =
+                ShellWords.lab("sim replay ")
                         + ShortPath.argument(file)
-                        + subject.choice().simulatedNodes().words(),
-                Pass.DOUBTFUL,
-                showed);
+                        + subject.choice().simulatedNodes().words();
+        return new Reproduction(
+                saved, saved.scenario(), doubt + " To repeat the saved run: " + command, true);
     }
 
     /** Says why a pass does not count as a fix. */
-    private static String obstacle(Original original, NodeCode code, String change) {
-        if (original.file() == null) {
+    private static String obstacle(SavedFailure saved, NodeCode code, String change) {
+        if (saved.scenarioFile() == null) {
             return " The run's scenario was not found, and its seed may give other faults today.";
         }
         if (!change.isEmpty()) {
@@ -184,8 +173,8 @@ public record Reproduction(Scenario scenario, String note, Pass pass, Showed ori
      * run or a first one.
      */
     public String note(SimRun.Result replay, NodeChoice nodes) {
-        String difference = note.isEmpty() ? original.difference(replay, nodes) : note;
-        FindingSignature finding = original.finding();
+        String difference = note.isEmpty() ? saved.showed().difference(replay, nodes) : note;
+        FindingSignature finding = saved.showed().finding();
         String other =
                 finding == null || difference.isEmpty()
                         ? ""
@@ -195,12 +184,29 @@ public record Reproduction(Scenario scenario, String note, Pass pass, Showed ori
 
     /** Says that a passing replay did not test the saved failure's rule, or returns "". */
     private String caveat(SimRun.Result replay) {
-        Gate gate = MemoryPlayer.failedGate(original, replay);
+        Gate gate = MemoryPlayer.failedGate(saved.showed(), replay);
         if (gate != null) {
             return "This pass shows no fix: " + gate.words() + ".";
         }
-        FindingSignature finding = original.finding();
+        FindingSignature finding = saved.showed().finding();
         return finding == null || replay.failed() ? "" : finding.caveat(replay.messages());
+    }
+
+    /** Tells the user that a file stands in for a seed; "" if it does not. */
+    public static String substitution(SavedFailure saved) {
+        Seed seed = saved.seed();
+        return saved.scenarioFile() == null || seed == null
+                ? ""
+                : "Seed %d failed in another version of the simulation, so its saved scenario is used: %s (for this version's run, write %s)"
+                        .formatted(seed.number(), saved.scenarioFile(), Seed.here(seed.number()));
+    }
+
+    /**
+     * Returns the warning for a run that passes although nothing is known about its seed, or "".
+     */
+    public String seedCaveat() {
+        Seed seed = saved.seed();
+        return seed != null && saved.showed().equals(Showed.NOTHING) ? seed.caveat() : "";
     }
 
     /**
@@ -209,9 +215,9 @@ public record Reproduction(Scenario scenario, String note, Pass pass, Showed ori
      * @param usual the verdict if nothing puts the replay in doubt
      */
     public Outcome outcome(SimRun.Result replay, Outcome usual) {
-        if (MemoryPlayer.failedGate(original, replay) != null) {
+        if (MemoryPlayer.failedGate(saved.showed(), replay) != null) {
             return Outcome.INSUFFICIENT_EVIDENCE;
         }
-        return pass == Pass.DOUBTFUL ? Outcome.UNKNOWN : usual;
+        return isDoubtful ? Outcome.UNKNOWN : usual;
     }
 }

@@ -18,6 +18,7 @@ import raft.harness.plan.SimOptions;
 import raft.harness.run.TestRun;
 import raft.harness.search.RunHandle;
 import raft.harness.search.RunResult;
+import raft.harness.search.SavedFailure;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SubjectRun;
 import raft.harness.subject.Subject;
@@ -36,7 +37,7 @@ final class TestPlayer implements PlanPlayer {
     private static final Duration CHECK_TIME = Duration.ofSeconds(60);
 
     private final Subject subject;
-    private final ReplaySource source;
+    private final SavedFailure source;
     private final Settings settings;
     private final @Nullable Scenario scenario;
     private final ReplayOptions options;
@@ -48,7 +49,7 @@ final class TestPlayer implements PlanPlayer {
      */
     TestPlayer(
             Subject subject,
-            ReplaySource source,
+            SavedFailure source,
             Settings settings,
             @Nullable Scenario scenario,
             ReplayOptions options,
@@ -85,7 +86,7 @@ final class TestPlayer implements PlanPlayer {
                         varied,
                         simulation,
                         SubjectRun.ProgramOrigin.of(nodes, members),
-                        variation.isExact() ? source.scenario() : null,
+                        variation.isExact() ? source.scenarioFile() : null,
                         options.context());
         var control =
                 new TestRun.Control(

@@ -32,6 +32,7 @@ import raft.harness.search.SearchOptions;
 import raft.harness.search.SearchStatistics;
 import raft.harness.search.SearchTotals;
 import raft.harness.search.TestSubjects;
+import raft.harness.search.replay.ReplayWords;
 import raft.harness.search.warm.FakeRunner;
 import raft.harness.search.warm.Runner;
 import raft.harness.subject.Subject;
@@ -113,6 +114,25 @@ final class WarmClusterLoopTest {
                         new Listener())) {
             loop.generate(Deadline.after(budget));
             return loop.clusters();
+        }
+    }
+
+    private SearchOptions usualOptions() {
+        return new SearchOptions.Builder(root).build(List.of(), Set.of());
+    }
+
+    private SavedFailure savedFailure() throws IOException {
+        CampaignFolder search = CampaignFolder.newestFirst(root).getFirst();
+        return SavedFailure.ofSearch(
+                search, search.failures().getFirst(), runner.subject(), usualOptions());
+    }
+
+    private String retry(SavedFailure saved, Runner nodes) throws Exception {
+        Deadline far = Deadline.after(Duration.ofHours(1));
+        CampaignFolder search = CampaignFolder.newestFirst(root).getFirst();
+        try (var loop =
+                new WarmClusterLoop(nodes, null, 3, usualOptions(), search, new Listener())) {
+            return new ReplayWords(loop.retry(saved, far, far)).inSearch();
         }
     }
 
@@ -203,13 +223,7 @@ final class WarmClusterLoopTest {
         try (Stream<Path> kept = Files.list(folder)) {
             assertThat(kept).containsExactly(totals.findings().getFirst().run().folder());
         }
-        CampaignFolder saved = CampaignFolder.newestFirst(root).getFirst();
-        List<Scenario> scenarios =
-                SavedFailure.read(
-                        saved,
-                        saved.failures().getFirst().seed(),
-                        false,
-                        new SearchOptions.Builder(saved.path()).build(List.of(), Set.of()));
+        List<Scenario> scenarios = savedFailure().scenarios();
         assertThat(scenarios.getFirst().plan().faults()).hasSize(1);
         assertThat(scenarios.getLast().plan().faults()).hasSizeGreaterThan(1);
     }
@@ -402,7 +416,7 @@ final class WarmClusterLoopTest {
 
                     @Override
                     public Subject subject() {
-                        return TestSubjects.ownNode(null);
+                        return TestSubjects.inContainers();
                     }
 
                     @Override
@@ -485,18 +499,7 @@ final class WarmClusterLoopTest {
                         breaks(Rules.ONE_VOTE, results);
                     }
                 });
-        CampaignFolder first = CampaignFolder.newestFirst(root).getFirst();
-        CampaignFolder.Failure failure = first.failures().getFirst();
-        SavedFailure saved =
-                new SavedFailure(
-                        failure.seed(),
-                        failure.finding(),
-                        SavedFailure.read(
-                                first,
-                                failure.seed(),
-                                false,
-                                new SearchOptions.Builder(first.path()).build(List.of(), Set.of())),
-                        null);
+        SavedFailure saved = savedFailure();
         assertThat(saved.scenarios().getFirst().plan().faults()).hasSize(1);
 
         Runner harder =
@@ -509,17 +512,7 @@ final class WarmClusterLoopTest {
                                 breaks(Rules.ONE_VOTE, results);
                             }
                         });
-        Deadline far = Deadline.after(Duration.ofHours(1));
-        try (var loop =
-                new WarmClusterLoop(
-                        harder,
-                        null,
-                        3,
-                        new SearchOptions.Builder(root).build(List.of(), Set.of()),
-                        first,
-                        new Listener())) {
-            assertThat(loop.retry(saved, far, far).retry()).isEqualTo(SavedFailure.Retry.CAME_BACK);
-        }
+        assertThat(retry(saved, harder)).isEqualTo("came back");
     }
 
     @Test
@@ -531,16 +524,7 @@ final class WarmClusterLoopTest {
                         results.put("onlyStaleReads", false);
                     }
                 });
-        CampaignFolder first = CampaignFolder.newestFirst(root).getFirst();
-        CampaignFolder.Failure lost = first.failures().getFirst();
-        var options = new SearchOptions.Builder(root);
-        SavedFailure saved =
-                new SavedFailure(
-                        lost.seed(),
-                        lost.finding(),
-                        SavedFailure.read(
-                                first, lost.seed(), false, options.build(List.of(), Set.of())),
-                        null);
+        SavedFailure saved = savedFailure();
         Runner fixed =
                 new FakeRunner(
                         Files.createDirectory(root.resolve("later")),
@@ -549,21 +533,10 @@ final class WarmClusterLoopTest {
                                 readsStale(results);
                             }
                         });
-        Deadline far = Deadline.after(Duration.ofHours(1));
 
-        try (var loop =
-                new WarmClusterLoop(
-                        fixed,
-                        null,
-                        3,
-                        options.build(List.of(), Set.of()),
-                        first,
-                        new Listener())) {
-            assertThat(saved.words(loop.retry(saved, far, far)))
-                    .endsWith(
-                            "(a lost or wrong write) did not come back this time. Another finding"
-                                    + " showed: a stale read");
-        }
+        assertThat(saved.finding().words()).isEqualTo("a lost or wrong write");
+        assertThat(retry(saved, fixed))
+                .isEqualTo("did not come back this time. Another finding showed: a stale read");
     }
 
     @Test

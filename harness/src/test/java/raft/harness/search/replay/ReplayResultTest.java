@@ -12,10 +12,15 @@ import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rules;
 import raft.harness.plan.FailureRate;
+import raft.harness.plan.Scenario;
+import raft.harness.plan.Seed;
+import raft.harness.plan.Simulation;
 import raft.harness.search.Deadline;
 import raft.harness.search.RunHandle;
 import raft.harness.search.RunPool;
+import raft.harness.search.SavedFailure;
 import raft.harness.search.SearchListener;
+import raft.harness.virtual.sim.Showed;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -60,7 +65,12 @@ final class ReplayResultTest {
                     }
                 };
         SearchListener silent = new SearchListener() {};
-        var baseline = new ReplayBaseline(SAVED, true, rate, change, false, null, null);
+        SavedFailure saved =
+                SavedFailure.ofSeed(
+                        Seed.here(1),
+                        Scenario.ofSeed(1, 5_000),
+                        Showed.violation(Simulation.name(), SAVED));
+        var baseline = new ReplayBaseline(saved, SAVED, rate, change, mode, null);
         try (RunPool pool = new RunPool(silent)) {
             return new Replay(
                             player, baseline, limit.apply(ReplayQuota.of(mode, rate)), pool, silent)

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.Asked;
+import raft.harness.search.SavedFailure;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.SearchResult;
 import raft.harness.search.SubjectRun;
@@ -49,17 +50,17 @@ final class ReplaysTest {
         run = found.folder().distinctFindings().getFirst().evidence();
     }
 
-    private ReplayResult replay(Subject subject, ReplaySource saved) throws Exception {
+    private ReplayResult replay(Subject subject, SavedFailure saved) throws Exception {
         var options =
                 new ReplayOptions(root, SubjectRun.Context.NONE, null, Asked.NOTHING, 0, null);
         return Replays.run(subject, saved, options, new Transcript());
     }
 
-    private ReplaySource copyOf(String name) throws IOException {
+    private SavedFailure copyOf(String name) throws IOException {
         Path copy = Files.copy(run.resolve(name), project.resolve("kept.json"));
         return name.equals(SavedRun.PLAN)
-                ? ReplaySource.ofPlan(copy)
-                : ReplaySource.ofScenario(copy);
+                ? SavedFailure.ofPlan(copy)
+                : SavedFailure.ofScenario(copy);
     }
 
     private Path latest() throws IOException {
@@ -68,7 +69,7 @@ final class ReplaysTest {
 
     @Test
     void anUnchangedProgramRepeatsItsRun() throws Exception {
-        ReplayResult result = replay(wrong, ReplaySource.ofRun(new SavedRun(run)));
+        ReplayResult result = replay(wrong, SavedFailure.ofRun(new SavedRun(run)));
 
         assertThat(result.kind()).isEqualTo(ReplayResult.Kind.CAME_BACK);
         assertThat(result.figures())
@@ -98,14 +99,14 @@ final class ReplaysTest {
         assertThat(result.outcome()).isEqualTo(Outcome.VALID);
         assertThat(result.passCount()).isEqualTo(result.figures().passesNeeded());
         assertThat(run.getParent().toFile().list()).hasSize(2);
-        assertThat(ReplaySource.ofRun(new SavedRun(latest())).replayed())
+        assertThat(SavedFailure.ofRun(new SavedRun(latest())).replayed())
                 .as("the next replay asks about the same finding")
                 .isEqualTo(project.resolve("kept.json").toRealPath());
     }
 
     @Test
     void aDebuggerCannotReachNodesInMemory() throws IOException {
-        ReplaySource saved = ReplaySource.ofRun(new SavedRun(run));
+        SavedFailure saved = SavedFailure.ofRun(new SavedRun(run));
         var options =
                 new ReplayOptions(root, SubjectRun.Context.NONE, null, Asked.NOTHING, 0, null);
 

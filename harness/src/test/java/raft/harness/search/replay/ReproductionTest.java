@@ -10,7 +10,10 @@ import raft.harness.judge.Outcome;
 import raft.harness.judge.Overheard;
 import raft.harness.judge.Readings;
 import raft.harness.plan.Scenario;
+import raft.harness.plan.Seed;
 import raft.harness.plan.Simulation;
+import raft.harness.search.SavedFailure;
+import raft.harness.virtual.sim.NodeCode;
 import raft.harness.virtual.sim.Showed;
 import raft.harness.virtual.sim.SimRun;
 
@@ -35,12 +38,13 @@ final class ReproductionTest {
     }
 
     @Test
-    void aReplayIsInconclusiveIfTheSavedRuleWasOff() {
+    void aReplayIsInconclusiveIfTheSavedRuleWasOff() throws Exception {
         Showed showed =
                 new Showed(Simulation.name(), "violation", Readings.VOTE, null, null, null, null);
         Reproduction saved =
-                new Reproduction(
-                        Scenario.ofSeed(1, 5_000, null), "", Reproduction.Pass.PLAIN, showed);
+                Reproduction.of(
+                        SavedFailure.ofSeed(Seed.here(1), Scenario.ofSeed(1, 5_000, null), showed),
+                        NodeCode.right());
 
         assertThat(saved.outcome(pass(Readings.off("of a restart")), Outcome.VALID))
                 .isEqualTo(Outcome.INSUFFICIENT_EVIDENCE);

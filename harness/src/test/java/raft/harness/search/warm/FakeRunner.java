@@ -75,7 +75,7 @@ public final class FakeRunner implements Runner {
 
     @Override
     public Subject subject() {
-        return TestSubjects.ownNode(null);
+        return TestSubjects.inContainers();
     }
 
     @Override
