@@ -49,6 +49,14 @@ public record RunResult(
         }
     }
 
+    /**
+     * Returns the result of a run that no search has steered: it came to its end, at true speed.
+     */
+    public static RunResult ofTest(
+            Scenario scenario, Set<Promise> waived, Results results, ExecutionMode mode) {
+        return new RunResult(scenario, waived, results, mode, 1, 0, false, Cost.NONE);
+    }
+
     public Path folder() {
         return Path.of(results.run());
     }

@@ -2,6 +2,8 @@ package raft.harness.search;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.checker.Budget;
+import raft.checker.history.HistoryEvent;
 import raft.harness.clients.program.ProgramFiles;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.ClusterKind;
@@ -14,6 +16,7 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Needs;
 import raft.harness.judge.FindingSignature;
+import raft.harness.judge.Gate;
 import raft.harness.plan.Load;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.Policy;
@@ -21,6 +24,7 @@ import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
 import raft.harness.plan.SimOptions;
 import raft.harness.plan.Simulation;
+import raft.harness.run.Steering;
 import raft.harness.run.TestRun;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Programs;
@@ -39,6 +43,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** One run of a subject, for a test or for a search: starts it, and saves how to repeat it. */
@@ -51,7 +56,7 @@ public final class SubjectRun {
      */
     public record ProgramOrigin(List<String> words, ProgramFiles files) {
         /** Returns the origin for a run of a search, or null if the subject is no such program. */
-        public static @Nullable ProgramOrigin of(Subject subject, List<String> members) {
+        private static @Nullable ProgramOrigin of(Subject subject, List<String> members) {
             if (!(subject instanceof Programs bin)) {
                 return null;
             }
@@ -70,10 +75,40 @@ public final class SubjectRun {
      */
     public record Context(
             String labVersion, @Nullable Path optionsFile, boolean fromSearch, String commit) {
-        public static final Context NONE = new Context("", null, false, "");
+        public static final Context NONE = ofCommand("", null, "");
+
+        public static Context ofCommand(
+                String labVersion, @Nullable Path optionsFile, String commit) {
+            return new Context(labVersion, optionsFile, false, commit);
+        }
 
         public Context inSearch() {
             return new Context(labVersion, optionsFile, true, commit);
+        }
+    }
+
+    /** How a caller watches and ends a run. Each field is explained in {@link TestRun.Control}. */
+    public static final class Supervision {
+        public Duration checkTime = Duration.ofSeconds(60);
+        public Consumer<String> progress = _ -> {};
+        public Consumer<HistoryEvent> events = _ -> {};
+        public BooleanSupplier stopRequested = () -> false;
+        public List<Gate> searchGates = List.of();
+        public @Nullable Steering steering;
+
+        private final Path root;
+
+        /**
+         * @param root the folder of all runs
+         */
+        public Supervision(Path root) {
+            this.root = root;
+        }
+
+        private TestRun.Control control(Secrets secrets) {
+            Budget budget = new Budget(checkTime, Runtime.getRuntime().maxMemory() / 2);
+            return new TestRun.Control(
+                    root, budget, progress, events, stopRequested, searchGates, secrets, steering);
         }
     }
 
@@ -110,6 +145,22 @@ public final class SubjectRun {
         this.context = context;
     }
 
+    /** Returns a run that a search or a replay has planned, and no command line. */
+    public static SubjectRun planned(
+            Subject subject,
+            Settings settings,
+            SimOptions simulation,
+            @Nullable Path replayed,
+            Context context) {
+        return new SubjectRun(
+                subject,
+                settings,
+                simulation,
+                ProgramOrigin.of(subject, settings.members()),
+                replayed,
+                context);
+    }
+
     /**
      * Returns whether the lab carries the nodes' messages itself, so that a scenario describes the
      * run.
@@ -121,8 +172,9 @@ public final class SubjectRun {
     /**
      * @throws IOException if the run cannot be saved; the message is for the user
      */
-    public Results run(Policy policy, Starter starter, TestRun.Control control)
+    public Results run(Policy policy, Starter starter, Supervision supervision)
             throws IOException, InterruptedException {
+        TestRun.Control control = supervision.control(subject.choice().nodes().newSecrets());
         try {
             Results results =
                     TestRun.run(

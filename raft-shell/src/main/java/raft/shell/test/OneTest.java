@@ -4,7 +4,6 @@ import com.google.common.base.Suppliers;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.checker.Budget;
 import raft.checker.history.TxnStep;
 import raft.harness.cluster.Cluster;
 import raft.harness.explain.report.Parameters;
@@ -17,7 +16,6 @@ import raft.harness.run.TestRun;
 import raft.harness.search.SubjectRun;
 import raft.harness.subject.Setup;
 import raft.harness.subject.Subject;
-import raft.harness.support.files.Secrets;
 import raft.shell.command.Home;
 import raft.shell.command.OwnPrograms;
 import raft.shell.subject.SavedSubject;
@@ -70,10 +68,9 @@ final class OneTest {
      */
     static SubjectRun.Context context(Subject subject) {
         OwnPrograms.ofUser().add(subject);
-        return new SubjectRun.Context(
+        return SubjectRun.Context.ofCommand(
                 VERSION.get(),
                 SavedSubject.optionsFileOf(subject.choice()),
-                false,
                 subject.parts().commit());
     }
 
@@ -91,14 +88,12 @@ final class OneTest {
             Stopping stop,
             BooleanSupplier isOver)
             throws IOException, InterruptedException {
-        BooleanSupplier isStopped = () -> stop.isRequested() || isOver.getAsBoolean();
-        Budget budget = new Budget(checkTime, Runtime.getRuntime().maxMemory() / 2);
-        Secrets secrets = subject.choice().nodes().newSecrets();
-        return run.run(
-                subject.policyFor(settings),
-                setup -> start(setup, stop),
-                new TestRun.Control(
-                        root, budget, progress, _ -> {}, isStopped, searchGates, secrets, null));
+        var supervision = new SubjectRun.Supervision(root);
+        supervision.checkTime = checkTime;
+        supervision.progress = progress;
+        supervision.stopRequested = () -> stop.isRequested() || isOver.getAsBoolean();
+        supervision.searchGates = searchGates;
+        return run.run(subject.policyFor(settings), setup -> start(setup, stop), supervision);
     }
 
     /**

@@ -2,7 +2,6 @@ package raft.harness.search.engine;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.checker.Budget;
 import raft.harness.explain.report.Results;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Rules;
@@ -12,7 +11,6 @@ import raft.harness.plan.NodeChoice;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
 import raft.harness.run.RunFolder;
-import raft.harness.run.TestRun;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.Finding;
 import raft.harness.search.Recordings;
@@ -32,7 +30,6 @@ import raft.harness.virtual.sim.SimRun;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -50,7 +47,6 @@ import java.util.function.BooleanSupplier;
 final class SeedFindings {
     private static final int SHRINK_SECONDS = 20;
     private static final int SHRUNK_MAX = 3;
-    private static final Duration CHECK_TIME = Duration.ofSeconds(60);
 
     /** The seed that stands for a group. */
     private record Example(
@@ -186,34 +182,18 @@ final class SeedFindings {
                         members,
                         scenario.options().seed());
         var run =
-                new SubjectRun(
+                SubjectRun.planned(
                         subject,
                         settings,
                         scenario.options(),
-                        SubjectRun.ProgramOrigin.of(subject, members),
                         file,
                         options.isOfTest() ? options.context() : options.context().inSearch());
-        var control =
-                new TestRun.Control(
-                        options.root(),
-                        new Budget(CHECK_TIME, Runtime.getRuntime().maxMemory() / 2),
-                        _ -> {},
-                        _ -> {},
-                        () -> false,
-                        List.of(),
-                        subject.choice().nodes().newSecrets(),
-                        null);
-        Results results = run.run(subject.policy(), subject::start, control);
-        var result =
-                new RunResult(
-                        scenario,
-                        Set.of(),
-                        results,
-                        subject.mode(),
-                        1,
-                        0,
-                        false,
-                        RunResult.Cost.NONE);
+        Results results =
+                run.run(
+                        subject.policy(),
+                        subject::start,
+                        new SubjectRun.Supervision(options.root()));
+        RunResult result = RunResult.ofTest(scenario, Set.of(), results, subject.mode());
         if (signature.isAmong(results.signatures())) {
             Recordings.keep(subject, result.folder(), signature, FailureRate.UNKNOWN, null);
             return Finding.withoutPreconditions(result);

@@ -4,7 +4,6 @@ import com.google.common.collect.Sets;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.checker.Budget;
 import raft.harness.cluster.ExecutionMode;
 import raft.harness.explain.report.Results;
 import raft.harness.faults.FaultPlan;
@@ -15,7 +14,6 @@ import raft.harness.plan.RecordedTest;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
 import raft.harness.plan.SimOptions;
-import raft.harness.run.TestRun;
 import raft.harness.search.RunHandle;
 import raft.harness.search.RunResult;
 import raft.harness.search.SavedFailure;
@@ -26,15 +24,12 @@ import raft.harness.support.files.FileTools;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
 /** Plays a saved test with its own settings. Each run is saved. */
 final class TestPlayer implements PlanPlayer {
-
-    private static final Duration CHECK_TIME = Duration.ofSeconds(60);
 
     private final Subject subject;
     private final SavedFailure source;
@@ -81,23 +76,15 @@ final class TestPlayer implements PlanPlayer {
                         ? SimOptions.defaults(varied.seed(), members.size()).withNames(members)
                         : scenario.options().withSeed(varied.seed());
         var run =
-                new SubjectRun(
+                SubjectRun.planned(
                         nodes,
                         varied,
                         simulation,
-                        SubjectRun.ProgramOrigin.of(nodes, members),
                         variation.isExact() ? source.scenarioFile() : null,
                         options.context());
-        var control =
-                new TestRun.Control(
-                        options.root(),
-                        new Budget(CHECK_TIME, Runtime.getRuntime().maxMemory() / 2),
-                        variation.equals(Variation.EXACT) ? listener::tell : _ -> {},
-                        _ -> {},
-                        handle::isAborted,
-                        List.of(),
-                        nodes.choice().nodes().newSecrets(),
-                        null);
+        var supervision = new SubjectRun.Supervision(options.root());
+        supervision.progress = variation.equals(Variation.EXACT) ? listener::tell : _ -> {};
+        supervision.stopRequested = handle::isAborted;
         Policy policy =
                 nodes.policyFor(varied)
                         .with(
@@ -116,21 +103,13 @@ final class TestPlayer implements PlanPlayer {
                                 return nodes.start(setup);
                             }
                         },
-                        control);
+                        supervision);
         if (handle.isAborted()) {
             FileTools.deleteTree(Path.of(results.run()));
             return null;
         }
-        var saved =
-                new RunResult(
-                        run.played(results),
-                        varied.asked().waived(),
-                        results,
-                        mode(),
-                        1,
-                        0,
-                        false,
-                        RunResult.Cost.NONE);
+        RunResult saved =
+                RunResult.ofTest(run.played(results), varied.asked().waived(), results, mode());
         return ReplayRun.of(variation, saved, saved.outcome() == Outcome.VALID);
     }
 

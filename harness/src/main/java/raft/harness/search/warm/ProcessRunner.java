@@ -5,7 +5,6 @@ import com.google.common.collect.Sets;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.checker.Budget;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.UnservedException;
 import raft.harness.explain.report.Parameters;
@@ -21,7 +20,6 @@ import raft.harness.plan.Reproducer;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
 import raft.harness.run.Steering;
-import raft.harness.run.TestRun;
 import raft.harness.search.Finding;
 import raft.harness.search.Playback;
 import raft.harness.search.Recordings;
@@ -128,14 +126,7 @@ public final class ProcessRunner implements ScheduledRunner {
         Settings settings =
                 Settings.of(
                         asked(first, conditions, isFirst), policy, members, first.options().seed());
-        SubjectRun run =
-                new SubjectRun(
-                        subject,
-                        settings,
-                        first.options(),
-                        SubjectRun.ProgramOrigin.of(subject, members),
-                        null,
-                        context);
+        SubjectRun run = SubjectRun.planned(subject, settings, first.options(), null, context);
         List<Path> folders = new ArrayList<>();
         List<UnservedException> unserved = new ArrayList<>();
         ScheduledSteering scheduled =
@@ -160,7 +151,7 @@ public final class ProcessRunner implements ScheduledRunner {
                     run.run(
                             policy,
                             starter,
-                            control(
+                            supervision(
                                     warm,
                                     scheduled == null ? warm : scheduled,
                                     handle,
@@ -275,23 +266,20 @@ public final class ProcessRunner implements ScheduledRunner {
                 conditions.waived());
     }
 
-    private TestRun.Control control(
+    private SubjectRun.Supervision supervision(
             WarmCluster warm, Steering steering, RunHandle handle, boolean tells) {
+        var supervision = new SubjectRun.Supervision(root);
+        supervision.checkTime = CHECK_TIME;
+        supervision.events = warm::recorded;
+        supervision.stopRequested = handle::isAborted;
+        supervision.steering = steering;
         // The lines of the first start may show a mistake in the options.
-        Consumer<String> progress =
+        supervision.progress =
                 line -> {
                     if (tells && profile.startSeconds() == 0 && !handle.isFinishing()) {
                         notices.accept(line);
                     }
                 };
-        return new TestRun.Control(
-                root,
-                new Budget(CHECK_TIME, Runtime.getRuntime().maxMemory() / 2),
-                progress,
-                warm::recorded,
-                handle::isAborted,
-                List.of(),
-                subject.choice().nodes().newSecrets(),
-                steering);
+        return supervision;
     }
 }
