@@ -16,6 +16,9 @@ public record Needs(boolean clocks, boolean syncs, boolean files, boolean power,
     public static final Needs NONE = new Needs(false, false, false, false);
     public static final Needs ALL = new Needs(true, true, true, true);
 
+    /** For slow and failing syncs, and for power losses. */
+    public static final Needs DISK_FAULTS = new Needs(false, true, false, true);
+
     /** Why a fault cannot reach nodes that were started without what it needs. */
     public static final String UNPREPARED =
             "the nodes were started without the means for this fault";

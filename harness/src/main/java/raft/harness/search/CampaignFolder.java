@@ -168,8 +168,7 @@ public final class CampaignFolder {
         }
 
         public Showed showed() {
-            return new Showed(
-                    simulation, Outcome.VIOLATION.label(), rule, digest, null, null, signature);
+            return Showed.violation(simulation, rule, digest, signature);
         }
     }
 

@@ -19,15 +19,12 @@ import java.util.Objects;
  * Episodes that a cluster in virtual time plays as they are.
  *
  * @param scenarios the first one stands for the start, and has no faults
- * @param endsEarly whether no episode follows a violation
- * @param endsAtLoop whether a flood of messages without a write counts as a stall at once
  * @param intervention null unless the run is an experiment
  */
 public record Playback(
         List<Scenario> scenarios,
         boolean testsClient,
-        boolean endsEarly,
-        boolean endsAtLoop,
+        End end,
         @Nullable Intervention intervention) {
 
     /**
@@ -36,12 +33,17 @@ public record Playback(
      */
     public static final long FIRST_COUNTED_SEED = 10_000;
 
-    public Playback endingAtLoop() {
-        return new Playback(scenarios, testsClient, endsEarly, true, intervention);
+    /** When the cluster stops playing. */
+    public enum End {
+        AFTER_LAST_EPISODE,
+        /** No episode follows a violation. */
+        AT_VIOLATION,
+        /** Besides, a flood of messages without a write counts as a stall at once. */
+        AT_VIOLATION_OR_LOOP
     }
 
     public Playback with(Intervention other) {
-        return new Playback(scenarios, testsClient, endsEarly, endsAtLoop, other);
+        return new Playback(scenarios, testsClient, end, other);
     }
 
     /**
@@ -64,8 +66,7 @@ public record Playback(
                 return new Playback(
                         reproducer.scenarios(saved.plan()),
                         reproducer.selfTest(),
-                        false,
-                        false,
+                        End.AFTER_LAST_EPISODE,
                         null);
             }
         } catch (IllegalArgumentException unknownWorkload) {
@@ -101,13 +102,12 @@ public record Playback(
         return new Playback(
                 scenarios.stream().map(one -> one.with(one.options().withNames(names))).toList(),
                 testsClient,
-                endsEarly,
-                endsAtLoop,
+                end,
                 intervention);
     }
 
     /** Plays the episodes of a scenario one by one. */
-    public static Playback of(Scenario whole, boolean endsEarly) {
+    public static Playback of(Scenario whole, End end) {
         FaultPlan plan = whole.plan();
         Scenario calm =
                 whole.with(
@@ -121,8 +121,7 @@ public record Playback(
         for (List<PlannedFault> faults : PlanParts.episodes(plan)) {
             all.add(WarmScenarios.episode(whole, PlanParts.only(plan, faults), whole.load()));
         }
-        return new Playback(
-                plan.faults().isEmpty() ? List.of(calm, calm) : all, false, endsEarly, false, null);
+        return new Playback(plan.faults().isEmpty() ? List.of(calm, calm) : all, false, end, null);
     }
 
     /** Returns the same episodes under another schedule of threads and messages. */
@@ -137,8 +136,7 @@ public record Playback(
                                                                 one.options().seed() + difference)))
                         .toList(),
                 testsClient,
-                endsEarly,
-                endsAtLoop,
+                end,
                 intervention);
     }
 }

@@ -47,7 +47,9 @@ public final class RunHandle {
         return speed == 0;
     }
 
-    /** Returns whether its stall was only assumed; see {@link Playback#endsAtLoop}. */
+    /**
+     * Returns whether its stall was only assumed; see {@link Playback.End#AT_VIOLATION_OR_LOOP}.
+     */
     public boolean hasEndedAtLoop() {
         return hasEndedAtLoop;
     }

@@ -27,12 +27,31 @@ final class ClusterRota {
     private static final double SECONDS_PER_CLUSTER = 10;
     private static final int YOUNG_CLUSTERS = 12;
 
+    /** What a cluster is for. */
+    enum Purpose {
+        PLAIN,
+        POWER_LOSSES,
+        MEMBER_CHANGES,
+        /** One or two nodes, which the user has not asked for. */
+        TINY
+    }
+
     /**
      * @param number counts all clusters from 0
-     * @param isExtra whether it is a tiny one, which the user has not asked for
      */
-    record Shape(
-            int number, int size, boolean cutsPower, boolean changesMembers, boolean isExtra) {}
+    record Shape(int number, int size, Purpose purpose) {
+        boolean isExtra() {
+            return purpose == Purpose.TINY;
+        }
+
+        boolean cutsPower() {
+            return purpose == Purpose.POWER_LOSSES || (isExtra() && size == 1);
+        }
+
+        boolean changesMembers() {
+            return purpose == Purpose.MEMBER_CHANGES || (isExtra() && size == 2);
+        }
+    }
 
     private final int fixedSize;
     private final Deadline youth = Deadline.after(Duration.ofMinutes(2));
@@ -80,7 +99,7 @@ final class ClusterRota {
     Shape first() {
         int number = hasBegun ? count++ : 0;
         hasBegun = true;
-        return new Shape(number, firstSize(), false, false, false);
+        return new Shape(number, firstSize(), Purpose.PLAIN);
     }
 
     /**
@@ -97,16 +116,14 @@ final class ClusterRota {
     Shape next() {
         if (offersMembers && memberCount < plainCount) {
             int size = SIZES_FOR_MEMBERS.get(memberCount++ % SIZES_FOR_MEMBERS.size());
-            return new Shape(count++, sized(size), false, true, false);
+            return new Shape(count++, sized(size), Purpose.MEMBER_CHANGES);
         }
         int turn = plainCount++;
         boolean cutsPower = turn % (offersMembers ? 3 : 5) == 1;
         return new Shape(
                 count++,
                 sized(StormPlanner.size(cutsPower && offersMembers ? 0 : turn)),
-                cutsPower,
-                false,
-                false);
+                cutsPower ? Purpose.POWER_LOSSES : Purpose.PLAIN);
     }
 
     private int sized(int usual) {
@@ -120,9 +137,7 @@ final class ClusterRota {
         }
         lastTinySeconds = seconds;
         int size = TINY_SIZES.get(tinyCount++ % TINY_SIZES.size());
-        return unprovenSizes.add(size)
-                ? new Shape(count++, size, size == 1, size == 2, true)
-                : null;
+        return unprovenSizes.add(size) ? new Shape(count++, size, Purpose.TINY) : null;
     }
 
     void tinyEnded(double seconds) {

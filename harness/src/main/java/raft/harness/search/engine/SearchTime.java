@@ -13,14 +13,13 @@ import raft.harness.search.SearchResult;
 public record SearchTime(boolean virtual, boolean real, String whyReal, double nodeSeconds) {
     public static SearchTime of(SearchResult result, String whyReal) {
         ClusterResults clusters = result.clusters();
-        double seconds = result.totals().simulatedSeconds();
-        return clusters == null
-                ? new SearchTime(true, false, "", seconds)
-                : new SearchTime(
-                        clusters.statistics().hasVirtualEpisode(),
-                        clusters.statistics().hasRealEpisode(),
-                        whyReal,
-                        seconds);
+        // A search without clusters runs in memory, which is virtual time.
+
+        return new SearchTime(
+                clusters == null || clusters.statistics().hasVirtualEpisode(),
+                clusters != null && clusters.statistics().hasRealEpisode(),
+                clusters == null ? "" : whyReal,
+                result.totals().simulatedSeconds());
     }
 
     public String words() {

@@ -142,12 +142,12 @@ final class StormFeed implements Runner.EpisodeSource {
     }
 
     Runner.Conditions conditions(boolean endsAtWrongAnswer, boolean playsOn) {
-        return new Runner.Conditions(
-                waived,
-                false,
-                simpleFaults.stream().anyMatch(FaultKind::cutsPower),
-                endsAtWrongAnswer && !playsOn,
-                !playsOn);
+        return Runner.Conditions.toTheEnd(waived)
+                .withIf(
+                        simpleFaults.stream().anyMatch(FaultKind::cutsPower),
+                        Runner.Condition.DISK_FAULTS)
+                .withIf(endsAtWrongAnswer && !playsOn, Runner.Condition.ENDS_AT_WRONG_ANSWER)
+                .withIf(!playsOn, Runner.Condition.ENDS_AT_BROKEN_RULE);
     }
 
     @Override

@@ -47,7 +47,9 @@ final class Trials {
         this.options = options;
         this.pool = pool;
         this.empty = WarmScenarios.emptyCluster(options.seed(0), rota.firstSize(), options);
-        this.conditions = new Runner.Conditions(options.waived(), false, false, true, true);
+        this.conditions =
+                Runner.Conditions.untilBrokenRule(options.waived())
+                        .with(Runner.Condition.ENDS_AT_WRONG_ANSWER);
     }
 
     /** Plays the run in the pool's present kind of time, until it ends or is too costly. */

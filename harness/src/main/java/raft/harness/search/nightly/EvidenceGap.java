@@ -19,7 +19,8 @@ import java.util.stream.Stream;
  *     test can undo that
  */
 public record EvidenceGap(List<String> unproven, boolean isAll, boolean sawViolation) {
-    static final EvidenceGap UNKNOWN = new EvidenceGap(List.of(), false, false);
+    static final EvidenceGap UNKNOWN =
+            new EvidenceGap(List.of(), /* isAll= */ false, /* sawViolation= */ false);
 
     /** Returns null unless the test has too little evidence, or the checker has given up. */
     static @Nullable EvidenceGap of(Results results, SearchFields search) {

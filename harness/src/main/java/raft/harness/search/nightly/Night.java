@@ -173,7 +173,7 @@ public final class Night {
         night.canaries();
         night.tests();
         night.measureScore();
-        return night.results.save(!observer.stopRequested(), null);
+        return night.results.saveEnded(!observer.stopRequested());
     }
 
     // ---- Tests ----
@@ -296,7 +296,7 @@ public final class Night {
     private void starts(String test, double expectedSeconds) throws IOException {
         double left = (Math.max(0, leftMillis() + marginMillis()) + options.scoreMillis()) / 1e3;
         Now now = new Now(test, Instant.now(), expectedSeconds, left);
-        observer.starts(now, results.save(false, now));
+        observer.starts(now, results.saveRunning(now));
     }
 
     private void canaries() throws IOException, InterruptedException {

@@ -91,7 +91,7 @@ public final class NightMerge {
         if (whole.scoreMillis() > 0 && score[1] == 0) {
             results.problems.add("The score of planted bugs is missing: no shard has measured it.");
         }
-        return results.save(true, null);
+        return results.saveEnded(true);
     }
 
     /**

@@ -135,12 +135,24 @@ final class NightResults {
                 .orElse(options.timeMillis() / 1e3);
     }
 
+    /** Saves the results of a night that goes on. */
+    NightSummary saveRunning(Night.Now now) throws IOException {
+        return save(false, now);
+    }
+
+    /**
+     * @param finished false if the night was stopped
+     */
+    NightSummary saveEnded(boolean finished) throws IOException {
+        return save(finished, null);
+    }
+
     /**
      * Writes all files that show the results so far.
      *
      * @param now what is running, or null if the night has ended or was stopped
      */
-    NightSummary save(boolean finished, Night.@Nullable Now now) throws IOException {
+    private NightSummary save(boolean finished, Night.@Nullable Now now) throws IOException {
         NightSummary summary = summary(finished);
 
         folder.save("summary.json", FileFormat.NIGHT_SUMMARY, summary);

@@ -93,6 +93,6 @@ public record EpisodePlayer(
             }
         }
         // Later rounds would only hide which one has failed.
-        return new Playback(all, saved.testsClient(), true, false, null);
+        return new Playback(all, saved.testsClient(), Playback.End.AT_VIOLATION, null);
     }
 }

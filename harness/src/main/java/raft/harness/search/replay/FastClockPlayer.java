@@ -92,8 +92,9 @@ public final class FastClockPlayer implements PlanPlayer {
                 runner.run(
                         rounds.empty,
                         rounds,
-                        new Runner.Conditions(
-                                options.waived(), false, hasDiskFaults, endsAtWrongAnswer, true),
+                        Runner.Conditions.untilBrokenRule(options.waived())
+                                .withIf(hasDiskFaults, Runner.Condition.DISK_FAULTS)
+                                .withIf(endsAtWrongAnswer, Runner.Condition.ENDS_AT_WRONG_ANSWER),
                         handle);
         roundCount.addAndGet(Math.max(0, rounds.playedCount));
         Finding seen = run == null ? null : Finding.of(run);

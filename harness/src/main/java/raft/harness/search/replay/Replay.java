@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -185,9 +184,9 @@ public final class Replay {
         boolean needsPlain =
                 passCount + pendingCount < quota.passesNeeded() && plainCount < quota.runsMax();
         boolean needsNearby = nearbyCount < quota.nearbyNeeded();
-        BooleanSupplier budget = quota.budget();
-        boolean hasEnough = !needsPlain && !needsNearby && !quota.fillsBudget();
-        if (hasEnough || (budget != null && !budget.getAsBoolean())) {
+        ReplayQuota.TimeLimit budget = quota.budget();
+        boolean hasEnough = !needsPlain && !needsNearby && (budget == null || !budget.isFilled());
+        if (hasEnough || (budget != null && !budget.hasTime().getAsBoolean())) {
             return null;
         }
         boolean isNearby =

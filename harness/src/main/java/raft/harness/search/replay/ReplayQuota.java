@@ -14,19 +14,22 @@ import java.util.function.BooleanSupplier;
  * @param nearbyNeeded how many runs of nearby plans a fix needs besides
  * @param assumedPeriod see {@link FailureRate#passesNeeded}
  * @param runsMax the most runs of the saved plan
- * @param budget says whether there is time for another run; null if only the counts decide
- * @param fillsBudget whether runs go on beyond the counts
+ * @param budget null if only the counts decide
  */
 public record ReplayQuota(
         int passesNeeded,
         int nearbyNeeded,
         int assumedPeriod,
         int runsMax,
-        @Nullable BooleanSupplier budget,
-        boolean fillsBudget) {
+        @Nullable TimeLimit budget) {
+    /**
+     * @param hasTime says whether there is time for another run
+     * @param isFilled whether runs go on beyond the counts
+     */
+    record TimeLimit(BooleanSupplier hasTime, boolean isFilled) {}
 
     private ReplayQuota(int passesNeeded, int nearbyNeeded, int assumedPeriod, int runsMax) {
-        this(passesNeeded, nearbyNeeded, assumedPeriod, runsMax, null, false);
+        this(passesNeeded, nearbyNeeded, assumedPeriod, runsMax, null);
     }
 
     /**
@@ -68,12 +71,14 @@ public record ReplayQuota(
 
     /** Returns this quota, cut short if the time ends first. */
     public ReplayQuota atMost(BooleanSupplier hasTime) {
-        return new ReplayQuota(passesNeeded, nearbyNeeded, assumedPeriod, runsMax, hasTime, false);
+        return new ReplayQuota(
+                passesNeeded, nearbyNeeded, assumedPeriod, runsMax, new TimeLimit(hasTime, false));
     }
 
     /** Returns this quota with as many runs as fit into the time. */
     public ReplayQuota filling(BooleanSupplier hasTime) {
-        return new ReplayQuota(passesNeeded, nearbyNeeded, assumedPeriod, runsMax, hasTime, true);
+        return new ReplayQuota(
+                passesNeeded, nearbyNeeded, assumedPeriod, runsMax, new TimeLimit(hasTime, true));
     }
 
     /** Returns about how many runs it takes if all pass. */

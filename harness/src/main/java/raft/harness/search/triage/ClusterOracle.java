@@ -146,7 +146,7 @@ final class ClusterOracle implements Shrinker.Oracle {
         RunResult whole =
                 pool.playToEnd(
                         Playback.of(reproduced.run()),
-                        Runner.Conditions.ofReplay(original, false),
+                        Runner.Conditions.ofReplay(original),
                         patience,
                         "confirming the smallest plan");
         reproduced = whole == null ? null : original.in(whole);
@@ -160,7 +160,9 @@ final class ClusterOracle implements Shrinker.Oracle {
                 last.run().scenario().plan().faults().size() <= smallest.faults().size();
         int onceCount = 0;
         if (!isOneRound && reproduced != null) {
-            SeedTrials once = withOtherSeeds(Playback.of(scenario(smallest), false), 0);
+            SeedTrials once =
+                    withOtherSeeds(
+                            Playback.of(scenario(smallest), Playback.End.AFTER_LAST_EPISODE), 0);
             onceCount = once.runCount();
             for (RunResult run : once.failed()) {
                 Finding shown = original.in(run);
@@ -185,7 +187,7 @@ final class ClusterOracle implements Shrinker.Oracle {
         Deadline starts = Deadline.after(countingTime);
         trials.play(
                 playback,
-                Runner.Conditions.ofReplay(original, false),
+                Runner.Conditions.ofReplay(original),
                 width,
                 count ->
                         (count < seedsMin && !trials.rate().wasMeasured())
@@ -269,7 +271,6 @@ final class ClusterOracle implements Shrinker.Oracle {
                         pool.replay(
                                 scenario(plans.get(index)),
                                 original,
-                                false,
                                 run ->
                                         ended.add(
                                                 new Attempt(

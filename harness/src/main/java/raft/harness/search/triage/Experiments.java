@@ -195,7 +195,7 @@ final class Experiments {
         RunResult replay =
                 pool.playToEnd(
                         Playback.of(original).with(intervention),
-                        Runner.Conditions.ofReplay(finding, false),
+                        Runner.Conditions.ofReplay(finding),
                         end,
                         "replaying it with one change at a time");
         return replay != null && before(replay, millis).equals(before(original, millis))

@@ -295,7 +295,7 @@ public final class Triage {
         RunResult replay =
                 pool.playToEnd(
                         Playback.of(sure.run()),
-                        Runner.Conditions.ofReplay(sure, false),
+                        Runner.Conditions.ofReplay(sure),
                         end,
                         "replaying it");
         if (replay == null) {

@@ -120,16 +120,16 @@ public final class ClusterPool extends RunPool {
      * Starts a run that tries to show a finding again, in the same kind of time. See {@link
      * RunHandle#hasEndedAtLoop}.
      */
-    public Job replay(Scenario scenario, Finding finding, boolean atTrueSpeed, Receiver receiver) {
-        Runner.Conditions conditions = Runner.Conditions.ofReplay(finding, atTrueSpeed);
+    public Job replay(Scenario scenario, Finding finding, Receiver receiver) {
+        Runner.Conditions conditions = Runner.Conditions.ofReplay(finding);
         if (!finding.run().mode().usesScheduler()) {
             return playOn(real, scenario, conditions, receiver);
         }
-        Playback playback = Playback.of(scenario, true).withLaterSeed(++seedCount);
-        return play(
-                finding.kind() == FindingKind.STALL ? playback.endingAtLoop() : playback,
-                conditions,
-                receiver);
+        Playback.End end =
+                finding.kind() == FindingKind.STALL
+                        ? Playback.End.AT_VIOLATION_OR_LOOP
+                        : Playback.End.AT_VIOLATION;
+        return play(Playback.of(scenario, end).withLaterSeed(++seedCount), conditions, receiver);
     }
 
     /** Starts a run that tries to show a finding in real time, at true speed. */
@@ -139,7 +139,7 @@ public final class ClusterPool extends RunPool {
                 playOn(
                         isSimulated ? real.apart() : real,
                         scenario,
-                        Runner.Conditions.ofReplay(finding, true),
+                        Runner.Conditions.ofReplay(finding).with(Runner.Condition.TRUE_SPEED),
                         receiver);
         // The search has not needed real time so far, so it must not end if that does not work.
         job.mayFail = isSimulated;

@@ -260,7 +260,7 @@ public final class ProcessRunner implements ScheduledRunner {
                         fitsLoad ? null : load.timeout(),
                         Duration.ZERO,
                         null),
-                new Asked.Faults(null, null, null, scenario.plan(), null, false, null),
+                Asked.NOTHING.withPlan(scenario.plan(), null).faults(),
                 Duration.ofNanos(scenario.runNanos()),
                 null,
                 conditions.waived());

@@ -1,5 +1,7 @@
 package raft.harness.search.warm;
 
+import com.google.common.collect.Sets;
+
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryEvent;
@@ -30,35 +32,51 @@ public interface Runner {
     }
 
     /**
-     * @param hasDiskFaults whether later episodes may cut the power, which makes the start slower
-     * @param endsAtWrongAnswer whether no more episodes follow once the history is wrong
+     * How a run differs from one that plays all its episodes, with clocks as fast as the nodes
+     * allow.
      */
-    record Conditions(
-            Set<Promise> waived,
-            boolean atTrueSpeed,
-            boolean hasDiskFaults,
-            boolean endsAtWrongAnswer,
-            boolean endsAtBrokenRule) {
+    enum Condition {
+        TRUE_SPEED,
+        /** Later episodes may cut the power, which makes the start slower. */
+        DISK_FAULTS,
+        /** No episode follows once the history is wrong. */
+        ENDS_AT_WRONG_ANSWER,
+        ENDS_AT_BROKEN_RULE
+    }
+
+    record Conditions(Set<Promise> waived, Set<Condition> all) {
         /** Returns the conditions under which no violation ends a run. */
         public static Conditions toTheEnd(Set<Promise> waived) {
-            return new Conditions(waived, false, false, false, false);
+            return new Conditions(waived, Set.of());
         }
 
         /** A wrong answer may be a stale read, which must not hide a worse finding. */
         public static Conditions untilBrokenRule(Set<Promise> waived) {
-            return new Conditions(waived, false, false, false, true);
+            return new Conditions(waived, Set.of(Condition.ENDS_AT_BROKEN_RULE));
         }
 
         /** A stale read must not end a run before it can show a worse finding. */
-        public static Conditions ofReplay(Finding finding, boolean atTrueSpeed) {
-            return new Conditions(
-                    finding.run().waived(),
-                    atTrueSpeed,
-                    false,
+        public static Conditions ofReplay(Finding finding) {
+            RunResult run = finding.run();
+            boolean endsAtWrongAnswer =
                     finding.kind() == FindingKind.STALE_READ
-                            || (finding.run().mode().repeatsExactly()
-                                    && finding.run().waived().contains(Promise.FRESH_READS)),
-                    finding.isFirstOfRun());
+                            || (run.mode().repeatsExactly()
+                                    && run.waived().contains(Promise.FRESH_READS));
+            return toTheEnd(run.waived())
+                    .withIf(endsAtWrongAnswer, Condition.ENDS_AT_WRONG_ANSWER)
+                    .withIf(finding.isFirstOfRun(), Condition.ENDS_AT_BROKEN_RULE);
+        }
+
+        public Conditions with(Condition more) {
+            return new Conditions(waived, Set.copyOf(Sets.union(all, Set.of(more))));
+        }
+
+        public Conditions withIf(boolean applies, Condition more) {
+            return applies ? with(more) : this;
+        }
+
+        public boolean has(Condition one) {
+            return all.contains(one);
         }
     }
 

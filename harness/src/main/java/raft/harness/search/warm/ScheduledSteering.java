@@ -40,7 +40,7 @@ final class ScheduledSteering implements Steering {
     public void begin(Cluster cluster, Load load) {
         played.set(0, played.getFirst().with(load));
         warm.begin(cluster, load);
-        if (playback != null && playback.endsAtLoop()) {
+        if (playback != null && playback.end() == Playback.End.AT_VIOLATION_OR_LOOP) {
             loops = new LoopDetector(() -> cluster.messages().progress().count());
         }
     }
@@ -57,7 +57,7 @@ final class ScheduledSteering implements Steering {
     private @Nullable Scenario nextOf(Playback given) {
         boolean isOver =
                 played.size() == given.scenarios().size()
-                        || (given.endsEarly() && warm.hasViolation());
+                        || (given.end() != Playback.End.AFTER_LAST_EPISODE && warm.hasViolation());
         return isOver ? null : given.scenarios().get(played.size());
     }
 

@@ -69,7 +69,8 @@ final class WarmCluster implements Steering, AutoCloseable {
         this.episodes = episodes;
         this.conditions = conditions;
         this.handle = handle;
-        this.clock = conditions.atTrueSpeed() ? ScaledClock.TRUE : profile.newClock();
+        this.clock =
+                conditions.has(Runner.Condition.TRUE_SPEED) ? ScaledClock.TRUE : profile.newClock();
         this.accelerator = new IdleAccelerator(clock);
     }
 
@@ -90,8 +91,8 @@ final class WarmCluster implements Steering, AutoCloseable {
             accelerator.start();
         }
         Needs needs =
-                conditions.hasDiskFaults() || profile.mode.usesScheduler()
-                        ? new Needs(false, true, false, true)
+                conditions.has(Runner.Condition.DISK_FAULTS) || profile.mode.usesScheduler()
+                        ? Needs.DISK_FAULTS
                         : usual.needs();
         Cluster started =
                 subject.start(
@@ -142,7 +143,7 @@ final class WarmCluster implements Steering, AutoCloseable {
         cluster = started;
         costs = new ClusterCosts(age());
         Calibration known = profile.calibration();
-        if (!conditions.atTrueSpeed() && isTypical()) {
+        if (!conditions.has(Runner.Condition.TRUE_SPEED) && isTypical()) {
             // Only the first cluster tests the client.
             profile.started(clock, known == null ? readySeconds : age(), bootSeconds);
         }
@@ -297,13 +298,15 @@ final class WarmCluster implements Steering, AutoCloseable {
     @Override
     public boolean isOver() {
         return handle.isFinishing()
-                || (hasWrongAnswer && conditions.endsAtWrongAnswer() && calibrator == null);
+                || (hasWrongAnswer
+                        && conditions.has(Runner.Condition.ENDS_AT_WRONG_ANSWER)
+                        && calibrator == null);
     }
 
     /** Returns whether it has shown something after which no episode should follow. */
     boolean hasViolation() {
-        return (hasWrongAnswer && conditions.endsAtWrongAnswer())
-                || (conditions.endsAtBrokenRule()
+        return (hasWrongAnswer && conditions.has(Runner.Condition.ENDS_AT_WRONG_ANSWER))
+                || (conditions.has(Runner.Condition.ENDS_AT_BROKEN_RULE)
                         && Objects.requireNonNull(cluster).messages().progress().breaksRule());
     }
 

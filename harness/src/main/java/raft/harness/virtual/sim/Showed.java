@@ -51,14 +51,17 @@ public record Showed(
 
     /** Returns the violation of a run whose events and nodes are unknown. */
     public static Showed violation(String simulation, @Nullable FindingSignature signature) {
+        return violation(simulation, signature == null ? "" : signature.rule(), null, signature);
+    }
+
+    /** Returns the violation of a run whose nodes are unknown. */
+    public static Showed violation(
+            String simulation,
+            String rule,
+            @Nullable String digest,
+            @Nullable FindingSignature signature) {
         return new Showed(
-                simulation,
-                Outcome.VIOLATION.label(),
-                signature == null ? "" : signature.rule(),
-                null,
-                null,
-                null,
-                signature);
+                simulation, Outcome.VIOLATION.label(), rule, digest, null, null, signature);
     }
 
     /** Returns this record with the fingerprint of the program that ran, if one did. */

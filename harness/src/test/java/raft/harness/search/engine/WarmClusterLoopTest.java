@@ -331,7 +331,7 @@ final class WarmClusterLoopTest {
         ClusterResults totals =
                 search(
                         (run, results) -> {
-                            if (run.conditions().hasDiskFaults()) {
+                            if (run.conditions().has(Runner.Condition.DISK_FAULTS)) {
                                 results.put("verdict", "error").withArray("reasons").add("late");
                             }
                         });

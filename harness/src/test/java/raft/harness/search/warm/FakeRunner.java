@@ -49,7 +49,7 @@ public final class FakeRunner implements Runner {
         }
 
         public boolean isFast() {
-            return !conditions.atTrueSpeed();
+            return !conditions.has(Runner.Condition.TRUE_SPEED);
         }
 
         public int faultCount() {
@@ -155,7 +155,7 @@ public final class FakeRunner implements Runner {
         boolean hasOnlyWrongAnswer =
                 results.has("explanation") && results.path("brokenRules").isEmpty();
         return results.path("verdict").asString().equals("valid")
-                || (hasOnlyWrongAnswer && !conditions.endsAtWrongAnswer());
+                || (hasOnlyWrongAnswer && !conditions.has(Runner.Condition.ENDS_AT_WRONG_ANSWER));
     }
 
     private static List<FindingSignature> signatures(ObjectNode results) {

@@ -124,7 +124,7 @@ public final class FakeScheduler implements ScheduledRunner {
 
     @Override
     public Subject subject() {
-        return TestSubjects.inContainers();
+        return TestSubjects.ownNode(null);
     }
 
     @Override
