@@ -8,7 +8,10 @@ import tools.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Converts the failures of a search that has no findings.jsonl. */
+/**
+ * Converts the failures that a search of an earlier release has saved. Such a search has no
+ * findings.jsonl.
+ */
 public final class OlderFindings {
     private OlderFindings() {}
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes a {@link Diagnosis} as a part of the report. */
+/** Writes a {@link Diagnosis} as a section of the HTML report. */
 final class DiagnosisPart {
     private DiagnosisPart() {}
 

@@ -6,7 +6,7 @@ import raft.harness.judge.FaultTotals;
 import java.util.Locale;
 import java.util.Map;
 
-/** The part of a page that shows the proven faults of many runs. */
+/** The section of an HTML page that shows which faults had a measured effect in many runs. */
 public final class FaultsPart {
     private FaultsPart() {}
 

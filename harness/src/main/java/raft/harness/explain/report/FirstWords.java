@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What the nodes printed first, for a run without a verdict.
+ * The first output and the exceptions of the nodes, for a run that ended without a verdict.
  *
  * @param exceptions the different ones, the suspicious ones first
  * @param beginning the first lines of the first node that printed any

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The part of a page that says what the messages between nodes have shown. */
+/** The section of an HTML page that says what the messages between nodes have shown. */
 public final class MessagesPart {
     private MessagesPart() {}
 

@@ -29,7 +29,8 @@ import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * What one node did and logged during a run. Times are microseconds since the start of the run.
+ * The timeline of one node in a run: its roles, its changes of state and its log lines. Times are
+ * microseconds since the start of the run.
  *
  * @param id the node's name
  * @param roles the node's roles; each one lasts until the next

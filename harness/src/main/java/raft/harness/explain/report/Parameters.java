@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The format of test.json, which is saved before a run starts.
+ * The parameters of a run, as saved in test.json before it starts.
  *
  * @param run the run's id, unique on this machine
  * @param cluster the label of a {@link ClusterKind}

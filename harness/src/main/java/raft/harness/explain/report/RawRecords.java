@@ -12,8 +12,8 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Reads what a run has recorded below its messages and its history: the traffic on the links, and
- * the changes of files.
+ * Reads the low-level records of a run: the traffic on each link, and the changes of files on the
+ * nodes' disks.
  *
  * @param beginMicros when the run began, since 1970; Long.MIN_VALUE if that is unknown
  */

@@ -27,7 +27,7 @@ import java.util.Locale;
 import java.util.Objects;
 
 /**
- * Where a replay in virtual time has left its original.
+ * The first point at which a deterministic replay differs from the original run.
  *
  * @param message the first different message between nodes, or null
  * @param event the first different event of the history, or null

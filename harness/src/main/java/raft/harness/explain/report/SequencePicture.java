@@ -9,8 +9,8 @@ import java.util.Locale;
 import java.util.TreeSet;
 
 /**
- * Draws the messages around a step as a sequence diagram, with the nodes' output on the same time
- * axis. It is made of HTML, so its labels wrap in a narrow window.
+ * Draws the messages around a node's suspected mistake as a sequence diagram, with the nodes'
+ * output on the same time axis. It is made of HTML, so its labels wrap in a narrow window.
  */
 final class SequencePicture {
 

@@ -21,8 +21,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Explains a cluster that has never elected a leader, like any other stall. Such a run has no
- * history.
+ * Diagnoses a cluster that has never elected a leader, like any other liveness violation. Such a
+ * run has no history.
  */
 public final class StalledStart {
     private static final int MESSAGES_MAX = 3;

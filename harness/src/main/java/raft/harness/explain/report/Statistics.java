@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A history in numbers.
+ * The statistics of a history: outcomes, latencies, errors and periods without a success.
  *
  * @param operations number of operations that clients started
  * @param seconds from the start of the run to the last event

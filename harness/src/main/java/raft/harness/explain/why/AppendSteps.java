@@ -17,8 +17,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Looks for an append that one node should have handled otherwise. Its messages do not show whether
- * it did, so only a later harm on that node makes the append a suspect.
+ * Looks for an AppendEntries request that one node has handled wrongly. The node's messages do not
+ * show whether it did, so only later harm on that node makes the request a suspect.
  */
 final class AppendSteps {
     /** An exception is stamped at most this long after the message that caused it. */

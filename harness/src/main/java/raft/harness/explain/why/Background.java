@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Names the faults behind a step. Most steps are wrong whatever the network does, so it is often
- * silent.
+ * Names the faults that contributed to a node's mistake. Most mistakes are wrong whatever the
+ * network does, so it often names none.
  */
 final class Background {
     private final Evidence evidence;

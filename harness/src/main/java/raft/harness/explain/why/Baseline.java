@@ -18,8 +18,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The healthy cluster of a run: the periods without a fault, an election or a repair, in which
- * every node took part and writes succeeded.
+ * The healthy periods of a run, as a baseline for comparisons. They have no fault, election or log
+ * repair; every node took part, and writes succeeded.
  */
 final class Baseline {
     private final RangeSet<Long> periods = TreeRangeSet.create();

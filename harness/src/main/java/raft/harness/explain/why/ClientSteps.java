@@ -13,7 +13,10 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Goes from a client's wrong answer to the step behind it, if no judge has found a broken rule. */
+/**
+ * Traces a wrong answer to a client back to the node's action that caused it. It is used if no
+ * check has found a broken invariant.
+ */
 final class ClientSteps {
     private final Evidence evidence;
     private final Facts facts;

@@ -8,9 +8,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Something in source code that speaks for or against a place. Its pattern is for {@link
- * SourceFile#plain plain} text. In it, {@code <name>} stands for a word of Raft in its usual
- * spellings and in the program's own.
+ * A weighted pattern in source code, which speaks for or against a line being the one that is
+ * sought. The pattern is for {@link SourceFile#plain plain} text. In it, {@code <name>} stands for
+ * a word of Raft in its usual spellings and in the program's own.
  */
 record Clue(int weight, String pattern, Scope scope) {
     /** Where a clue must be, seen from the line in question. It is always in the same function. */

@@ -9,8 +9,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * A leader answers for the copies that it counted towards a commit. If the entry is lost later, it
- * had too few of them, or its own was not durable. The next leader is then innocent.
+ * Looks for the leader that is to blame for the loss of a committed entry. A leader is responsible
+ * for the copies that it counted towards a commit. If the entry is lost later, it had too few of
+ * them, or its own was not durable. The next leader is then innocent.
  */
 final class CommitSteps {
     private final Evidence evidence;

@@ -12,8 +12,9 @@ import raft.harness.explain.why.Clue.Scope;
 import java.util.List;
 
 /**
- * A part of every Raft, and how to recognise it in source code of any language. A line with the
- * first clue is a candidate. The other clues count if they are near it, in the same function.
+ * A pattern that recognises one part of every Raft, such as granting a vote, in source code of any
+ * language. A line that matches the first {@link Clue} is a possible place. The other clues count
+ * if they are near it, in the same function.
  */
 enum Concern {
     START_ELECTION(

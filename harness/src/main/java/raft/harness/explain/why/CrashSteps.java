@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds the last step of a node that crashed, or an earlier one that may have caused the crash. */
+/**
+ * Finds the last action of a node that crashed, or an earlier one that may have caused the crash.
+ */
 final class CrashSteps {
     private static final Pattern BAD_INDEX =
             Pattern.compile("(?i)out ?of ?(?:range|bound)|IndexError");

@@ -13,7 +13,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Tells the life of one entry, and nothing of the others except its rivals. */
+/**
+ * Lists what happened to one log entry, from its creation on. It mentions other entries only if
+ * they compete for the same index.
+ */
 final class EntryLife {
     private static final int LINES_MAX = 12;
     private static final int CONTENT_CHARS_MAX = 40;

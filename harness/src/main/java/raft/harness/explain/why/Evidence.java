@@ -11,7 +11,10 @@ import raft.harness.faults.FaultEffect;
 import java.util.List;
 import java.util.Objects;
 
-/** The facts of a run, with what follows from them about its messages, logs and writes. */
+/**
+ * The recorded {@link Facts} of a run, with the indexes that are derived from them: of its
+ * messages, Raft logs and writes.
+ */
 record Evidence(Facts facts, Exchanges messages, Logs logs, Writes writes, Baseline healthy) {
     static Evidence of(Facts facts) {
         Exchanges messages = new Exchanges(facts.messages());

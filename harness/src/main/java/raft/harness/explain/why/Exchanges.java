@@ -16,7 +16,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Finds messages of a run, and the requests of answers. */
+/**
+ * An index of the messages of a run. It finds messages, and the request that belongs to an answer.
+ */
 final class Exchanges {
     /** A request, and the answer to it. */
     record Exchange(Sent request, Sent answer) {

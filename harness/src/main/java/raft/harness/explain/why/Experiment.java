@@ -1,7 +1,7 @@
 package raft.harness.explain.why;
 
 /**
- * What a replay with one {@link Intervention}, or in real time, has shown. It is a line of {@value
+ * The result of a replay with one {@link Intervention}, or in real time. It is a line of {@value
  * #FILE}.
  *
  * @param subject the name of the fault that was left out, the worst loss that was allowed, or the

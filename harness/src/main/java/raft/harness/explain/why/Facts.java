@@ -17,7 +17,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * All that was recorded about a failed run. Every list may be empty, except the failures.
+ * All recorded data of a failed run, as the input of its diagnosis. Every list may be empty, except
+ * the failures.
  *
  * @param failures what the judges found; that of the checker comes first
  * @param events the history; empty if it is too large for the memory

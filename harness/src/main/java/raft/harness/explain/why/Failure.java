@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a judge has found: operations that contradict each other, or a broken rule.
+ * A failure that a check has detected: operations that contradict each other, or a broken
+ * invariant.
  *
  * @param rule the broken rule, or {@link Rules#NONE} if the checker rejects the history
  * @param finding what happened. Lines after the first quote messages, or explain a cycle

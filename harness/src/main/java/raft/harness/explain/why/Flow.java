@@ -3,7 +3,7 @@ package raft.harness.explain.why;
 import java.util.List;
 
 /**
- * The messages of one type on one link, which go on during a stall.
+ * The messages of one type on one link that continue while the cluster is stuck.
  *
  * @param all since the stall began, oldest first
  */

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /**
- * What libraries call the function of a {@link Concern}. They keep their state behind getters and
- * helpers, so there the name of a function says more than its lines.
+ * The names that Raft libraries give to the function of a {@link Concern}. Libraries keep their
+ * state behind getters and helpers, so there the name of a function says more than its lines.
  */
 final class FunctionNames {
     private static final String HANDLES = "(?:handle|on|recv|receive|process)";

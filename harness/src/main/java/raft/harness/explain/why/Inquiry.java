@@ -18,7 +18,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds the symptom of a failed run and the step behind it, and puts the diagnosis together. */
+/**
+ * Builds the {@link Diagnosis} of a failed run. It finds the symptom, and the node's action that
+ * caused it.
+ */
 public final class Inquiry {
     public static final String DURING_START = "This happened during the start, without any fault.";
 

@@ -5,7 +5,10 @@ import raft.harness.cluster.Gist.Kind;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Says what a node had last reported or shown in its messages, before a step. */
+/**
+ * Describes the last state that a node had reported or shown in its messages, before its suspected
+ * mistake.
+ */
 final class KnownState {
     private KnownState() {}
 

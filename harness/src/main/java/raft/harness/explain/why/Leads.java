@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Ranks the places in the source. What was observed comes first: stacks, exceptions, and the
- * statements that printed an error. One guess from names follows.
+ * Ranks the places in the source code that may hold the bug. Observed places come first: stacks,
+ * exceptions, and the statements that printed an error. One guess from names follows.
  */
 final class Leads {
     private static final int POINTERS_MAX = 3;

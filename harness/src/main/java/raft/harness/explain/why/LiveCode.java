@@ -24,7 +24,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Rules out source that the nodes cannot have run. In doubt, code counts as live. */
+/** Rules out source code that the nodes cannot have run. In doubt, code counts as reachable. */
 final class LiveCode {
     private static final int CHUNK_BYTES = 1 << 20;
     private static final int NAME_CHARS_MAX = 200;

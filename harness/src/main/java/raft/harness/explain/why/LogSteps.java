@@ -14,9 +14,9 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * Looks for the step after which logs or states differ. No judge may hold these steps against a
- * node, because a correct Raft can look the same from outside. After a violation, they are the best
- * suspects.
+ * Looks for the action after which the nodes' logs or state machines differ. No check may count
+ * such an action as a violation, because a correct Raft can look the same from outside. After a
+ * violation, these actions are the best suspects.
  */
 final class LogSteps {
     /** The side of {@link Rules#TERMS} that is about a sender's term. */

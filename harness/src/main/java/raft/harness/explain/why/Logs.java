@@ -18,8 +18,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Tells which node had which entry when. It reads the nodes' reports, or else their messages: a
- * leader has the entries that it sends, and a follower those that it acknowledges.
+ * Reconstructs the nodes' Raft logs: which node had which entry when. It reads the nodes' reports,
+ * or else their messages: a leader has the entries that it sends, and a follower those that it
+ * acknowledges.
  */
 final class Logs {
     /** Stands for an index that a report does not name. */

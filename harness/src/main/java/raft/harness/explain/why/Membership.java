@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The changes of members in a part of a run, and whom the leaders counted. */
+/** The membership changes in a part of a run, and the nodes that the leaders counted. */
 final class Membership {
     private static final int REQUESTS_TOLD = 2;
 

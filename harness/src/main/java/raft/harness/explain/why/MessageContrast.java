@@ -13,7 +13,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The exchanges of a stall that the healthy cluster does not have, and those that have stopped. */
+/**
+ * Compares the messages of a stuck cluster with those of its healthy periods. It finds the
+ * exchanges that are new, and those that have stopped.
+ */
 final class MessageContrast {
     private static final int EACH_MAX = 2;
 

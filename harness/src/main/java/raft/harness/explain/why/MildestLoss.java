@@ -7,7 +7,7 @@ import raft.harness.cluster.LossSeverity;
 import java.util.List;
 import java.util.Optional;
 
-/** The mildest power loss with which a finding still fails, as far as replays have shown it. */
+/** The mildest power loss with which a failure still occurs, as far as replays have shown it. */
 final class MildestLoss {
     private MildestLoss() {}
 

@@ -22,8 +22,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The printed lines of a stall that the healthy cluster does not have, and those that have stopped.
- * Lines that differ only in numbers are the same.
+ * Compares the output of a stuck cluster with that of its healthy periods. It finds the lines that
+ * are new, and those that have stopped. Lines that differ only in numbers count as equal.
  */
 final class OutputContrast {
     private static final int NEW_MAX = 2;

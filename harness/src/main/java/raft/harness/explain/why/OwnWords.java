@@ -16,7 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Chooses what to quote from the nodes' output. */
+/** Chooses the lines of the nodes' output that a diagnosis quotes. */
 final class OwnWords {
     private static final int LINES_MAX = 8;
 

@@ -19,8 +19,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Finds the places in a project that have a {@link Concern}, that a stack trace names, or that
- * print a line.
+ * Finds the lines in the user's source code that match a {@link Concern}, that a stack trace names,
+ * or that print a given text.
  */
 final class Pointers {
     static final String THREW = "threw the exception";

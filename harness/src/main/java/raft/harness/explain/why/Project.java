@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Where the source code of the user's nodes is. The lab only reads it.
+ * The location of the source code of the user's nodes. The lab only reads it.
  *
  * @param named the files that the command of a node names
  * @param clients the files that the command of the client names

@@ -14,7 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The suspects of {@link ClientSteps} for a node that has answered from an old or wrong state. */
+/**
+ * Looks for the reason why a node has answered from a stale or wrong state. It is a part of {@link
+ * ClientSteps}.
+ */
 final class ReadSteps {
     private final Evidence evidence;
     private final Facts facts;

@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What virtual time adds to a step: the changes of files that a fault has hit, and the results of
- * experiments.
+ * The evidence that deterministic replays add to a diagnosis: the file changes that a fault has
+ * hit, and the results of {@link Experiment}s.
  */
 final class ReplayFindings {
     private static final long MILLI = 1_000_000;

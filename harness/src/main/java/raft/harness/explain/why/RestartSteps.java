@@ -17,7 +17,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The suspects of {@link LogSteps} for a node whose log is not what it was, mostly after a restart.
+ * Looks for the reason why a node's log has lost or changed entries, mostly after a restart. It is
+ * a part of {@link LogSteps}.
  */
 final class RestartSteps {
     private static final int EXCHANGES_MAX = 100;

@@ -25,7 +25,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Turns a rule that a judge found broken into a step, and decides where such mistakes are made. */
+/**
+ * Turns a broken invariant into the {@link Step} that broke it, and decides in which parts of a
+ * Raft such mistakes are made.
+ */
 final class RuleSteps {
     private static final long MILLI = 1_000_000;
 

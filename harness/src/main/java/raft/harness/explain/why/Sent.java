@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * A message between two nodes. One that arrived twice has two of these records.
+ * A recorded message between two nodes. A message that arrived twice has two of these records.
  *
  * @param nanos when it was sent, since the start of the run
  * @param arrivedNanos {@link #LOST} if it never arrived

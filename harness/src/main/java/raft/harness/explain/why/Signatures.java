@@ -16,7 +16,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Gives the violations of a run their {@link FindingSignature}s. */
+/**
+ * Computes the {@link FindingSignature} of each violation of a run, so that the same bug is
+ * recognised in other runs.
+ */
 public final class Signatures {
     private static final int ERROR_WORDS_MAX = 10;
 

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What an explanation says about a stall, besides its step.
+ * The part of a diagnosis that describes a stuck cluster, besides the {@link Step} that is to
+ * blame.
  *
  * @param situation what the clients got, and why stacks are missing
  * @param blocked where threads of the step's node are stuck

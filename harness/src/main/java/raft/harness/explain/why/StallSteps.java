@@ -18,9 +18,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Finds the node that a stuck cluster waits for. It is silent, it is in a loop that the healthy
- * cluster does not have, or it has stopped its part of a write. The first suspect whose claims hold
- * is named.
+ * Finds the node that a stuck cluster waits for. That node is silent, is in a loop that the healthy
+ * cluster does not have, or has stopped its part of a write. The result is the first suspect whose
+ * {@link Claim}s the records confirm.
  */
 final class StallSteps {
     private final Evidence evidence;

@@ -16,7 +16,10 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** The time in which a cluster was stuck, the nodes that no fault kept away, and their messages. */
+/**
+ * The period in which a cluster was stuck, with the nodes that no fault kept away, and their
+ * messages.
+ */
 final class Standstill {
     /** Fewer repetitions may be chance. */
     static final int REPEATS_MIN = 5;

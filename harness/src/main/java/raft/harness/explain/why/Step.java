@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A step in which a node broke a rule.
+ * An action of a node that broke an invariant, or is suspected of it.
  *
  * @param words what the node did, in sentences that the records prove
  * @param isProven whether these facts break the rule. Otherwise they only suggest it

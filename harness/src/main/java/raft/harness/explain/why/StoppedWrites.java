@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * In a healthy cluster, the leader sends entries, the followers answer, the leader commits, and a
- * client gets its answer. This class finds the first of these stages that has stopped.
+ * Finds the first stage at which the writes of a stuck cluster stop. In a healthy cluster, the
+ * leader sends entries, the followers answer, the leader commits, and a client gets its answer.
  */
 final class StoppedWrites {
     private final Evidence evidence;

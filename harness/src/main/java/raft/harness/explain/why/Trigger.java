@@ -7,8 +7,8 @@ import raft.harness.cluster.Breakpoint;
 import java.util.Set;
 
 /**
- * What set a wrong step off: the delivery, request, restart or change of a file just before it. A
- * debugger stops there.
+ * The event that set off a node's mistake: the delivery, request, restart or change of a file just
+ * before it. A debugger stops there.
  *
  * @param words what the node has just done
  * @param message null unless the node reads a message of another node

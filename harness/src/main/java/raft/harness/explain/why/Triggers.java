@@ -13,7 +13,9 @@ import raft.harness.judge.Rules;
 import java.util.List;
 import java.util.Set;
 
-/** Goes from a step, which often only shows the harm, to its {@link Trigger}. */
+/**
+ * Finds the {@link Trigger} of a {@link Step}, because the step itself often shows only the harm.
+ */
 final class Triggers {
     /** The times of the history and those of the messages differ by less than this. */
     private static final long MILLI = 1_000_000;

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Finds the message that has cut a node's log. It came after the node's last sign of an entry, and
- * before the first sign of its lack.
+ * Finds the message that made a node truncate its log. That message came after the last sign that
+ * the node had an entry, and before the first sign that it lacked it.
  *
  * @param acknowledged the append that brought the entry
  */

@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 
-/** Writes times, lists and quotes in the same way in all sentences. */
+/** Formats times, lists and quotes in the same way in all sentences of a diagnosis. */
 public final class Words {
     private Words() {}
 

@@ -17,7 +17,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * Finds the entries of the clients' writes. Every program has its own form of commands, so this
+ * Matches the clients' writes to log entries. Every program has its own form of commands, so this
  * class looks for the numbers of a write in the entry: its key and its values. It trusts that only
  * if it works for nearly all acknowledged writes.
  */
