@@ -8,7 +8,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** Compares the numbers in successes with their appends. One may say how far the follower got. */
+/**
+ * Infers which number in a successful AppendEntries answer says how far the follower's log matches.
+ * It compares each number with the request.
+ */
 final class AckNumbers {
     private static final int PATHS_MAX = 50;
 

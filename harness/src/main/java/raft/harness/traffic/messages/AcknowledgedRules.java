@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Holds one node to the entries that it has acknowledged, or committed as a leader: it must keep
- * them (§5.3), and must not vote for an older log (§5.4.1). A later leader may replace them, as far
- * as its log differs.
+ * Checks the rules for the entries that one node has acknowledged, or committed as a leader: it
+ * must keep them (§5.3), and must not vote for an older log (§5.4.1). A later leader may replace
+ * them, as far as its log differs.
  */
 final class AcknowledgedRules {
     /** An accepted append. A heartbeat does not count, because some programs never check one. */

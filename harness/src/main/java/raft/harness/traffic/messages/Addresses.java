@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Learns the IDs by which a program calls its nodes. Some programs send every message to all nodes
+ * Infers the IDs by which a program calls its nodes. Some programs send every message to all nodes
  * and name its receiver inside; the others ignore it, and so must the lab.
  */
 final class Addresses {

@@ -4,7 +4,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/** A part of what messages can show. A rule is checked only if its aspects are confirmed. */
+/**
+ * A prerequisite for checking a rule: something that the lab must have understood from the
+ * messages, such as votes or commit indexes. A rule is checked only if all its prerequisites are
+ * confirmed.
+ */
 enum Aspect {
     /** Who leads which term. */
     LEADERS("one leader per term", "term"),

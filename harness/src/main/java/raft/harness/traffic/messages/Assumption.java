@@ -2,7 +2,10 @@ package raft.harness.traffic.messages;
 
 import java.util.Set;
 
-/** One way in which a program's messages may differ from their plainest reading. */
+/**
+ * An assumption of a {@link Dialect}: one way in which a program's messages may differ from their
+ * most obvious meaning.
+ */
 sealed interface Assumption {
     /**
      * A number of Raft is in this field.

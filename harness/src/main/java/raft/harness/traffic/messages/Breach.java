@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A rule that the messages break in one reading.
+ * A suspected violation: a rule that the messages break if one {@link Dialect} interprets them
+ * correctly.
  *
  * @param proof the messages that show it
  * @param needs what must have been read correctly

@@ -8,8 +8,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Confirms that the indexes in the messages mean what their names say, and learns how they relate.
- * One program counts from 0 and another from 1, and some send a length in place of an index.
+ * Confirms that the log indexes in the messages mean what their names say, and learns how they
+ * relate. One program counts from 0 and another from 1, and some send a length in place of an
+ * index.
  */
 final class Calibration {
     /** How often a relation must be seen. */

@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Notes how the logs stood to each other at each election. A search prefers the plans that lead to
- * new constellations.
+ * Records how the voters' logs compared with the winner's at each election, as a measure of
+ * coverage. A search prefers the fault plans that lead to new combinations.
  */
 final class Constellations {
     private final Set<String> seen = new TreeSet<>();

@@ -14,8 +14,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Notices where a program may differ from the paper in a way that the rules do not allow for: terms
- * that name a node, several groups, and changes of membership. It then turns these rules off.
+ * Detects where a program may differ from the Raft paper in a way that the rules do not allow for:
+ * terms that name a node, several Raft groups, and membership changes. It then turns the affected
+ * rules off.
  */
 final class Deviations {
     private static final Pattern GROUP =

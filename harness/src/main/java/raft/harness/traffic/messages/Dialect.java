@@ -7,7 +7,10 @@ import raft.harness.traffic.messages.Assumption.FieldChoice;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One reading of a program's messages: the usual names and the user's, with some assumptions. */
+/**
+ * One interpretation of a program's messages: the usual field names and the user's, with some
+ * {@link Assumption}s.
+ */
 final class Dialect {
     static final Dialect PLAIN = new Dialect(List.of());
 

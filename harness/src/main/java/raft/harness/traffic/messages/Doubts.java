@@ -6,7 +6,10 @@ import raft.harness.traffic.messages.Assumption.Habit;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Tells the user an assumption that excuses a breach, and the lines that would settle it. */
+/**
+ * Writes the advice for an {@link Assumption} that would excuse a suspected violation: what the lab
+ * is unsure of, and the lines for raft.names that would settle it.
+ */
 final class Doubts {
     private Doubts() {}
 

@@ -16,9 +16,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds the entries that may change the members. An entry's form is the set of its words: the names
- * of its fields, and the first word of each text. The commands of clients have a few frequent
- * forms. Any other entry was written by the program itself, and may mean anything.
+ * Detects the log entries that may be configuration changes. An entry's form is the set of its
+ * words: the names of its fields, and the first word of each text. The commands of clients have a
+ * few frequent forms. Any other entry was written by the program itself, and may mean anything.
  */
 final class EntryCensus {
     private static final int FORMS_MAX = 200;

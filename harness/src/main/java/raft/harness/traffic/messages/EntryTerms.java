@@ -13,8 +13,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Finds the term inside entries that give it no usual name, such as [3, "set x"]. The next append
- * names the term of the last entry, and only the right field always agrees with it.
+ * Infers which field of a log entry is its term if no field has a usual name, as in [3, "set x"].
+ * The next AppendEntries names the term of the last entry, and only the right field always agrees
+ * with it.
  */
 final class EntryTerms {
     private static final int SIGHTINGS = 8;

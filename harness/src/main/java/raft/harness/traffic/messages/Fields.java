@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Lists the fields of a message, also those inside envelopes. Outer fields come first. */
+/**
+ * Flattens a message into a list of its fields, including those inside envelopes. Outer fields come
+ * first.
+ */
 final class Fields {
     private static final int DEPTH_MAX = 4;
     private static final int COUNT_MAX = 200;

@@ -7,7 +7,10 @@ import raft.harness.cluster.ElectionProgress;
 
 import java.util.List;
 
-/** Follows the {@link ElectionProgress} of a new cluster. */
+/**
+ * Tracks the first election of a new cluster by its messages, and reports its {@link
+ * ElectionProgress}.
+ */
 final class FirstElection {
     /** A few split votes are usual. */
     private static final int REQUESTS_MIN = 8;

@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Decides whether an answer says yes. All its flags must say so, including those that other answers
- * of its type have: an encoding may leave out a flag that is false, and an envelope may add its
- * own.
+ * Reads whether an answer grants a vote or accepts entries. All its flags must say so, including
+ * those that other answers of its type have: an encoding may leave out a flag that is false, and an
+ * envelope may add its own.
  */
 final class Flags {
     private static final Pattern BARE_VOTE =

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Puts what the lab has read in a message into the form that a run records. */
+/** Extracts the {@link Gist} of each parsed message, which is the form that a run records. */
 final class Gists {
     private static final int KNOWN_MAX = 200_000;
     private static final int ENTRY_CHARS_MAX = 200;

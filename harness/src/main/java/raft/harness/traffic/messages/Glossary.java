@@ -16,7 +16,10 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Knows what the words of a program mean, by the usual names and by those of the user. */
+/**
+ * Looks up what a program's names of fields and message types mean in Raft. It knows the usual
+ * names and those that the user has given.
+ */
 final class Glossary {
     private static final int WORDS_MAX = 10_000;
 

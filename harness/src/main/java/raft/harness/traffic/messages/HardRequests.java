@@ -9,7 +9,10 @@ import raft.harness.faults.CoverageGoal;
 import java.util.List;
 import java.util.Map;
 
-/** Notices the {@link CoverageGoal} situations in which a client's request reaches a node. */
+/**
+ * Counts the {@link CoverageGoal}s that a client's request can reach, such as a forwarded write
+ * that arrives twice.
+ */
 final class HardRequests {
     private final GoalCounter hard;
 

@@ -19,9 +19,10 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Lists the other readings that could excuse a breach. They come from what the lab does not
- * understand: in the messages of the proof, and, if the breach is that something never happened, in
- * all others. What the user has settled in raft.names is not questioned.
+ * Lists the other interpretations of the messages that could excuse a suspected violation. They
+ * come from what the lab does not understand: in the messages that show the violation, and, if the
+ * violation is that something never happened, in all others. What the user has settled in
+ * raft.names is not questioned.
  */
 final class Hypotheses {
     /** A voter that tells the end of its log may leave the comparison to the candidate. */

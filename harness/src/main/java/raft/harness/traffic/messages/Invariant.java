@@ -10,7 +10,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * A rule that messages can break.
+ * An invariant of Raft that the lab can check from the messages between nodes.
  *
  * @param needs what the lab must understand to check it; the first one names its group
  */

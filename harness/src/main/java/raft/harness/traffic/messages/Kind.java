@@ -1,6 +1,6 @@
 package raft.harness.traffic.messages;
 
-/** What a message means in Raft. */
+/** The kind of a message in Raft's terms, such as a vote request or the answer to an append. */
 enum Kind {
     VOTE_REQUEST("requestVote"),
     VOTE_ANSWER("voteAnswer"),

@@ -9,7 +9,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Decides the kind of a message: by its request, the user's table, its type, or else its fields.
+ * Decides the {@link Kind} of a message: by its request, the user's table of names, its type, or
+ * else its fields.
  */
 final class Kinds {
     private static final int TYPES_MAX = 100;

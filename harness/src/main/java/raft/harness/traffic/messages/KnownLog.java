@@ -7,8 +7,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The entries of a node's log that the lab knows: the end of the log, without gaps. The node has
- * the earlier entries too, usually in a snapshot.
+ * The suffix of a node's log that the lab knows, without gaps. The node has the earlier entries
+ * too, usually in a snapshot.
  */
 final class KnownLog {
     private final List<LogLine> lines = new ArrayList<>();

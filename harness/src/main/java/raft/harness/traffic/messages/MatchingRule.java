@@ -5,7 +5,10 @@ import raft.harness.judge.Rules;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Checks that one node accepts entries only behind an entry that it can have (§5.3). */
+/**
+ * Checks Log Matching for one node: it may accept entries only after a previous entry that it can
+ * have (§5.3).
+ */
 final class MatchingRule {
     private final Reading reading;
     private final Reigns reigns;

@@ -3,7 +3,10 @@ package raft.harness.traffic.messages;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Knows which nodes must remember what they said before a restart. */
+/**
+ * Tracks which nodes must still know after a restart what they said before it, and which may have
+ * lost that state.
+ */
 final class Memories {
     private final Set<ObservedNode> forgetful = new HashSet<>();
 

@@ -2,7 +2,7 @@ package raft.harness.traffic.messages;
 
 import java.util.regex.Pattern;
 
-/** The fields of Raft's messages, with the spellings that the lab knows without help. */
+/** A field of Raft's messages, with the spellings that the lab recognises without help. */
 enum Name {
     TERM(
             "term",

@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Proposes fields for the names that the lab did not find. Only the user may accept them. */
+/**
+ * Suggests which of a program's fields may be the Raft fields that the lab did not find by name.
+ * Only the user may accept a suggestion.
+ */
 final class NameGuesses {
     private static final int CANDIDATES_MAX = 8;
 

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Finds the requests that an answer belongs to, on the link from one node to another.
+ * Pairs answers with their requests, on the link from one node to another.
  *
  * <p>The transport or an ID may tell. Otherwise a program with several threads may answer in any
  * order, so this class waits until it has seen as many answers as appends. If these answers agree,

@@ -10,8 +10,9 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * Learns from leaders what the answers to their appends mean. A leader that goes back in its log
- * took an answer for a refusal. Where it goes on shows how much was acknowledged.
+ * Infers what the answers to AppendEntries mean from how the leader reacts. A leader that goes back
+ * in its log has treated an answer as a rejection. The index at which it continues shows how much
+ * was acknowledged.
  */
 final class Reactions {
     private static final int BOUNDS_MAX = 1_000;

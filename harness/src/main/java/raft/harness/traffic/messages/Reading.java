@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Knows how far the lab may trust its reading of the messages, and holds back each finding whose
- * {@link Aspect}s are not confirmed.
+ * Tracks how far the lab may trust its interpretation of the messages. It holds back each suspected
+ * violation until its {@link Aspect}s are confirmed.
  */
 final class Reading {
     private static final int KEYS_MAX = 200_000;

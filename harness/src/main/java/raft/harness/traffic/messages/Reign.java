@@ -6,7 +6,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** One leader in one term, and what its appends show of its log. A leader's log only grows. */
+/**
+ * One leader in one term, and what its AppendEntries requests show of its log. A leader's log only
+ * grows.
+ */
 final class Reign {
     /** The lowest and the highest index that is known to have a certain term. */
     private static final class Run {

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** The newest leaders, by term, and the nodes that vote. */
+/** The leaders of the most recent terms, and the nodes that vote. */
 final class Reigns {
     /** How many terms the rules remember. */
     static final int TERMS_MAX = 1_000;

@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Notices a leader that is still bringing a follower up to date. The paper allows it to move by one
+ * Detects a leader that is still bringing a follower up to date. The paper allows it to move by one
  * entry in each heartbeat, which can take longer than the lab waits for a write.
  */
 final class Repairs {

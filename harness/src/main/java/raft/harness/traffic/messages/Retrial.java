@@ -19,15 +19,18 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Decides which breaches are violations, by judging the whole run in other plausible readings.
+ * Decides which suspected violations are real, by checking the whole run again with other plausible
+ * interpretations of its messages.
  *
- * <p>The search is greedy. It replays the run once for each {@link Hypothesis} about the breaches,
- * keeps the best one, and goes on with the breaches that are left. A wrong hypothesis is usually
- * refuted by the program: if a real vote is read as a refusal, some leader lacks its majority. So a
- * hypothesis that causes new breaches counts only if further ones then explain the whole run.
+ * <p>The search is greedy. It replays the run once for each {@link Hypothesis} about the suspected
+ * violations, keeps the best one, and continues with those that are left. A wrong hypothesis is
+ * usually refuted by the program: if a real vote is read as a refusal, some leader lacks its
+ * majority. So a hypothesis that causes new suspected violations counts only if further hypotheses
+ * then explain the whole run.
  *
- * <p>A breach that remains is a violation. One that goes away is a warning, unless the program's
- * behaviour has confirmed the hypothesis. The caller then adopts it, and asks again.
+ * <p>A suspected violation that remains is real. One that goes away is a warning, unless the
+ * program's behaviour has confirmed the hypothesis. The caller then adopts the hypothesis, and asks
+ * again.
  */
 final class Retrial {
     /** Bounds the work: a long run gets fewer replays. */

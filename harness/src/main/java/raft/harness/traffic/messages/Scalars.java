@@ -8,7 +8,7 @@ import tools.jackson.databind.node.LongNode;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Reads numbers and flags, in the forms that encodings give them. */
+/** Parses numbers and booleans, in the forms that different encodings give them. */
 final class Scalars {
     private static final Pattern DIGITS = Pattern.compile("-?\\d{1,15}");
 

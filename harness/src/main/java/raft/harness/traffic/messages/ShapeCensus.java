@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Counts the shapes of a run's messages, and what the program did after each. It tells which {@link
- * Trait}s set a message apart, and whether the program has shown what they mean.
+ * Counts the shapes of a run's messages, and what the program did after each shape. It tells which
+ * {@link Trait}s set a message apart, and whether the program's behaviour has shown what they mean.
  */
 final class ShapeCensus {
     /** A field with more values is a counter or an ID, and not a choice between meanings. */

@@ -3,7 +3,10 @@ package raft.harness.traffic.messages;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Compares the messages of a step with the state that the program reports at its end. */
+/**
+ * Compares the messages that a node sends while it handles one event with the state that it reports
+ * afterwards.
+ */
 final class StateReports {
     /** A program in real time may report only now and then. */
     private static final int WAITING_MAX = 32;

@@ -3,8 +3,8 @@ package raft.harness.traffic.messages;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What sets some messages apart from the others of their sort, for example "successes whose status
- * is busy". It tests {@link Rpc#marks}.
+ * A property that sets some messages apart from the others of their sort, for example "successes
+ * whose status is busy". It tests {@link Rpc#marks}.
  *
  * @param value {@link #ANY} tests whether the message has the field at all
  */

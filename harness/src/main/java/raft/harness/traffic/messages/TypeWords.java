@@ -5,7 +5,8 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * What the type of a message says, for example "RequestVoteReply" or "/raft/append".
+ * The meaning that the lab reads from the name of a message's type, for example "RequestVoteReply"
+ * or "/raft/append".
  *
  * @param topic the kind of the request that it is or answers; OTHER if the words do not tell
  * @param isForClients whether it passes on a client's request or its result

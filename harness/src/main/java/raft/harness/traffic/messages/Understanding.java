@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Tells the user what the lab has understood of the messages, and drafts the missing names. */
+/**
+ * Reports to the user how the lab has interpreted the messages, and drafts the missing lines of
+ * raft.names.
+ */
 public final class Understanding {
     private static final int SAMPLES_MAX = 24;
     private static final String NO_MESSAGE =

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Fills in the kind and the fields of each message, as one {@link Dialect} reads them. */
+/**
+ * Parses each message into the kind and the fields of its {@link Rpc}, as one {@link Dialect}
+ * interprets them.
+ */
 final class Vocabulary {
     private static final int RIVALS_MAX = 20;
     private static final int FIRST_APPENDS = 20;
