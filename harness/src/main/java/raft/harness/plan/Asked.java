@@ -17,8 +17,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * What the user, or a saved scenario, has fixed about a run. Null leaves the choice to {@link
- * Settings}.
+ * The settings of a run that the user or a saved {@link Scenario} has requested. Null leaves the
+ * choice to {@link Settings}.
  *
  * @param time how long clients send requests
  * @param availability share of the requests that must be served

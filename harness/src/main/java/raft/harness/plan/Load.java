@@ -3,7 +3,7 @@ package raft.harness.plan;
 import java.time.Duration;
 
 /**
- * What the clients of a run do.
+ * The load that clients put on the cluster in a run: their workload, rate and timeout.
  *
  * @param workload as on the command line, for example {@code counter:keys=1}
  * @param rate requests per second, of all clients together

@@ -27,8 +27,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Varies the times and the nodes of a plan, because half a fix often fails just beside the saved
- * plan.
+ * Makes variations of a fault plan, with other times and nodes. An incomplete fix often passes the
+ * saved plan, but fails a similar one.
  *
  * <p>The faults keep their kinds, their order and their overlaps. So a correct Raft survives each
  * variation of a plan that it survives.

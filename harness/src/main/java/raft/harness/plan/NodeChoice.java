@@ -8,7 +8,8 @@ import java.nio.file.Path;
 import java.util.Objects;
 
 /**
- * The options that select the nodes of a simulated run. If both are null, the nodes are ours.
+ * The implementation that the nodes of a simulated run use: the user's program, or our node with a
+ * planted bug. If both options are null, it is our correct node.
  *
  * @param bin the value of {@code --bin}
  * @param bug the value of {@code --bug}

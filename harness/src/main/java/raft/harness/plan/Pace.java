@@ -5,7 +5,8 @@ import java.math.MathContext;
 import java.math.RoundingMode;
 
 /**
- * How fast a cluster works without faults, and what follows from that for a test.
+ * The measured speed of a cluster without faults, and the timeouts and fault lengths that follow
+ * from it.
  *
  * @param electionMillis from the start of the nodes until they took writes
  * @param writeMillis how long a single write takes

@@ -19,7 +19,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * How a run treats what it tests, and what it does unless the user says otherwise.
+ * The default faults, load and checks of a run, which depend on the kind of system under test. The
+ * user's options override the defaults.
  *
  * @param load what clients do in a test with faults
  * @param storm what they do in a storm, if that is the subject's usual test

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 
 /**
- * All that a test needs besides its plan and its nodes, to run again.
+ * The settings that a saved test needs to run again, besides its fault plan and its nodes.
  *
  * @param scheduled whether it ran under the scheduler
  * @param selfTest whether it began with the test of the client

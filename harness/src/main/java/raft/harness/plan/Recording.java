@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * What a saved plan knows about its run, so that a copy of the plan can be replayed anywhere.
+ * The facts about the original run that are saved with a fault plan, so that a copy of the plan can
+ * be replayed anywhere.
  *
  * @param program the checksum of the tested program
  * @param options the checksum of the options that name it

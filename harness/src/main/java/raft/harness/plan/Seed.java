@@ -6,9 +6,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A seed as a command line names it: {@code 42}, or {@code 42@4378b2cb} with the version of the
- * simulation. Another version plans other faults for the same number, so the lab prints seeds with
- * their version.
+ * A random seed as a command line names it: {@code 42}, or {@code 42@4378b2cb} with the version of
+ * the simulation. Another version plans other faults for the same number, so the lab prints seeds
+ * with their version.
  *
  * @param simulation see {@link Simulation#name}; null if the user gave only the number
  */

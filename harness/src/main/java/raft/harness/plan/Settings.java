@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What one run does: all that was {@link Asked}, and the lab's choice for the rest.
+ * The complete settings of one run: those in {@link Asked}, and the lab's choices for the rest.
  *
  * @param time how long clients send requests
  */

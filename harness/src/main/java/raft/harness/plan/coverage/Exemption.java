@@ -3,8 +3,8 @@ package raft.harness.plan.coverage;
 import java.util.Locale;
 
 /**
- * The cases in which the simulation spares our node a fault or a check. Each is a limit that
- * docs/limitations.md describes. {@link Coverage} counts how often each was used.
+ * A known limit of our node, for which the simulation skips a fault or a check. docs/limitations.md
+ * describes each. {@link Coverage} counts how often each was used.
  */
 public enum Exemption {
     /** Without an intact majority, the nodes may wait for an entry that no disk has any more. */

@@ -6,7 +6,7 @@ import raft.harness.faults.Target;
 import raft.harness.faults.Trigger;
 
 /**
- * What happens while one node is away.
+ * The writes, elections and restarts that one node misses while it is down or cut off.
  *
  * @param writes how many it misses
  * @param terms how many leaders it misses

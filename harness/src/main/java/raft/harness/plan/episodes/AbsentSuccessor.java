@@ -9,8 +9,8 @@ import raft.harness.faults.Trigger;
 import java.util.Locale;
 
 /**
- * An operator hands leadership to a follower whose connection is broken. The follower returns
- * during the transfer, or is removed before or during it.
+ * A fault sequence in which an operator transfers leadership to a follower whose connection is
+ * broken. The follower returns during the transfer, or is removed before or during it.
  */
 final class AbsentSuccessor extends Episode {
     /** The leader has noticed the absence after this many elections. */

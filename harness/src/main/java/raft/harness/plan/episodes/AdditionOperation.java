@@ -4,7 +4,7 @@ import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Target;
 
-/** A follower that was removed is added again. */
+/** A membership change that adds a removed follower again. */
 final class AdditionOperation extends RaftOperation {
     AdditionOperation() {
         super(

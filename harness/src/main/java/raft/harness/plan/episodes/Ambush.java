@@ -6,7 +6,9 @@ import raft.harness.faults.Target;
 
 import java.util.EnumSet;
 
-/** A node is hit right after one of its messages. */
+/**
+ * A fault sequence that hits the sender or the receiver of a Raft message right after that message.
+ */
 final class Ambush extends Episode {
 
     Ambush() {

@@ -6,8 +6,8 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.Target;
 
 /**
- * A busy node crashes just before some change of a file. No message has to start that work, so it
- * may be a snapshot or a compaction on a timer.
+ * A fault sequence that crashes a busy node just before it changes a file. No message has to start
+ * that change, so it may be a snapshot or a compaction on a timer.
  */
 final class BackgroundCrash extends Episode {
     private static final int STEPS_MAX = 12;

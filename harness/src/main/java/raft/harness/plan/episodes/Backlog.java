@@ -5,7 +5,7 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.Target;
 import raft.harness.faults.Trigger;
 
-/** A leader collects many entries while nobody can commit. */
+/** A fault sequence in which a leader collects many entries while no node can commit. */
 final class Backlog extends Episode {
 
     Backlog() {

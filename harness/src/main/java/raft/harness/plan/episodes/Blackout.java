@@ -5,7 +5,7 @@ import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Target;
 
-/** Several nodes end together. */
+/** A fault sequence that crashes a majority or all nodes at the same time. */
 final class Blackout extends Episode {
 
     Blackout() {

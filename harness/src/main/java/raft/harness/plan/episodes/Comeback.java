@@ -4,7 +4,10 @@ import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
 
-/** A leader's entries reach a minority and are overwritten. Then it may lead again. */
+/**
+ * A fault sequence in which a leader's entries reach only a minority and are overwritten. That node
+ * may then be elected again.
+ */
 final class Comeback extends Episode {
 
     Comeback() {

@@ -5,8 +5,9 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.Target;
 
 /**
- * One follower acknowledges many entries that are overwritten later. Copies of its answers arrive
- * when the same leader leads again, and reaches only a minority.
+ * A fault sequence that delivers duplicates of old acknowledgements. One follower acknowledges many
+ * entries that are overwritten later. The duplicates arrive when the same leader leads again, and
+ * reaches only a minority.
  */
 final class CopiedAnswers extends Episode {
     private static final long COPIED_PERCENT = 50;

@@ -22,13 +22,15 @@ import java.util.SplittableRandom;
 import java.util.function.Predicate;
 
 /**
- * Decides which of all {@link Episodes} a warm cluster plays next. Thread-safe.
+ * Selects the fault sequence that a running cluster of a search gets next, from all {@link
+ * Episodes}. Thread-safe.
  *
- * <p>The {@link SimpleCase}s come first. Then a storm takes a share of its episodes from the {@link
- * SeriesRotation}, and the others from the {@link StormMixer}. Drawn episodes find the bugs of
- * young Rafts sooner, so the series get a small share until the Raft has shown the features of a
- * mature one. Between the turns of a mature Raft come the episodes of the cluster's {@link
- * SwarmConfig}, and those whose goal is still missing.
+ * <p>The {@link SimpleCase}s come first. Then a share of the sequences comes in turn from the
+ * {@link SeriesRotation}, and the rest at random from the {@link StormMixer}. Random ones find the
+ * bugs of new Raft implementations sooner, so the rotation gets a small share until the
+ * implementation has shown the features of a mature one. A mature one also gets, between its turns,
+ * the sequences of the cluster's {@link SwarmConfig}, and those whose coverage goal is still
+ * missing.
  */
 public final class EpisodeAgenda {
     public static final int SIMPLE_CASE_COUNT = SimpleCase.ALL.size();

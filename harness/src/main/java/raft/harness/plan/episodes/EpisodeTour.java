@@ -17,9 +17,9 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * A run in virtual time that plays a few of the episodes which no short storm draws. A run depends
- * only on its seed, so it cannot ask the {@link EpisodeAgenda}. Instead, consecutive tours play
- * each of these episodes once, lap after lap.
+ * A simulated run that plays a few of the fault sequences which short random runs never pick. A run
+ * depends only on its seed, so it cannot ask the {@link EpisodeAgenda}. Instead, consecutive runs
+ * of this kind go through these sequences round-robin.
  *
  * @param size the number of nodes
  * @param episodes by the ID of their first fault

@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The list of all episodes. Storms draw some at random, because each of these varies widely. The
- * others form series, which a search works through in turn.
+ * The catalogue of all fault sequences ({@link Episode}). Some are picked at random, because each
+ * of these varies widely. The others form series of variants, which a search works through in turn.
  */
 public final class Episodes {
     /**

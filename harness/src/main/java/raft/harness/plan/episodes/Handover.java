@@ -7,7 +7,10 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.Target;
 import raft.harness.faults.Trigger;
 
-/** A leader is cut off right after a commit, and its successor's first messages are late. */
+/**
+ * A fault sequence that cuts a leader off right after a commit, and delays the first messages of
+ * its successor.
+ */
 final class Handover extends Episode {
 
     Handover() {

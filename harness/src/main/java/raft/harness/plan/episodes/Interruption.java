@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What breaks an operation off. It knows only the {@link OutlineFaults} that the operation has
- * left.
+ * A fault that interrupts a {@link RaftOperation}, such as a partition or a crash. It knows the
+ * operation only through its {@link OutlineFaults}.
  *
  * <p>Two things are at stake in each operation: the leader's quorum, and what its peer has saved.
- * So each size has cuts that leave the leader just short of a quorum. Those have rank 0, together
- * with a crash of the peer.
+ * So each cluster size has partitions that leave the leader just short of a quorum. Those are tried
+ * first (rank 0), together with a crash of the peer.
  */
 abstract class Interruption {
     static final int LAST_RANK = 3;

@@ -2,7 +2,7 @@ package raft.harness.plan.episodes;
 
 import raft.harness.faults.CoverageGoal;
 
-/** Leaders are deposed before they can replicate anything. */
+/** A fault sequence that deposes one leader after another, before each can replicate anything. */
 final class LeaderChase extends Episode {
 
     LeaderChase() {

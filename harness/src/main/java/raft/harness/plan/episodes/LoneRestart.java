@@ -6,8 +6,8 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.Target;
 
 /**
- * A node catches up, and restarts where nobody can remind it of anything. Its requests for votes
- * then show what it has saved.
+ * A fault sequence in which a node catches up, and then restarts while it is isolated. No other
+ * node can remind it of anything, so its vote requests show what it has saved.
  */
 final class LoneRestart extends Episode {
     LoneRestart() {

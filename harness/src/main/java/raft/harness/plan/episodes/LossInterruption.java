@@ -5,8 +5,8 @@ import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 
 /**
- * The message of the phase is lost with its connection. The leader stays, so it must send that
- * again.
+ * Interrupts an operation by losing the message of its current phase, together with the connection.
+ * The leader stays, so it must send that message again.
  */
 final class LossInterruption extends Interruption {
     LossInterruption() {

@@ -11,7 +11,7 @@ import raft.harness.faults.Trigger;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The faults and sequences that several episodes share. */
+/** The choices of faults and the short fault sequences that several {@link Episode}s share. */
 final class Moves {
     /** The elections that a probe needs. */
     static final double MOMENT = 0.3;

@@ -3,7 +3,10 @@ package raft.harness.plan.episodes;
 import raft.core.Effect;
 import raft.harness.faults.FaultKind;
 
-/** The leader still gets answers, so it commits what nobody else knows to be committed. */
+/**
+ * Interrupts an operation by dropping the leader's outgoing messages. The leader still gets
+ * answers, so it commits entries that no other node knows to be committed.
+ */
 final class MuteInterruption extends SeparatingInterruption {
     MuteInterruption() {
         super(2, FaultKind.PARTITION_LEADER_MUTE, Effect.LETS_ANSWERS_IN, Effect.HIDES_SUCCESSOR);

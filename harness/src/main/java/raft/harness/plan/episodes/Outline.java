@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The shape of most bugs in mature Rafts: an operation begins, and is interrupted at one of its
- * phases. Then another node leads, and the clients probe.
+ * A fault sequence that starts a {@link RaftOperation}, and interrupts it at one of its phases.
+ * Then another node leads, and the clients check the data. Most bugs in mature Raft implementations
+ * have this shape.
  */
 final class Outline extends Episode {
     /** All kinds that outlines use. */

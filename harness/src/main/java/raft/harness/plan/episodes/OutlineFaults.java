@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The faults of one {@link Outline} while it is planned, by their roles. The operation and the
- * interruption meet only here. Each field with an ID is 0 while there is no such fault.
+ * The IDs of the faults of one {@link Outline} while it is planned, by their purpose. The operation
+ * and its interruption share only this state. A field with an ID is 0 while there is no such fault.
  */
 final class OutlineFaults {
     /** The elections that a slow sync or round trip takes. With more, leaders would step down. */

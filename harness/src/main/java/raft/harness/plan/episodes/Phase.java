@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.Cue;
 
-/** How far an operation has come when it is interrupted. */
+/** The phase that a {@link RaftOperation} has reached when a fault interrupts it. */
 enum Phase {
     /** The leader is cut off just before it gets the request. */
     UNSENT(null),

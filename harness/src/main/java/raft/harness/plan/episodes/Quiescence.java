@@ -7,8 +7,8 @@ import raft.harness.faults.Target;
 import raft.harness.faults.Trigger;
 
 /**
- * A follower misses writes, and returns to a cluster that gets no request. It must catch up all the
- * same.
+ * A fault sequence in which a follower misses writes, and returns to an idle cluster. It must catch
+ * up although no client sends a request.
  */
 final class Quiescence extends Episode {
     Quiescence() {

@@ -4,7 +4,10 @@ import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Target;
 
-/** Like {@link Comeback}, but a jump of its clock lets the old leader stand at once. */
+/**
+ * A fault sequence like {@link Comeback}, in which a clock jump makes the deposed leader start an
+ * election at once.
+ */
 final class Reelection extends Episode {
 
     Reelection() {

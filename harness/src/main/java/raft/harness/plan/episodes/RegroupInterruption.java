@@ -6,8 +6,9 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.Target;
 
 /**
- * The leader is cut off until it has a successor. It then gets the nodes that the successor has not
- * reached yet, so that it can lead again.
+ * Interrupts an operation with a partition that shifts. The leader is cut off until it has a
+ * successor. It is then joined with the nodes that the successor has not reached yet, so that it
+ * can lead again.
  */
 final class RegroupInterruption extends Interruption {
     RegroupInterruption() {

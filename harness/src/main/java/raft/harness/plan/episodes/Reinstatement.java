@@ -5,7 +5,10 @@ import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Target;
 
-/** Like {@link Comeback}, but the old leader has many open writes, and is sure to lead again. */
+/**
+ * A fault sequence like {@link Comeback}, in which the deposed leader has many open writes, and is
+ * certain to be elected again.
+ */
 final class Reinstatement extends Episode {
     Reinstatement() {
         super(

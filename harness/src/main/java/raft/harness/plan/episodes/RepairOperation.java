@@ -5,7 +5,7 @@ import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Target;
 
-/** An old leader returns, and its stale tail is overwritten. */
+/** The repair of a log: an old leader returns, and the stale end of its log is overwritten. */
 final class RepairOperation extends RaftOperation {
     RepairOperation() {
         super(

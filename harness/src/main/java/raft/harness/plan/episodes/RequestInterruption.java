@@ -5,7 +5,10 @@ import raft.harness.faults.ClientPattern;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Target;
 
-/** An operator asks for a second operation, which is about the victim. */
+/**
+ * Interrupts an operation with an operator's request for a second one, such as a leadership
+ * transfer or the removal of a member. The request is about the node that the interruption targets.
+ */
 final class RequestInterruption extends Interruption {
     RequestInterruption(FaultKind request) {
         super(

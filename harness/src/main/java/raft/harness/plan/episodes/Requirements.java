@@ -5,7 +5,7 @@ import raft.harness.faults.FaultKind;
 import java.util.Set;
 
 /**
- * What an episode needs.
+ * The properties that a cluster must have to play an {@link Episode}.
  *
  * @param faults the kinds without which it is pointless. Other impossible kinds are left out
  * @param busyWorkload the registers for an episode that needs many writes; otherwise ""

@@ -6,8 +6,8 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.Target;
 
 /**
- * A voter restarts, and another candidate asks it in the same term. That candidate must have missed
- * the election.
+ * A fault sequence that tempts a node to vote twice: it restarts after its vote, and another
+ * candidate asks it in the same term. That candidate must have missed the election.
  */
 final class SecondVote extends Episode {
 

@@ -12,11 +12,11 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Works through the {@link SimpleCase}s, and then through the series of {@link Episodes}. Each
- * series has a list for each kind of cluster, and the list with the fewest turns goes next. The
- * seed orders the lists, but promising episodes tend to come early. Timing is partly luck, so every
- * third turn repeats an episode from the head of its list. The seed and the counts of turns are the
- * whole position, so a later search can continue from them.
+ * Goes through the {@link SimpleCase}s, and then through the series of fault sequences in {@link
+ * Episodes}, in turn. Each series has a list for each kind of cluster, and the list with the fewest
+ * turns goes next. The seed orders the lists, but promising sequences tend to come early. Timing is
+ * partly luck, so every third turn repeats a sequence from the head of its list. The seed and the
+ * counts of turns are the whole position, so a later search can continue from them.
  */
 final class SeriesRotation {
     /** The seed moves an episode back by up to so many ranks. */

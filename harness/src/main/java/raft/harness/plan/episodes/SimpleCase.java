@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.function.ToIntFunction;
 
 /**
- * One operation without an interruption, or one fault alone. Then a bare majority must serve. A
- * search begins with these.
+ * The simplest kind of fault sequence: one Raft operation without an interruption, or one fault
+ * alone. Then a bare majority must serve the clients. A search begins with these.
  */
 final class SimpleCase extends Episode {
     static final List<Episode> ALL =

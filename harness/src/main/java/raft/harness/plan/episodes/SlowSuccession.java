@@ -5,8 +5,8 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.Target;
 
 /**
- * A slow leader is deposed with many open writes. Its successor cannot commit for a while, so
- * repeated writes find entries that it has not applied yet.
+ * A fault sequence that deposes a slow leader with many open writes. Its successor cannot commit
+ * for a while, so retried writes find entries that it has not applied yet.
  */
 final class SlowSuccession extends Episode {
     /**

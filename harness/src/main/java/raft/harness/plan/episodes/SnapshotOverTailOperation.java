@@ -4,7 +4,7 @@ import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Target;
 
-/** An old leader with a stale tail gets a snapshot. */
+/** The installation of a snapshot on an old leader whose log ends with stale entries. */
 final class SnapshotOverTailOperation extends RaftOperation {
     SnapshotOverTailOperation() {
         super(

@@ -2,7 +2,10 @@ package raft.harness.plan.episodes;
 
 import java.util.List;
 
-/** Learns which absence makes a node need a snapshot. */
+/**
+ * Estimates how much a node must miss before it needs a snapshot to catch up. It learns from
+ * earlier attempts.
+ */
 public final class SnapshotThreshold {
     /**
      * If a node has missed this many writes without getting a snapshot, the search gives up on

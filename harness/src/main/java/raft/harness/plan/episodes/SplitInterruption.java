@@ -3,7 +3,9 @@ package raft.harness.plan.episodes;
 import raft.core.Effect;
 import raft.harness.faults.FaultKind;
 
-/** A partition into halves, with the victim in the smaller one. */
+/**
+ * Interrupts an operation with a partition into halves. The targeted node is in the smaller half.
+ */
 final class SplitInterruption extends SeparatingInterruption {
     SplitInterruption() {
         super(4, FaultKind.PARTITION_HALVES, Effect.CUTS_OFF, Effect.HIDES_SUCCESSOR);

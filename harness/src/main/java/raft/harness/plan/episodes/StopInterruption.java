@@ -4,7 +4,10 @@ import raft.core.Effect;
 import raft.harness.faults.ClientPattern;
 import raft.harness.faults.FaultKind;
 
-/** The victim gets SIGTERM. It runs its code for a shutdown in the middle of the operation. */
+/**
+ * Interrupts an operation with SIGTERM, so that the targeted node runs its shutdown code in the
+ * middle of it.
+ */
 final class StopInterruption extends Interruption {
     StopInterruption() {
         super(1, FaultKind.STOP_ONE, Effect.RESTARTS, Effect.DISTURBS_PEER);

@@ -16,11 +16,11 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * Draws the episodes of storms, with feedback.
+ * Picks random mixes of fault sequences, guided by the coverage of earlier mixes.
  *
- * <p>The first storms have every episode once. Of the later ones, a third vary a storm that has
- * reached new states of the logs. Another third have only a few kinds of episode, and among them
- * one whose goal is still missing.
+ * <p>The first mixes have every sequence once. Of the later ones, a third vary a mix that has
+ * reached new states of the logs. Another third have only a few kinds of sequence, and among them
+ * one whose coverage goal is still missing.
  */
 final class StormMixer {
     static final int EPISODES = 18;

@@ -7,9 +7,9 @@ import raft.harness.faults.Target;
 import java.util.List;
 
 /**
- * Plans storms: chains of episodes that fill a run. Most faults end as soon as the cluster has
- * reacted, so a plan has more than the fastest cluster can get. A longer run has the same first
- * faults.
+ * Chains short fault sequences into a fault plan that fills a run. Most faults end as soon as the
+ * cluster has reacted, so a plan has more faults than the fastest cluster can get through. A longer
+ * run has the same first faults.
  */
 public final class StormPlanner {
     /**

@@ -4,7 +4,7 @@ import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Target;
 
-/** A node returns with an old log, and an election follows. */
+/** A fault sequence in which a node returns with a stale log, and an election follows. */
 final class Straggler extends Episode {
 
     Straggler() {

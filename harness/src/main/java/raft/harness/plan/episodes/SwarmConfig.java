@@ -15,9 +15,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * What one cluster of a search has drawn: some faults, some groups of episodes, and a load. A bug
- * often needs much of one ingredient, and others would disturb it (Groce et al., Swarm Testing,
- * 2012).
+ * The random subset of faults, groups of fault sequences and load that one cluster of a search
+ * uses. A bug often needs much of one feature, and others would disturb it (Groce et al., Swarm
+ * Testing, 2012).
  */
 public final class SwarmConfig {
     private static final double FAULT_SHARE = 0.5;

@@ -6,7 +6,7 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.Target;
 
 /**
- * Three nodes whose logs have different lengths must elect a leader.
+ * A fault sequence in which three nodes with logs of different lengths must elect a leader.
  *
  * <p>Origin: in jgroups-raft 1.0.12, that leader lacked committed entries (docs/track-record.md).
  */

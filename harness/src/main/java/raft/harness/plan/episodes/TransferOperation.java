@@ -4,7 +4,9 @@ import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Target;
 
-/** A leader brings a follower up to date, which then begins an election. */
+/**
+ * A leadership transfer: the leader brings a follower up to date, which then starts an election.
+ */
 final class TransferOperation extends RaftOperation {
     TransferOperation() {
         super(

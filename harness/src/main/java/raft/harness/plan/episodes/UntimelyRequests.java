@@ -6,8 +6,8 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.Target;
 
 /**
- * An operator sends several requests at a bad moment: to a node that no longer leads, about a
- * follower that is away, or while an earlier one is open.
+ * A fault sequence in which an operator sends several requests at a bad moment: to a node that no
+ * longer leads, about a follower that is away, or while an earlier request is open.
  */
 final class UntimelyRequests extends Episode {
     private final FaultKind request;

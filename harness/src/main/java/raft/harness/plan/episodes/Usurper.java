@@ -5,7 +5,7 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.Target;
 import raft.harness.faults.Trigger;
 
-/** An old leader keeps its clients while its successor takes writes. */
+/** A fault sequence in which a stale leader keeps its clients while its successor takes writes. */
 final class Usurper extends Episode {
 
     Usurper() {

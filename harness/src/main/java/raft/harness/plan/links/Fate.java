@@ -5,7 +5,10 @@ import raft.harness.plan.Keyed;
 
 import java.util.List;
 
-/** What a {@link FaultAction.PacketHold} does to a message. */
+/**
+ * The effect of a {@link FaultAction.PacketHold} on one message: it is held, lost, copied or passed
+ * on.
+ */
 public enum Fate {
     HELD,
     LOST,
