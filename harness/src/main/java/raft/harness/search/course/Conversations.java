@@ -21,8 +21,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Tests a single node: the lab plays the other nodes and checks each answer. The conversations are
- * in the files log.txt, commit.txt and votes.txt.
+ * Tests a single node with scripted RPCs: the lab plays the other nodes and checks each answer. The
+ * scripts are in the files log.txt, commit.txt and votes.txt.
  */
 final class Conversations {
     private static final String NODE = "n2";

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The key of a failure, which is equal for the same failure in another test or night. An
+ * The key of a failure, which is equal for the same failure in another test or nightly run. An
  * inconclusive test is not a failure.
  */
 sealed interface Finding {

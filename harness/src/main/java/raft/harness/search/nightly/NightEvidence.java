@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Judges the tests of a night together.
+ * Combines the results of all tests of a nightly run into its verdict.
  *
  * <p>A combination is valid if one of its tests is, or if a test lacks only proofs that others on
  * the same kind of cluster have. A violation or an error always stands.

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiFunction;
 
-/** Converts the files of the nights of earlier releases. */
+/** Converts the files that nightly runs of earlier releases have saved. */
 final class OlderNight {
     private OlderNight() {}
 

@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What {@code test --search --output json} prints beside the results of a run (docs/search.md).
+ * The JSON fields that {@code test --search --output json} prints beside the results of a run
+ * (docs/search.md).
  *
  * @param signature null unless the run is that of a finding of the search
  * @param count the seeds with that finding

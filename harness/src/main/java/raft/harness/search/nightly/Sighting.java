@@ -3,7 +3,7 @@ package raft.harness.search.nightly;
 import java.util.List;
 import java.util.Objects;
 
-/** A night in which a finding has shown, and the program that it tested. */
+/** A nightly run in which a failure has occurred, and the version of the program that it tested. */
 public record Sighting(String night, ProgramVersion program) {
     /** The first and the last sighting of one finding. */
     public record Span(String finding, Sighting firstSeen, Sighting lastSeen) {

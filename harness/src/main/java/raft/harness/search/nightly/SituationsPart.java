@@ -11,7 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The part of a night's page that shows which of Raft's hard situations the nights have reached.
+ * The section of the nightly HTML page that shows the coverage: which of Raft's rare situations the
+ * nightly runs have reached.
  */
 final class SituationsPart {
     private SituationsPart() {}

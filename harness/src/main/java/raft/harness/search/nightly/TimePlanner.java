@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Fits the tests of a night into its budget.
+ * Fits the tests of a nightly run into its time budget.
  *
  * <p>The combinations that still wait in this round share the time that is left. If their shares
  * are small, the tests get shorter first. Then only some tests begin with a search, because a short
