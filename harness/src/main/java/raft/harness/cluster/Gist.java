@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a message between nodes means in Raft, whatever the program calls its fields. It is the
- * field "raft" of a line in messages.jsonl. A field is null if the message does not have it.
+ * The Raft fields of a message between nodes, whatever the program calls them. They are saved as
+ * the field "raft" of a line in messages.jsonl. A field is null if the message does not have it.
  *
  * @param number identifies the message in its run
  * @param index in an append, the previous entry; in a request for a vote, the last entry; in the

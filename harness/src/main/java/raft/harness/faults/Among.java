@@ -8,9 +8,9 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * The members of the cluster, in the order in which a kind of fault selects its nodes: first the
- * voters, then the other members. The {@link Target} decides which voter comes first. All methods
- * are pure.
+ * Selects the nodes that a fault hits. It holds the members of the cluster in the order of
+ * selection: first the voters, then the other members. The {@link Target} decides which voter comes
+ * first. All methods are pure.
  *
  * @param order voters, then the other members
  * @param voterCount at least 1

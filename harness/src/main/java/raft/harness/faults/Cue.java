@@ -2,7 +2,9 @@ package raft.harness.faults;
 
 import java.util.Locale;
 
-/** A message between nodes for which a fault can wait. */
+/**
+ * A kind of Raft message that triggers a fault: the fault waits until a node sends such a message.
+ */
 public enum Cue {
     /** A node asks whether it could win an election. */
     PRE_VOTE(true),

@@ -16,7 +16,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Finds out whether one node has met a limit that the lab set for its files. */
+/**
+ * Detects whether a node has run into a limit that the lab set for its files, such as a full or
+ * read-only disk.
+ */
 public final class Hindrances {
     /** With less free space than this, a write has probably failed. */
     public static final long FULL_BYTES = 64L << 10;

@@ -16,9 +16,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Finds out how to fit the containers of a {@link Deployment} for faults of clocks and disks. A
- * container's command and volumes may come from its image, so the tool first creates containers
- * that never start.
+ * Creates containers of a {@link Deployment} that never start, and inspects them. That shows how to
+ * prepare the real ones for clock and disk faults, because a container's command and volumes may
+ * come from its image.
  */
 public final class Drafts {
     private Drafts() {}

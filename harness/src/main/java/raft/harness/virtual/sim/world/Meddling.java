@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Supports stepping through a simulated run. Shows the pending events and the state of the nodes,
+ * Lets a user step through a simulated run. It shows the pending events and the state of the nodes,
  * and delays or repeats events.
  */
 final class Meddling {

@@ -28,7 +28,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Checks the rules that only a simulator can check, after every step. It compares what a node
+ * Checks the invariants that only a simulator can check, after every step. It compares what a node
  * claims with what the simulator knows, for example which writes are durable. {@link RaftRules} has
  * the rules for every Raft, and collects the violations that both classes find. Most rule names
  * cite a section of the Raft paper or the thesis.
