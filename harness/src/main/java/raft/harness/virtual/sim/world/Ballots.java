@@ -257,7 +257,7 @@ final class Ballots {
             }
         }
         keepsPromise(voter, state, request);
-        voter.shadow.voteGranted(voter.localNanos(world.nowNanos()));
+        voter.shadow.voteGranted(voter.clock.nanoTime());
     }
 
     /**
@@ -267,7 +267,7 @@ final class Ballots {
      */
     private void keepsPromise(
             SimNode voter, LogWrite.HardState state, Message.@Nullable VoteRequest request) {
-        long silentNanos = voter.localNanos(world.nowNanos()) - voter.shadow.leaderHeardLocalNanos;
+        long silentNanos = voter.clock.nanoTime() - voter.shadow.leaderHeardLocalNanos;
         if (world.leasesAreOn()
                 && request != null
                 && !request.handedOver()
@@ -328,7 +328,7 @@ final class Ballots {
         if (transition.to() == RoleName.CANDIDATE) {
             won(node, transition.term(), node.shadow.voters());
         } else if (transition.from() == RoleName.FOLLOWER) {
-            long local = node.localNanos(world.nowNanos());
+            long local = node.clock.nanoTime();
             long timeout = world.options.electionTimeoutNanos();
             boolean heard =
                     node.shadow.leaderHeardTerm == transition.term()

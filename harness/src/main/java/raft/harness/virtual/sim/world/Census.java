@@ -3,7 +3,6 @@ package raft.harness.virtual.sim.world;
 import raft.core.Effect.RoleName;
 import raft.core.Message;
 import raft.harness.plan.coverage.Coverage;
-import raft.harness.plan.coverage.Coverage.DiskState;
 import raft.harness.plan.coverage.Coverage.Logs;
 import raft.harness.plan.coverage.Coverage.Term;
 import raft.harness.plan.coverage.Exemption;
@@ -36,8 +35,8 @@ final class Census {
     }
 
     void started(List<SimNode> nodes) {
-        int slowest = nodes.stream().mapToInt(SimNode::driftPpm).min().orElse(0);
-        int fastest = nodes.stream().mapToInt(SimNode::driftPpm).max().orElse(0);
+        int slowest = nodes.stream().mapToInt(node -> node.clock.driftPpm()).min().orElse(0);
+        int fastest = nodes.stream().mapToInt(node -> node.clock.driftPpm()).max().orElse(0);
         if (fastest - slowest >= PERCENT_PPM) {
             reached(Sometimes.CLOCKS_APART);
         }
@@ -54,11 +53,7 @@ final class Census {
                         ? Term.EARLIER
                         : message.term() == term ? Term.SAME : Term.LATER,
                 logs(from, to),
-                !life.writer.isBusy()
-                        ? DiskState.IDLE
-                        : life.writer.isWaiting()
-                                ? DiskState.SYNCING_AND_MORE_WAITING
-                                : DiskState.SYNCING);
+                life.storage.state());
         if (message.term() < term) {
             ofEarlierTerm(role, message);
         } else if (message instanceof Message.AppendEntries append

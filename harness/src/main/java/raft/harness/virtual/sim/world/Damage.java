@@ -78,7 +78,7 @@ final class Damage {
                 Sometimes.DAMAGE_AFTER_DROPPED_CHANGE,
                 () -> canElect(node, trial),
                 () -> {
-                    node.die(false, 0);
+                    node.die();
                     return node.damageDisk(damage);
                 });
     }
@@ -129,7 +129,8 @@ final class Damage {
             Sometimes afterDroppedChange,
             BooleanSupplier anyway,
             Supplier<String> work) {
-        if (world.nodeList().stream().anyMatch(SimNode::hasUnreadAdminRequest)) {
+        if (world.nodeList().stream()
+                .anyMatch(one -> one.life != null && one.life.loop.hasUnreadAdminRequest())) {
             return exempt(Exemption.PENDING_CHANGE);
         }
         boolean hasDroppedChange =

@@ -79,7 +79,10 @@ final class Liveness {
             return;
         }
         for (SimNode node : nodes) {
-            Request forgotten = node.waitingFor(RECOVERY_TIMEOUTS * timeout);
+            Request forgotten =
+                    node.life == null
+                            ? null
+                            : node.life.server.waitingFor(RECOVERY_TIMEOUTS * timeout);
             if (forgotten != null && !node.isPaused()) {
                 watch.broken(Rules.ANSWERS, node, "never answers " + forgotten);
                 return;
@@ -114,7 +117,7 @@ final class Liveness {
         Collections.rotate(order, Keyed.below(draw, order.size()));
         List<SimNode> majority = order.subList(0, order.size() / 2 + 1);
         List<SimNode> stopped = nodes.stream().filter(SimNode::isUp).toList();
-        stopped.forEach(node -> node.die(false, 0));
+        stopped.forEach(node -> node.die());
         // The first one starts with its intact log, because the others' damage is measured against
         // it.
         majority.getFirst().boot();

@@ -58,7 +58,7 @@ final class Meddling {
         }
         return node.life == life
                 && (happening.kind() != Happening.Kind.TIMER
-                        || life.timerNanos == happening.timeNanos());
+                        || life.loop.isTimerAt(happening.timeNanos()));
     }
 
     Occurrence occurrence(Happening happening) {
@@ -119,7 +119,7 @@ final class Meddling {
             return false;
         }
         if (found.kind() == Happening.Kind.TIMER && found.life() != null) {
-            found.life().timerNanos = found.timeNanos() + nanos;
+            found.life().loop.timerMoved(found.timeNanos() + nanos);
         }
         agenda.add(found.at(found.timeNanos() + nanos, sequence));
         return true;

@@ -224,7 +224,7 @@ final class SimClients {
         if (asked.op.late) {
             if (life != null) {
                 world.census.reached(Sometimes.REQUEST_LATE);
-                asked.node.request(life, asked);
+                life.server.request(asked);
             }
         } else if (life == null) {
             plan(
@@ -234,7 +234,7 @@ final class SimClients {
                     new Back(asked, null, null, Ending.NOT_CONNECTED, false));
         } else {
             asked.op.sent = true;
-            asked.node.request(life, asked);
+            life.server.request(asked);
         }
     }
 

@@ -333,8 +333,8 @@ public final class SimCluster implements Steppable {
             return false;
         }
         Happening now = found.at(nowNanos, found.sequence());
-        if (found.kind() == Kind.TIMER && found.node() != null && found.life() != null) {
-            found.node().jumpToDeadline(found.life());
+        if (found.kind() == Kind.TIMER && found.life() != null) {
+            found.life().loop.jumpToDeadline();
         }
         happen(now);
         return true;
@@ -370,7 +370,7 @@ public final class SimCluster implements Steppable {
                         FaultKind.KILL_ONE.label(),
                         new FaultAction.Kill(List.of(node.id.name()))));
         node.killCount++;
-        node.die(true, Keyed.key(options.seed(), Purpose.CRASH, node.number, 1, ++crashCount));
+        node.power.cut(Keyed.key(options.seed(), Purpose.CRASH, node.number, 1, ++crashCount));
         return true;
     }
 
@@ -618,19 +618,19 @@ public final class SimCluster implements Steppable {
                                     nodes.get(happening.from()),
                                     (Message) present(payload),
                                     happening.sequence());
-            case TURN -> present(node).turnCame(present(life));
-            case TIMER -> present(node).timerCame(present(life), happening.timeNanos());
-            case FSYNC -> present(node).fsyncEnded(present(life));
+            case TURN -> present(life).loop.turnCame();
+            case TIMER -> present(life).loop.timerCame(happening.timeNanos());
+            case FSYNC -> present(life).storage.fsyncEnded();
             case REQUEST -> clients.requestCame((SimClients.Asked) present(payload));
             case REPLY -> clients.replyCame(present(payload));
             case CLIENT_TIMEOUT -> clients.timedOut(present(payload));
             case FAULT_CHANGE -> faults.change((SimFaults.Change) present(payload));
             case OBSERVE -> complete(new Completion.Observation(statuses()));
-            case SNAPSHOT -> present(node).snapshotCame(present(life), present(payload));
+            case SNAPSHOT -> present(life).snapshots.run(present(payload));
             case UPKEEP -> upkeep.act((SimUpkeep.Act) present(payload), node);
             case LONE_CLIENT -> loneClient.act();
             case DISK_WORK ->
-                    present(node).diskWork(present(life), (SimNode.DiskWork) present(payload));
+                    present(life).storage.diskWork((SimStorageThread.DiskWork) present(payload));
         }
     }
 
@@ -790,7 +790,11 @@ public final class SimCluster implements Steppable {
 
     private String kill(SimNode node, boolean losesPower, long key) {
         node.killCount++;
-        node.die(losesPower, key);
+        if (losesPower) {
+            node.power.cut(key);
+        } else {
+            node.die();
+        }
         if (nodes.stream().noneMatch(SimNode::isUp)) {
             census.reached(Sometimes.ALL_DOWN);
         }
@@ -878,7 +882,7 @@ public final class SimCluster implements Steppable {
                         + ",\"durableIndex\":"
                         + raft.durableIndex()
                         + ",\"wallClockErrorMillis\":"
-                        + node.wallErrorMillis()
+                        + node.clock.wallErrorMillis()
                         + ",\"lastIndex\":"
                         + raft.lastIndex()
                         + ",\"repair\":"

@@ -20,6 +20,7 @@ import raft.harness.plan.coverage.Sometimes;
 import raft.harness.plan.links.HeldMessages;
 import raft.harness.plan.links.LinkFaults;
 import raft.harness.plan.links.LinkFaults.Passage;
+import raft.harness.virtual.sim.world.PowerSupply.During;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -111,8 +112,8 @@ final class SimFaults {
         for (SimNode node : nodes) {
             node.trueTime();
             node.disk.works();
-            node.extraSyncNanos = 0;
-            node.powerLostKeepingPercent = -1;
+            node.latency.removeDelays();
+            node.power.cancelCut();
         }
     }
 
@@ -236,7 +237,7 @@ final class SimFaults {
             case FaultAction.ClockJump jump -> clockJump(jump, true, evidence);
             case FaultAction.ClockStrobe strobe -> {
                 for (SimNode node : named(strobe.nodes())) {
-                    node.strobes.add(strobe);
+                    node.clock.inject(strobe);
                     evidence.add(
                             node.id
                                     + "'s wall clock jumps back and forth by "
@@ -246,13 +247,13 @@ final class SimFaults {
             }
             case FaultAction.ClockDrift(List<String> names, int percent) -> {
                 for (SimNode node : named(names)) {
-                    node.run(percent);
+                    node.setClockRate(percent);
                     evidence.add(node.id + "'s clocks run at " + percent + " % of the true rate");
                 }
             }
             case FaultAction.ClockReset(List<String> names) -> {
                 for (SimNode node : named(names)) {
-                    node.resetWallClock();
+                    node.clock.resetWallClock();
                     evidence.add(node.id + "'s wall clock is right");
                 }
             }
@@ -284,7 +285,7 @@ final class SimFaults {
             }
             case FaultAction.SlowDisk(List<String> names, int syncMillis) -> {
                 for (SimNode node : named(names)) {
-                    node.extraSyncNanos += syncMillis * 1_000_000L;
+                    node.latency.addDelay(syncMillis * 1_000_000L);
                     evidence.add(node.id + "'s syncs take " + syncMillis + " ms longer");
                 }
             }
@@ -336,13 +337,13 @@ final class SimFaults {
             case FaultAction.ClockJump jump -> clockJump(jump, false, evidence);
             case FaultAction.ClockStrobe strobe -> {
                 for (SimNode node : named(strobe.nodes())) {
-                    node.strobes.remove(strobe);
+                    node.clock.heal(strobe);
                     evidence.add(node.id + "'s wall clock does not jump any more");
                 }
             }
             case FaultAction.ClockDrift(List<String> names, int percent) -> {
                 for (SimNode node : named(names)) {
-                    node.run(100);
+                    node.setClockRate(100);
                     evidence.add(node.id + "'s clocks run at their normal rate again");
                 }
             }
@@ -354,7 +355,7 @@ final class SimFaults {
             }
             case FaultAction.SlowDisk(List<String> names, int syncMillis) -> {
                 for (SimNode node : named(names)) {
-                    node.extraSyncNanos -= syncMillis * 1_000_000L;
+                    node.latency.addDelay(syncMillis * -1_000_000L);
                     evidence.add(node.id + "'s disk is as fast as before");
                 }
             }
@@ -451,7 +452,7 @@ final class SimFaults {
     private void release(List<String> names, List<String> evidence) {
         for (SimNode node : named(names)) {
             node.killCount = Math.max(0, node.killCount - 1);
-            node.powerLostKeepingPercent = -1;
+            node.power.cancelCut();
             evidence.add(world.start(node));
         }
     }
@@ -478,14 +479,14 @@ final class SimFaults {
     private void clockJump(FaultAction.ClockJump jump, boolean begins, List<String> evidence) {
         for (SimNode node : named(jump.nodes())) {
             if (begins) {
-                node.jumps.add(jump);
+                node.clock.inject(jump);
             } else {
-                node.jumps.remove(jump);
+                node.clock.heal(jump);
             }
             evidence.add(
                     node.id
                             + "'s wall clock is wrong by "
-                            + node.wallErrorMillis()
+                            + node.clock.wallErrorMillis()
                             + " ms; its monotonic clock is right");
         }
     }
@@ -530,15 +531,16 @@ final class SimFaults {
                             && Keyed.below(draw, 2) == 0;
             for (SimNode node : concerned) {
                 node.killCount++;
-                node.powerLostKeepingPercent = keptPercent;
-                node.powerLossAwaitsSegment = awaitsSegment;
+                node.power.planCut(
+                        awaitsSegment ? During.FIRST_WRITE_TO_NEW_SEGMENT : During.NEXT_WRITE,
+                        keptPercent);
             }
             again(change, awaitsSegment ? SEGMENT_TIMEOUT_NANOS : WRITE_TIMEOUT_NANOS, 1);
             return null;
         }
         for (SimNode node : concerned) {
-            SimDisk.Loss loss = node.lostPower(keptPercent);
-            node.powerLostKeepingPercent = -1;
+            SimDisk.Loss loss = node.power.cutKeeping(keptPercent);
+            node.power.cancelCut();
             evidence.add(
                     loss == null
                             ? node.id + " is down already"

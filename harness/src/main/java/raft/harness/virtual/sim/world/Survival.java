@@ -73,7 +73,7 @@ final class Survival {
             Wal.Opened opened =
                     Wal.open(disk, world.options.disk().segmentBytes(), () -> salt[0]++);
             Recovered recovered = opened.recovered();
-            return node.shadow.explains(recovered, life.writer.group())
+            return node.shadow.explains(recovered, life.storage.group())
                     ? null
                     : "would restart with term "
                             + recovered.hardState().term()

@@ -423,7 +423,7 @@ final class Watch {
                         node,
                         () -> "asks the non-voter " + to + " to take over");
                 if (node.life != null
-                        && !node.life.terminates
+                        && !node.life.loop.isTerminating()
                         && node.life.raft.role() == RoleName.LEADER) {
                     admin.asksToTakeOver(node, to);
                 }
@@ -550,8 +550,7 @@ final class Watch {
             if (voter != node && life != null && life.raft.role() == RoleName.LEADER) {
                 world.census.reached(Sometimes.TWO_LEADERS);
                 require(
-                        life.raft.term() > term
-                                || !life.raft.holdsLease(voter.localNanos(world.nowNanos())),
+                        life.raft.term() > term || !life.raft.holdsLease(voter.clock.nanoTime()),
                         Rules.LEASE,
                         node,
                         () -> "leads term " + term + " while the lease of " + voter.id + " holds");
@@ -932,9 +931,11 @@ final class Watch {
     /** Checks that a leader that steps down answers every pending write. */
     void deposed(SimNode node, SimNode.Life life) {
         require(
-                life.core.waiting().stream()
+                life.loop.waiting().stream()
                         .noneMatch(
-                                call -> call instanceof SimNode.Call own && own.isWriteOfClient()),
+                                call ->
+                                        call instanceof SimClientServer.Call own
+                                                && own.isWriteOfClient()),
                 Rules.ANSWERS,
                 node,
                 () -> "stopped leading and leaves a client without an answer");
