@@ -35,7 +35,7 @@ final class Changes {
     }
 
     private void add(String topic, String value, String words, String cause) {
-        world.changed(
+        world.recorder.changed(
                 new Transition(
                         node,
                         ++number,
@@ -51,32 +51,32 @@ final class Changes {
 
     /** The node's process has read its disk. */
     void started(Raft raft) {
-        if (!world.isLogged()) {
+        if (!world.recorder.isLogged()) {
             return;
         }
         term = raft.term();
         votedFor = raft.votedFor();
         commitIndex = 0;
-        add("role", SimCluster.word(raft.role()), "starts");
+        add("role", Words.role(raft.role()), "starts");
         add("truncate", raft.lastIndex() + 1 + "", "its log ends at " + raft.lastIndex());
     }
 
     void died() {
-        if (world.isLogged()) {
+        if (world.recorder.isLogged()) {
             add("role", "down", "is no longer running");
         }
     }
 
     void effect(Effect effect) {
-        if (!world.isLogged()) {
+        if (!world.recorder.isLogged()) {
             return;
         }
         switch (effect) {
             case Effect.Transition t -> {
                 term = t.term();
-                String before = SimCluster.word(t.from());
-                String after = SimCluster.word(t.to());
-                world.changed(
+                String before = Words.role(t.from());
+                String after = Words.role(t.to());
+                world.recorder.changed(
                         Transition.ofRole(
                                 node,
                                 ++number,
@@ -102,7 +102,7 @@ final class Changes {
 
     /** The node changed its log. */
     void written(List<LogWrite> writes) {
-        if (!world.isLogged()) {
+        if (!world.recorder.isLogged()) {
             return;
         }
         for (LogWrite write : writes) {
@@ -121,7 +121,7 @@ final class Changes {
     }
 
     void stepEnded(Raft raft) {
-        if (!world.isLogged()) {
+        if (!world.recorder.isLogged()) {
             return;
         }
         if (raft.isHardStateDurable() && raft.term() != term) {

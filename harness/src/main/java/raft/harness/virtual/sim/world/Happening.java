@@ -45,6 +45,13 @@ record Happening(
         return new Happening(newTimeNanos, newSequence, kind, node, life, payload, from, cause);
     }
 
+    /**
+     * Returns whether the event is meant for a process that has ended, so that it has no effect.
+     */
+    boolean isOfEndedProcess() {
+        return life != null && node != null && node.life != life;
+    }
+
     boolean before(Happening other) {
         return timeNanos < other.timeNanos
                 || (timeNanos == other.timeNanos && sequence < other.sequence);

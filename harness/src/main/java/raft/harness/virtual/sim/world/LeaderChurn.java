@@ -38,15 +38,15 @@ final class LeaderChurn {
         world.faults.churn(this);
         beginChange(first);
         world.waitFor(timeout / 2, () -> false);
-        world.kill(first);
+        world.supervisor.kill(first);
         SimNode down = first;
         for (int left = Keyed.below(Keyed.part(draw, 1), LEADERS_MAX); left > 0; left--) {
-            world.waitFor(ELECTION_TIMEOUTS * timeout, () -> world.leader() != null);
+            world.waitFor(ELECTION_TIMEOUTS * timeout, () -> world.membership.leader() != null);
             world.waitFor(timeout / 2, () -> false);
-            SimNode next = world.leader();
+            SimNode next = world.membership.leader();
             if (next != null) {
-                world.kill(next);
-                down.killCount = 0;
+                world.supervisor.kill(next);
+                world.supervisor.releaseFully(down);
                 down.boot();
                 down = next;
             }

@@ -113,7 +113,7 @@ final class Liveness {
         if (!converges("the nodes did not agree on a leader and a state")) {
             return false;
         }
-        List<SimNode> order = new ArrayList<>(world.members());
+        List<SimNode> order = new ArrayList<>(world.membership.voters());
         Collections.rotate(order, Keyed.below(draw, order.size()));
         List<SimNode> majority = order.subList(0, order.size() / 2 + 1);
         List<SimNode> stopped = nodes.stream().filter(SimNode::isUp).toList();
@@ -129,7 +129,7 @@ final class Liveness {
         if (!converges("a majority with damaged logs did not recover") || !serves()) {
             return false;
         }
-        stopped.forEach(world::start);
+        stopped.forEach(world.supervisor::start);
         return converges("the nodes did not agree on a leader and a state after a restart");
     }
 
@@ -138,7 +138,7 @@ final class Liveness {
         if (Keyed.below(draw, 3) > 0 && !addsLearner()) {
             return false;
         }
-        SimNode leader = world.leader();
+        SimNode leader = world.membership.leader();
         if (leader == null || nodes.stream().anyMatch(SimNode::hasLostDisk)) {
             return true;
         }
@@ -166,7 +166,7 @@ final class Liveness {
 
     /** Checks that a healthy cluster does what an operator asks. */
     private boolean servesOperators(long draw) {
-        List<SimNode> voters = world.members();
+        List<SimNode> voters = world.membership.voters();
         String name = voters.get(Keyed.below(draw, voters.size())).id.name();
         List<Request.Admin> requests =
                 new ArrayList<>(
@@ -249,7 +249,7 @@ final class Liveness {
     private boolean serves(String f) {
         long deadline = world.nowNanos() + RECOVERY_TIMEOUTS * options.electionTimeoutNanos();
         String node =
-                world.members().stream()
+                world.membership.voters().stream()
                         .filter(SimNode::isUp)
                         .map(up -> up.id.name())
                         .findFirst()
@@ -287,17 +287,17 @@ final class Liveness {
     }
 
     private void killMinorityForGood() {
-        List<SimNode> voters = world.members();
+        List<SimNode> voters = world.membership.voters();
         int count = (voters.size() - 1) / 2;
         long draw = Keyed.key(options.seed(), Purpose.LIVENESS, 0, 0, 0);
         int first = Keyed.below(draw, voters.size());
         for (int i = 0; i < count; i++) {
-            world.kill(voters.get((first + i) % voters.size()));
+            world.supervisor.kill(voters.get((first + i) % voters.size()));
         }
     }
 
     private List<SimNode> votersAndLearners() {
-        List<SimNode> all = new ArrayList<>(world.members());
+        List<SimNode> all = new ArrayList<>(world.membership.voters());
         for (SimNode node : nodes) {
             SimNode.Life life = node.life;
             if (life != null && life.raft.role() == RoleName.LEADER) {

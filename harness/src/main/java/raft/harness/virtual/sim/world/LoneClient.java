@@ -93,7 +93,7 @@ final class LoneClient {
     private void plan() {
         tickCount++;
         long pause = Keyed.between(draw(), 0, 2 * world.options.upkeep().loneNanos());
-        world.plan(world.nowNanos() + pause, Happening.Kind.LONE_CLIENT, null, null, null, -1);
+        world.time.plan(world.nowNanos() + pause, Happening.Kind.LONE_CLIENT, null);
     }
 
     /** Sends the next request, or repeats the open request if its answer does not come. */

@@ -11,6 +11,9 @@ import raft.core.NodeId;
 import raft.core.Snapshot;
 import raft.harness.cluster.LogLine;
 import raft.harness.cluster.LogWindow;
+import raft.harness.faults.ActiveFault;
+import raft.harness.faults.FaultAction;
+import raft.harness.faults.FaultKind;
 import raft.harness.virtual.sim.Steppable;
 import raft.harness.virtual.sim.Steppable.NodeView;
 import raft.harness.virtual.sim.Steppable.Occurrence;
@@ -23,21 +26,19 @@ import java.util.Locale;
 
 /**
  * Lets a user step through a simulated run. It shows the pending events and the state of the nodes,
- * and delays or repeats events.
+ * and changes single events.
  */
 final class Meddling {
     private final SimCluster world;
-    private final Agenda agenda;
 
-    Meddling(SimCluster world, Agenda agenda) {
+    Meddling(SimCluster world) {
         this.world = world;
-        this.agenda = agenda;
     }
 
     // ---- Pending events ----
 
     List<Occurrence> pending() {
-        return agenda.all().stream()
+        return world.time.pending().stream()
                 .filter(Meddling::isLive)
                 .sorted(
                         Comparator.comparingLong(Happening::timeNanos)
@@ -92,36 +93,68 @@ final class Meddling {
         };
     }
 
-    @Nullable Happening find(long sequence) {
-        return agenda.all().stream()
-                .filter(happening -> happening.sequence() == sequence)
+    // ---- Changing a pending event ----
+
+    private @Nullable Happening find(long sequence, Happening.Kind kind) {
+        return world.time.pending().stream()
+                .filter(happening -> happening.sequence() == sequence && happening.kind() == kind)
                 .findFirst()
                 .orElse(null);
     }
 
-    boolean isMessage(long sequence) {
-        Happening found = find(sequence);
-        return found != null && found.kind() == Happening.Kind.MESSAGE;
+    /**
+     * Removes an event from the plan, and returns it with the current time, for the caller to run.
+     * Returns null if there is no such event.
+     */
+    @Nullable Happening makeDue(long sequence) {
+        Happening found = world.time.cancel(sequence);
+        if (found == null) {
+            return null;
+        }
+        if (found.kind() == Happening.Kind.TIMER && found.life() != null) {
+            found.life().loop.jumpToDeadline();
+        }
+        return found.at(world.nowNanos(), sequence);
     }
 
-    boolean again(long sequence, long laterNanos, long newSequence) {
-        Happening found = find(sequence);
-        if (found == null) {
+    boolean drop(long sequence) {
+        return find(sequence, Happening.Kind.MESSAGE) != null
+                && world.time.cancel(sequence) != null;
+    }
+
+    boolean duplicate(long sequence) {
+        Happening message = find(sequence, Happening.Kind.MESSAGE);
+        if (message == null) {
             return false;
         }
-        agenda.add(found.at(found.timeNanos() + laterNanos, newSequence));
+        world.time.duplicate(message, world.options.network().minNanos());
         return true;
     }
 
-    boolean later(long sequence, long nanos) {
-        Happening found = agenda.remove(sequence);
-        if (found == null) {
+    boolean delay(long sequence, long nanos) {
+        Happening delayed = world.time.delay(sequence, nanos);
+        if (delayed == null) {
             return false;
         }
-        if (found.kind() == Happening.Kind.TIMER && found.life() != null) {
-            found.life().loop.timerMoved(found.timeNanos() + nanos);
+        if (delayed.kind() == Happening.Kind.TIMER && delayed.life() != null) {
+            delayed.life().loop.timerMoved(delayed.timeNanos());
         }
-        agenda.add(found.at(found.timeNanos() + nanos, sequence));
+        return true;
+    }
+
+    boolean failSync(long sequence, long faultId) {
+        Happening sync = find(sequence, Happening.Kind.FSYNC);
+        SimNode node = sync == null ? null : sync.node();
+        if (node == null || !node.isUp()) {
+            return false;
+        }
+        world.time.cancel(sequence);
+        world.faults.adopt(
+                new ActiveFault(
+                        faultId,
+                        FaultKind.KILL_ONE.label(),
+                        new FaultAction.Kill(List.of(node.id.name()))));
+        world.supervisor.cutPower(node);
         return true;
     }
 
@@ -155,7 +188,7 @@ final class Meddling {
         return new NodeView(
                 node.id.name(),
                 node.isPaused() ? "paused" : "up",
-                SimCluster.word(raft.role()),
+                Words.role(raft.role()),
                 raft.term(),
                 name(raft.votedFor()),
                 name(raft.leader()),

@@ -238,7 +238,7 @@ final class SimAdministration {
         FaultOutcome gone = shrink(change, name, start);
         boolean begins = gone == null && start.node == null && world.nodeNamed(name).claimed;
         if (begins && change.fault().id() % 2 == 0) {
-            world.losesDisk(world.nodeNamed(name));
+            world.upkeep.losesDisk(world.nodeNamed(name));
         }
         if (gone == null || gone.status() != Status.INSTALLED) {
             return gone;
@@ -251,7 +251,7 @@ final class SimAdministration {
         node.lostEverything();
         world.census.reached(Sometimes.NODE_REPLACED);
         List<String> evidence = new ArrayList<>(gone.evidence());
-        evidence.add(name + " has lost its data; " + world.start(node));
+        evidence.add(name + " has lost its data; " + world.supervisor.start(node));
         return new FaultOutcome(Status.INSTALLED, evidence);
     }
 
@@ -264,7 +264,7 @@ final class SimAdministration {
             world.census.reached(Sometimes.VOTER_ADDED);
             return outcome(Status.INSTALLED, "the voters are " + committed.voters());
         }
-        SimNode leader = world.leader();
+        SimNode leader = world.membership.leader();
         if (leader != null && leader.life != null && isTimeToAsk(change)) {
             Configuration now = leader.life.raft.configuration();
             Request.Admin next =
@@ -273,7 +273,7 @@ final class SimAdministration {
                             : new Request.Admin.AddLearner(
                                     node.id.name(), SimPeers.addressOf(node.id).toString());
             if (!now.isVoter(node.id)) {
-                world.changeMembers(leader, now, next);
+                world.upkeep.changeMembers(leader, now, next);
             }
         }
         return late(change, node.id + " did not become a voter");
@@ -296,11 +296,11 @@ final class SimAdministration {
     }
 
     private void remove(SimNode node) {
-        SimNode leader = world.leader();
+        SimNode leader = world.membership.leader();
         if (leader != null && leader.life != null) {
             Configuration now = leader.life.raft.configuration();
             if (now.contains(node.id)) {
-                world.changeMembers(leader, now, new Request.Admin.Remove(node.id.name()));
+                world.upkeep.changeMembers(leader, now, new Request.Admin.Remove(node.id.name()));
             }
         }
     }
@@ -329,7 +329,7 @@ final class SimAdministration {
      * node's addition is committed.
      */
     private boolean isNamedByTheLeader(SimNode node) {
-        SimNode leader = world.leader();
+        SimNode leader = world.membership.leader();
         return leader == null
                 || leader.life == null
                 || leader.life.raft.configuration().contains(node.id);
@@ -400,7 +400,7 @@ final class SimAdministration {
             FaultAction.AdminRequest request, Request.Admin change, Consumer<Reply> client) {
         SimNode via = world.nodeNamed(request.via());
         if (via.life != null) {
-            world.changeMembers(via, via.life.raft.configuration(), change, client);
+            world.upkeep.changeMembers(via, via.life.raft.configuration(), change, client);
         }
     }
 
@@ -434,7 +434,7 @@ final class SimAdministration {
 
     private @Nullable FaultOutcome transfer(SimFaults.Change change, String to, Begun start) {
         SimNode target = world.nodeNamed(to);
-        SimNode leader = world.leader();
+        SimNode leader = world.membership.leader();
         if (leader == target && leader.life != null && leader.life.raft.term() > start.term) {
             return outcome(
                     Status.INSTALLED,
@@ -497,7 +497,7 @@ final class SimAdministration {
 
     /** Returns the committed configuration that the leader knows, or null without a leader. */
     private @Nullable Configuration committed() {
-        SimNode leader = world.leader();
+        SimNode leader = world.membership.leader();
         return leader == null || leader.life == null
                 ? null
                 : leader.life.raft.committedConfiguration();

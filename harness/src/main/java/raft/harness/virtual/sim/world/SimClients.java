@@ -151,14 +151,9 @@ final class SimClients {
                             0));
             return;
         }
-        world.plan(
-                world.nowNanos() + invocation.timeoutNanos(),
-                Happening.Kind.CLIENT_TIMEOUT,
-                null,
-                null,
-                op,
-                -1);
-        ask(op, world.memberFor(invocation.node()));
+        world.time.plan(
+                world.nowNanos() + invocation.timeoutNanos(), Happening.Kind.CLIENT_TIMEOUT, op);
+        ask(op, world.membership.memberFor(invocation.node()));
     }
 
     /**
@@ -175,13 +170,10 @@ final class SimClients {
         op.sent = false;
         op.attempt++;
         if (op.conversation.retries()) {
-            world.plan(
+            world.time.plan(
                     world.nowNanos() + op.invocation.attemptNanos(),
                     Happening.Kind.CLIENT_TIMEOUT,
-                    null,
-                    null,
-                    new Asked(op, node, op.attempt),
-                    -1);
+                    new Asked(op, node, op.attempt));
         }
         if (!op.request.isRead()) {
             world.watch.asked(op.command());
@@ -192,13 +184,11 @@ final class SimClients {
             op.sent = true;
             long delay = Keyed.between(Keyed.part(draw, 1), 0, LATE_MAX_NANOS);
             Asked late = new Asked(new Op(op), node, op.attempt);
-            world.plan(
+            world.time.planOnNode(
                     world.nowNanos() + op.invocation.attemptNanos() + delay,
                     Happening.Kind.REQUEST,
                     node,
-                    null,
-                    late,
-                    -1);
+                    late);
         } else {
             plan(Happening.Kind.REQUEST, node, op, new Asked(op, node, op.attempt));
         }
@@ -212,7 +202,7 @@ final class SimClients {
         long draw =
                 Keyed.key(world.options.seed(), Purpose.CLIENT, 0, op.stepCount++, op.startNanos);
         long delay = Keyed.between(draw, DELAY_MIN_NANOS, DELAY_MAX_NANOS);
-        world.plan(world.nowNanos() + delay, kind, node, null, payload, -1);
+        world.time.planOnNode(world.nowNanos() + delay, kind, node, payload);
     }
 
     /** Handles the arrival of a request at its node. */
@@ -272,7 +262,7 @@ final class SimClients {
         if (op.request instanceof Request.InSession) {
             world.census.reached(Sometimes.WRITE_REPEATED_IN_SESSION);
         }
-        ask(op, world.memberAfter(op.invocation.node(), op.triedCount));
+        ask(op, world.membership.memberAfter(op.invocation.node(), op.triedCount));
     }
 
     void replyCame(Object payload) {
@@ -317,13 +307,10 @@ final class SimClients {
                 if (pause) {
                     op.sent = false;
                     op.attempt++;
-                    world.plan(
+                    world.time.plan(
                             world.nowNanos() + Conversation.RETRY_PAUSE_NANOS,
                             Happening.Kind.REPLY,
-                            null,
-                            null,
-                            new Back(new Asked(op, last, op.attempt), null, null, null, true),
-                            -1);
+                            new Back(new Asked(op, last, op.attempt), null, null, null, true));
                 } else {
                     op.next();
                     ask(op, last);

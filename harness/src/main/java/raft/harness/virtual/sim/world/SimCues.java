@@ -7,19 +7,24 @@ import raft.harness.cluster.Completion;
 import raft.harness.cluster.MessageView;
 import raft.harness.faults.Cue;
 
-import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /** Tells a run about the messages that its faults wait for. It changes no event. */
 final class SimCues implements MessageView {
     /** The nodes that get a snapshot. They answer its last part as they answer an append. */
     private final Set<Integer> installing = new TreeSet<>();
 
+    private final Consumer<Completion> run;
     private @Nullable Set<Cue> awaited;
     private long leaderTerm;
     private long commitIndex;
+
+    SimCues(Consumer<Completion> run) {
+        this.run = run;
+    }
 
     @Override
     public boolean hearsRaft() {
@@ -39,13 +44,13 @@ final class SimCues implements MessageView {
         awaited = cues;
     }
 
-    void sent(SimNode from, SimNode to, Message message, Collection<Completion> run) {
+    void sent(SimNode from, SimNode to, Message message) {
         if (awaited == null) {
             return;
         }
         for (Cue cue : cuesOf(from, to, message)) {
             if (cue == Cue.NEW_LEADER || awaited.contains(cue)) {
-                run.add(new Completion.Heard(cue, from.id.name(), to.id.name(), message.term()));
+                run.accept(new Completion.Heard(cue, from.id.name(), to.id.name(), message.term()));
             }
         }
     }

@@ -125,7 +125,7 @@ final class SimEventLoop {
     private void planTurn() {
         if (!node.isPaused() && !turnPlanned) {
             turnPlanned = true;
-            world.plan(busyUntilNanos, Happening.Kind.TURN, node, life, null, -1);
+            world.time.planInProcess(busyUntilNanos, Happening.Kind.TURN, node, life, null);
         }
     }
 
@@ -234,7 +234,7 @@ final class SimEventLoop {
         // If the deadline moved later, keep the old timer. It is set again when it expires.
         if (due < timerNanos) {
             timerNanos = due;
-            world.plan(due, Happening.Kind.TIMER, node, life, null, -1);
+            world.time.planInProcess(due, Happening.Kind.TIMER, node, life, null);
         }
     }
 

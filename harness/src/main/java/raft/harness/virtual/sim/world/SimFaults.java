@@ -98,6 +98,7 @@ final class SimFaults {
         churn = next;
     }
 
+    /** See {@link SimAdministration#removesLost}. */
     boolean removesLost() {
         return administration.removesLost();
     }
@@ -193,13 +194,10 @@ final class SimFaults {
     }
 
     private void again(Change change, long nanos, int step) {
-        world.plan(
+        world.time.plan(
                 world.nowNanos() + nanos,
                 Happening.Kind.FAULT_CHANGE,
-                null,
-                null,
-                new Change(change.fault, change.injected, step),
-                -1);
+                new Change(change.fault, change.injected, step));
     }
 
     /** Injects a fault, or runs one step of it. Returns null if more steps follow. */
@@ -226,11 +224,11 @@ final class SimFaults {
                 evidence.add("from now on: " + packets);
             }
             case FaultAction.Kill(List<String> names) ->
-                    named(names).forEach(node -> evidence.add(world.kill(node)));
+                    named(names).forEach(node -> evidence.add(world.supervisor.kill(node)));
             case FaultAction.Stop(List<String> names) ->
-                    named(names).forEach(node -> evidence.add(stop(node)));
+                    named(names).forEach(node -> evidence.add(world.supervisor.stop(node)));
             case FaultAction.Pause(List<String> names) ->
-                    named(names).forEach(node -> evidence.add(SimCluster.pause(node, 1)));
+                    named(names).forEach(node -> evidence.add(pause(node)));
             case FaultAction.RollingRestart(List<String> names) -> {
                 return roll(change, named(names), evidence);
             }
@@ -321,7 +319,7 @@ final class SimFaults {
             case FaultAction.Packets _ -> {
                 for (Delivery held : holds.heal(fault)) {
                     if (held.hasItsNodes()) {
-                        world.arrive(held.from, held.to, held.message, world.nowNanos());
+                        world.network.arrive(held.from, held.to, held.message, world.nowNanos());
                     } else {
                         world.census.reached(Sometimes.MESSAGE_HELD_FOR_OLD_DISK);
                     }
@@ -333,7 +331,7 @@ final class SimFaults {
             case FaultAction.LostWrites(List<String> names, int keptPercent) ->
                     release(names, evidence);
             case FaultAction.Pause(List<String> names) ->
-                    named(names).forEach(node -> evidence.add(SimCluster.pause(node, -1)));
+                    named(names).forEach(node -> evidence.add(endPause(node)));
             case FaultAction.ClockJump jump -> clockJump(jump, false, evidence);
             case FaultAction.ClockStrobe strobe -> {
                 for (SimNode node : named(strobe.nodes())) {
@@ -350,7 +348,8 @@ final class SimFaults {
             case FaultAction.FullDisk(List<String> names) -> {
                 for (SimNode node : named(names)) {
                     node.disk.fullCount = Math.max(0, node.disk.fullCount - 1);
-                    evidence.add(node.id + "'s disk has room again; " + world.start(node));
+                    evidence.add(
+                            node.id + "'s disk has room again; " + world.supervisor.start(node));
                 }
             }
             case FaultAction.SlowDisk(List<String> names, int syncMillis) -> {
@@ -362,15 +361,16 @@ final class SimFaults {
             case FaultAction.DiskErrors(List<String> names) -> {
                 for (SimNode node : named(names)) {
                     node.disk.errorCount = Math.max(0, node.disk.errorCount - 1);
-                    evidence.add(node.id + "'s disk works again; " + world.start(node));
+                    evidence.add(node.id + "'s disk works again; " + world.supervisor.start(node));
                 }
             }
             case FaultAction.RollingRestart(List<String> names) -> evidence.add("nothing to heal");
             case FaultAction.ClockReset(List<String> names) -> evidence.add("nothing to heal");
             case FaultAction.LogDamage damage ->
-                    named(damage.nodes()).forEach(node -> evidence.add(world.start(node)));
+                    named(damage.nodes())
+                            .forEach(node -> evidence.add(world.supervisor.start(node)));
             case FaultAction.FailedSync(List<String> names) ->
-                    named(names).forEach(node -> evidence.add(world.start(node)));
+                    named(names).forEach(node -> evidence.add(world.supervisor.start(node)));
             case FaultAction.HeldThreads _,
                     FaultAction.HangingDisk _,
                     FaultAction.FailedWrites _,
@@ -442,18 +442,21 @@ final class SimFaults {
 
     // ---- Nodes ----
 
-    /** Stops a node with SIGTERM. A leader first hands over its leadership. */
-    private static String stop(SimNode node) {
-        node.killCount++;
-        node.terminate();
-        return node.id + " was told to stop";
+    private static String pause(SimNode node) {
+        node.pause();
+        return node.id + " is frozen";
+    }
+
+    private static String endPause(SimNode node) {
+        node.endPause();
+        return node.id + (node.isPaused() ? " is frozen" : " continues");
     }
 
     private void release(List<String> names, List<String> evidence) {
         for (SimNode node : named(names)) {
-            node.killCount = Math.max(0, node.killCount - 1);
+            world.supervisor.release(node);
             node.power.cancelCut();
-            evidence.add(world.start(node));
+            evidence.add(world.supervisor.start(node));
         }
     }
 
@@ -462,12 +465,12 @@ final class SimFaults {
         int step = change.step;
         SimNode node = order.get(step / 2);
         if (step % 2 == 0) {
-            stop(node);
+            world.supervisor.stop(node);
             again(change, ROLLING_STEP_NANOS, step + 1);
             return null;
         }
-        node.killCount = Math.max(0, node.killCount - 1);
-        world.start(node);
+        world.supervisor.release(node);
+        world.supervisor.start(node);
         if (step / 2 + 1 < order.size()) {
             again(change, ROLLING_STEP_NANOS, step + 1);
             return null;
@@ -508,7 +511,7 @@ final class SimFaults {
             evidence.add(
                     seen == null
                             ? node.id + "'s log was left alone: " + DamagedLogs.TOO_MANY
-                            : node.id + " " + seen + "; " + world.start(node));
+                            : node.id + " " + seen + "; " + world.supervisor.start(node));
             status = seen == null ? status : Status.INSTALLED;
         }
         return status;
@@ -530,7 +533,7 @@ final class SimFaults {
                     world.options.disk().segmentBytes() <= SMALL_SEGMENT_BYTES
                             && Keyed.below(draw, 2) == 0;
             for (SimNode node : concerned) {
-                node.killCount++;
+                world.supervisor.keepDown(node);
                 node.power.planCut(
                         awaitsSegment ? During.FIRST_WRITE_TO_NEW_SEGMENT : During.NEXT_WRITE,
                         keptPercent);

@@ -53,10 +53,8 @@ final class SimNode {
     /** The connections of the current process, or of the last one. */
     private @Nullable SimPeers peers;
 
-    /** Number of active faults that keep the process down. */
-    int killCount;
-
-    int pauseCount;
+    /** Number of active faults that freeze the process. */
+    private int pauseCount;
 
     /** Why the process refused to start or had to stop, or null. */
     @Nullable String refusedToStart;
@@ -109,7 +107,7 @@ final class SimNode {
 
     SimNode(SimCluster world, int number, NodeId id) {
         this.world = world;
-        this.shadow = new Shadow(world.watch.committed(), world.founders());
+        this.shadow = new Shadow(world.watch.committed(), world.membership.founders());
         this.changes = new Changes(world, id.name());
         this.number = number;
         this.id = id;
@@ -117,7 +115,8 @@ final class SimNode {
         this.log =
                 new Log(
                         (level, text) ->
-                                world.log(this, NodeLog.Level.valueOf(level.name()), text));
+                                world.recorder.log(
+                                        this, NodeLog.Level.valueOf(level.name()), text));
         this.clock = new SimClock(world, number);
         this.random = new NodeRandom(world.options.seed(), number);
         this.latency = new DiskLatency(world, random);
@@ -193,7 +192,7 @@ final class SimNode {
     private void forgetAll() {
         disk.wipe();
         shadow.wiped();
-        wipedSequence = world.nextSequence();
+        wipedSequence = world.time.nextSequence();
     }
 
     boolean isUp() {
@@ -246,7 +245,7 @@ final class SimNode {
             opened = Wal.open(disk, world.options.disk().segmentBytes(), random.salts());
         } catch (CorruptLogException e) {
             refusedToStart = String.valueOf(e.getMessage());
-            world.log(this, NodeLog.Level.ERROR, "cannot start: " + refusedToStart);
+            world.recorder.log(this, NodeLog.Level.ERROR, "cannot start: " + refusedToStart);
             return false;
         } catch (DiskFailedException e) {
             if (disk.hasLostMarkedWrite()) {
@@ -256,7 +255,7 @@ final class SimNode {
                 world.watch.broken(Rules.DISK, this, "reports a failure of a healthy disk: " + e);
             }
             refusedToStart = String.valueOf(e.getMessage());
-            world.log(this, NodeLog.Level.ERROR, "cannot start: " + refusedToStart);
+            world.recorder.log(this, NodeLog.Level.ERROR, "cannot start: " + refusedToStart);
             return false;
         } catch (IOException | RuntimeException e) {
             world.watch.broken(Rules.RECOVERY, this, "failed to recover its log: " + e);
@@ -293,7 +292,7 @@ final class SimNode {
             }
             disk.markRenewed();
             awakeSinceNanos = world.nowNanos();
-            bootSequence = world.nextSequence();
+            bootSequence = world.time.nextSequence();
             shadow.started(recovered, world.nowNanos(), world.nodeList().size());
             started.loop.planTimer();
             sayStarted();
@@ -312,7 +311,7 @@ final class SimNode {
     private RaftConfig raftConfig() {
         return new RaftConfig(
                 id,
-                world.initialConfiguration(this),
+                world.membership.initialConfiguration(this),
                 world.options.electionTimeoutNanos(),
                 world.options.heartbeatNanos(),
                 world.options.upkeep().leaseDriftPercent(),
@@ -343,9 +342,9 @@ final class SimNode {
     /** Writes the process's start message to {@code node.log}. */
     void sayStarted() {
         Life started = life;
-        if (started != null && world.isLogged()) {
+        if (started != null && world.recorder.isLogged()) {
             Raft raft = started.raft;
-            world.log(
+            world.recorder.log(
                     this,
                     NodeLog.Level.INFO,
                     "starting with "
@@ -392,16 +391,16 @@ final class SimNode {
         try {
             ending.storage.flush();
         } catch (DiskFullException e) {
-            world.log(this, NodeLog.Level.WARN, "stopped while the disk was full");
+            world.recorder.log(this, NodeLog.Level.WARN, "stopped while the disk was full");
         } catch (IOException e) {
             halt(ending, e);
             return;
         }
-        world.log(this, NodeLog.Level.INFO, "stopped");
+        world.recorder.log(this, NodeLog.Level.INFO, "stopped");
         die();
-        if (killCount == 0) {
+        if (!world.supervisor.keepsDown(this)) {
             // The fault that stopped the node has ended already.
-            world.start(this);
+            world.supervisor.start(this);
         }
     }
 
@@ -412,7 +411,8 @@ final class SimNode {
             return;
         }
         refusedToStart = String.valueOf(cause.getMessage());
-        world.log(this, NodeLog.Level.ERROR, "stopped, the disk failed: " + refusedToStart);
+        world.recorder.log(
+                this, NodeLog.Level.ERROR, "stopped, the disk failed: " + refusedToStart);
 
         if (life == current) {
             power.cut(random.forDiskFailure());
@@ -433,10 +433,28 @@ final class SimNode {
         return awakeSinceNanos;
     }
 
-    void resume() {
+    /** Freezes the process until {@link #endPause} was called as often as this method. */
+    void pause() {
+        pauseCount++;
+    }
+
+    void endPause() {
+        if (--pauseCount == 0) {
+            resume();
+        }
+    }
+
+    void endPauses() {
+        if (isPaused()) {
+            pauseCount = 0;
+            resume();
+        }
+    }
+
+    private void resume() {
         awakeSinceNanos = world.nowNanos();
         Life current = life;
-        if (current != null && !isPaused()) {
+        if (current != null) {
             current.storage.writeNextGroup();
             current.loop.wake();
         }

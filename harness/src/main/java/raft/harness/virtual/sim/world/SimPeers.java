@@ -52,7 +52,7 @@ final class SimPeers {
                 new PeerIdentities(owner.disk.peersFile, text -> owner.disk.peersFile = text);
         this.greetings = new Hello[world.nodeIds().size()];
         this.trusted = new boolean[greetings.length];
-        Configuration founders = world.founders();
+        Configuration founders = world.membership.founders();
         this.peers =
                 new Peers<>(
                         new Hello(
@@ -199,7 +199,7 @@ final class SimPeers {
             }
             boolean connected = diskNumber == listener.disk.number;
             if (connected && (trusted || PeerIdentities.mayGoToAnyone(message))) {
-                world.send(owner, listener, message);
+                world.network.send(owner, listener, message);
             }
         }
 

@@ -73,7 +73,7 @@ final class SimSnapshotThread {
 
     private void plan(Object job, long durationNanos) {
         busyUntilNanos = Math.max(world.nowNanos(), busyUntilNanos) + durationNanos;
-        world.plan(busyUntilNanos, Happening.Kind.SNAPSHOT, node, life, job, -1);
+        world.time.planInProcess(busyUntilNanos, Happening.Kind.SNAPSHOT, node, life, job);
     }
 
     /** Runs a planned job whose time has come. */

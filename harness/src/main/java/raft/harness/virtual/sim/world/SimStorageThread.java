@@ -144,13 +144,12 @@ final class SimStorageThread {
         }
         syncMark = node.disk.syncMark();
         syncingTerm = life.raft.term();
-        world.plan(
+        world.time.planInProcess(
                 world.nowNanos() + node.latency.fsyncNanos(),
                 Happening.Kind.FSYNC,
                 node,
                 life,
-                null,
-                -1);
+                null);
     }
 
     void fsyncEnded() {
@@ -186,7 +185,8 @@ final class SimStorageThread {
     }
 
     private void later(DiskWork work, long nanos) {
-        world.plan(world.nowNanos() + nanos, Happening.Kind.DISK_WORK, node, life, work, -1);
+        world.time.planInProcess(
+                world.nowNanos() + nanos, Happening.Kind.DISK_WORK, node, life, work);
     }
 
     void diskWork(DiskWork work) {

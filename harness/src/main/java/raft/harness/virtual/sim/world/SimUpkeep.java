@@ -11,10 +11,13 @@ import raft.core.Effect.RoleName;
 import raft.core.NodeId;
 import raft.harness.plan.Keyed;
 import raft.harness.plan.Keyed.Purpose;
+import raft.harness.plan.coverage.Exemption;
 import raft.harness.plan.coverage.Sometimes;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Simulated operators. At random moments they change the membership, transfer the leadership, start
@@ -77,24 +80,18 @@ final class SimUpkeep {
         bulkCount++;
         long mean = world.options.upkeep().bulkNanos();
         long pause = Keyed.between(bulkDraw(), mean / 4, 2 * mean);
-        world.plan(world.nowNanos() + pause, Happening.Kind.UPKEEP, null, null, Act.BULK, -1);
+        world.time.plan(world.nowNanos() + pause, Happening.Kind.UPKEEP, Act.BULK);
     }
 
     private void planNext() {
         long mean = world.options.upkeep().pauseNanos();
         long pause = Keyed.between(Keyed.part(draw(), 1), mean / 4, 2 * mean);
-        world.plan(world.nowNanos() + pause, Happening.Kind.UPKEEP, null, null, Act.ANY, -1);
+        world.time.plan(world.nowNanos() + pause, Happening.Kind.UPKEEP, Act.ANY);
     }
 
     /** Plans the next request to remove members that have lost their disk. */
-    void planRemoval() {
-        world.plan(
-                world.nowNanos() + REMOVAL_NANOS,
-                Happening.Kind.UPKEEP,
-                null,
-                null,
-                Act.REMOVE_LOST,
-                -1);
+    private void planRemoval() {
+        world.time.plan(world.nowNanos() + REMOVAL_NANOS, Happening.Kind.UPKEEP, Act.REMOVE_LOST);
     }
 
     private long draw() {
@@ -105,7 +102,7 @@ final class SimUpkeep {
      * May let a node crash soon. Random faults rarely hit the few milliseconds in which a change is
      * in some logs and not in others.
      */
-    void changeBegins(SimNode leader, Request.Admin change) {
+    private void changeBegins(SimNode leader, Request.Admin change) {
         long draw = mishapDraw();
         if (world.options.upkeep().pauseNanos() == 0 || Keyed.below(draw, 2) == 0) {
             return;
@@ -122,15 +119,13 @@ final class SimUpkeep {
                         List.of(
                                 leader,
                                 world.nodeNamed(subject),
-                                pick(world.members(), Keyed.part(draw, 1))),
+                                pick(world.membership.voters(), Keyed.part(draw, 1))),
                         Keyed.part(draw, 2));
-        world.plan(
+        world.time.planOnNode(
                 world.nowNanos() + soon(Keyed.part(draw, 3)),
                 Happening.Kind.UPKEEP,
                 victim,
-                null,
-                Act.CRASH,
-                -1);
+                Act.CRASH);
     }
 
     private long mishapDraw() {
@@ -148,30 +143,31 @@ final class SimUpkeep {
 
     private void crash(SimNode node) {
         if (node.isUp() && !node.isPaused()) {
-            world.kill(node);
-            world.plan(
+            world.supervisor.kill(node);
+            world.time.planOnNode(
                     world.nowNanos() + soon(mishapDraw()),
                     Happening.Kind.UPKEEP,
                     node,
-                    null,
-                    Act.RESTART,
-                    -1);
+                    Act.RESTART);
         }
     }
 
     private void restart(SimNode node) {
-        node.killCount = Math.max(0, node.killCount - 1);
+        world.supervisor.release(node);
         if (node.isUnused()) {
             return;
         }
         long draw = mishapDraw();
         boolean damages =
-                (draw & 1) == 0 && node.killCount == 0 && !node.isUp() && !node.disk.isFaulty();
+                (draw & 1) == 0
+                        && !world.supervisor.keepsDown(node)
+                        && !node.isUp()
+                        && !node.disk.isFaulty();
 
         if (damages && world.damage.files(node, disk -> FileDamage.random(disk, draw)) != null) {
             world.census.reached(Sometimes.RESTART_DURING_CHANGE);
         }
-        world.start(node);
+        world.supervisor.start(node);
     }
 
     /**
@@ -181,7 +177,7 @@ final class SimUpkeep {
      */
     void act(Act act, @Nullable SimNode victim) {
         if (act == Act.REMOVE_LOST) {
-            if (world.removesLost()) {
+            if (world.faults.removesLost()) {
                 planRemoval();
             }
             return;
@@ -242,7 +238,7 @@ final class SimUpkeep {
             }
             case 4 -> {
                 if (!anyone.claimed) {
-                    world.losesDisk(anyone);
+                    losesDisk(anyone);
                 }
             }
             default -> {
@@ -264,13 +260,7 @@ final class SimUpkeep {
                 reply -> {
                     if (reply instanceof Reply.Unknown) {
                         slow = to;
-                        world.plan(
-                                world.nowNanos(),
-                                Happening.Kind.UPKEEP,
-                                null,
-                                null,
-                                Act.REMOVE_SLOW,
-                                -1);
+                        world.time.plan(world.nowNanos(), Happening.Kind.UPKEEP, Act.REMOVE_SLOW);
                     }
                 });
     }
@@ -329,7 +319,49 @@ final class SimUpkeep {
                         && voters <= VOTERS_MIN;
         boolean tooMany = change instanceof Request.Admin.Promote && voters >= VOTERS_MAX;
         if (!tooFew && !tooMany) {
-            world.changeMembers(leader, now, change);
+            changeMembers(leader, now, change);
+        }
+    }
+
+    /**
+     * Asks the leader for a membership change, unless too few voters would then have an intact log.
+     */
+    void changeMembers(SimNode leader, Configuration now, Request.Admin change) {
+        changeMembers(leader, now, change, _ -> {});
+    }
+
+    /** The same, with a client that gets the answer. */
+    void changeMembers(
+            SimNode leader, Configuration now, Request.Admin change, Consumer<Reply> client) {
+        List<NodeId> voters = new ArrayList<>(now.voters());
+        switch (change) {
+            case Request.Admin.Promote(String name) -> voters.add(new NodeId(name));
+            case Request.Admin.Remove(String name) -> voters.remove(new NodeId(name));
+            default -> {}
+        }
+        if (world.damage.allowsVoters(voters)) {
+            leader.ask(change, Bytes.EMPTY, client);
+            changeBegins(leader, change);
+        } else {
+            world.census.used(Exemption.DAMAGED_MAJORITY);
+        }
+    }
+
+    /**
+     * Replaces the disk of a member with an empty one, if {@link Damage} allows it. The simulated
+     * operators then remove the member.
+     */
+    void losesDisk(SimNode node) {
+        String lost =
+                world.damage.wholeDisk(
+                        node,
+                        () -> {
+                            node.losesDisk();
+                            return world.supervisor.start(node);
+                        });
+        if (lost != null) {
+            world.census.reached(Sometimes.DISK_LOST_BEFORE_REMOVAL);
+            planRemoval();
         }
     }
 

@@ -89,7 +89,7 @@ final class Watch {
                                                         "%.6f s, event %d",
                                                         world.nowNanos() / 1e9, world.eventCount()))
                                         .at(world.utcMillis()));
-        committedMembers.put(0L, world.founders());
+        committedMembers.put(0L, world.membership.founders());
         int machineCount = world.options.nodeCount() + world.options.upkeep().spareCount() + 1;
         this.promises = new Promises(machineCount);
         this.ballots = new Ballots(world, this, machineCount);
@@ -457,7 +457,7 @@ final class Watch {
     // ---- Elections ----
 
     void transition(SimNode node, Effect.Transition transition) {
-        world.note(node, transition);
+        world.recorder.note(node, transition);
         Shadow shadow = node.shadow;
         shadow.saidRole = transition.to();
         shadow.leadsSinceNanos =

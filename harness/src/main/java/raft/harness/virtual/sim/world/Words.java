@@ -1,8 +1,9 @@
 package raft.harness.virtual.sim.world;
 
+import raft.core.Effect.RoleName;
 import raft.core.Message;
 
-/** Events in words, for traces. */
+/** Events and roles in words, for traces and views. */
 final class Words {
     private Words() {}
 
@@ -43,6 +44,15 @@ final class Words {
                                             : " restarts");
             case LONE_CLIENT -> "a client outside the workload acts";
             case DISK_WORK -> at + " disk: " + happening.payload();
+        };
+    }
+
+    static String role(RoleName role) {
+        return switch (role) {
+            case FOLLOWER -> "follower";
+            case PRE_CANDIDATE -> "pre-candidate";
+            case CANDIDATE -> "candidate";
+            case LEADER -> "leader";
         };
     }
 
