@@ -5,7 +5,7 @@ import raft.checker.history.Value;
 import raft.harness.explain.report.RunList;
 import raft.harness.faults.Promise;
 import raft.harness.run.PlantedBug;
-import raft.harness.virtual.sim.travel.Travel;
+import raft.harness.virtual.sim.travel.NodeFields;
 import raft.shell.drive.ClusterCommand;
 import raft.shell.drive.LookCommands;
 import raft.shell.drive.WorkloadCommand;
@@ -121,7 +121,7 @@ public final class Names {
     private static List<String> fields(Session session) {
         List<String> names = new ArrayList<>();
         for (String node : nodes(session)) {
-            Travel.FIELDS.forEach(field -> names.add(node + "." + field));
+            NodeFields.ALL.forEach(field -> names.add(node + "." + field));
         }
         return names;
     }

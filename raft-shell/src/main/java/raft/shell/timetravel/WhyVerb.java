@@ -13,6 +13,7 @@ import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
 import raft.harness.subject.follow.EventCursor;
 import raft.harness.virtual.sim.travel.Moment;
+import raft.harness.virtual.sim.travel.NodeFields;
 import raft.harness.virtual.sim.travel.Story;
 import raft.harness.virtual.sim.travel.Travel;
 import raft.shell.drive.LookCommands;
@@ -125,15 +126,16 @@ public final class WhyVerb extends TravelCommand {
         int dot = wanted.lastIndexOf('.');
         String node = node(dot < 0 ? wanted : wanted.substring(0, dot));
         String name = dot < 0 ? "role" : wanted.substring(dot + 1);
-        if (!Travel.FIELDS.contains(name)) {
+        if (!NodeFields.ALL.contains(name)) {
             throw new UsageException(
-                    "unknown field '" + name + "'; write " + String.join(", ", Travel.FIELDS));
+                    "unknown field '" + name + "'; write " + String.join(", ", NodeFields.ALL));
         }
         if (!cluster().isSimulated()) {
             reportedRole(node, name);
             return;
         }
-        String value = cluster().travel(travel -> Travel.value(travel.world().view(node), name));
+        String value =
+                cluster().travel(travel -> NodeFields.value(travel.world().view(node), name));
         List<Story.Line> story =
                 cluster()
                         .travel(

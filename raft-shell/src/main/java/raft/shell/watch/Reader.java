@@ -16,6 +16,7 @@ import raft.harness.virtual.sim.Steppable.NodeView;
 import raft.harness.virtual.sim.Steppable.Occurrence;
 import raft.harness.virtual.sim.travel.Decision;
 import raft.harness.virtual.sim.travel.Decision.Act;
+import raft.harness.virtual.sim.travel.NodeFields;
 import raft.harness.virtual.sim.travel.Travel;
 import raft.shell.live.FaultInForce;
 import raft.shell.live.LiveCluster;
@@ -274,7 +275,7 @@ final class Reader {
         if (!TOPICS.contains(change.topic())) {
             return null;
         }
-        if (change.topic().equals("config") && change.after().equals(Travel.UNKNOWN_MEMBERS)) {
+        if (change.topic().equals("config") && change.after().equals(NodeFields.UNKNOWN_MEMBERS)) {
             return null; // This only means that the node has stopped.
         }
         if (change.topic().equals("state") && !change.after().isEmpty()) {

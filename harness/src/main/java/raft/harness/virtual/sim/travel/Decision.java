@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 
 import raft.harness.cluster.Invocation;
 import raft.harness.faults.ActiveFault;
+import raft.harness.virtual.sim.Steppable;
 
 /**
  * An input to the simulation, such as a request or a fault, and its position among the events.
@@ -25,6 +26,38 @@ public record Decision(long afterEvent, long timeNanos, boolean byHand, String w
         return byHand
                 && act instanceof Act.Invoke(Invocation request)
                 && request.process() < TYPED_PROCESSES;
+    }
+
+    /** Gives this input to a simulation. Returns false if that was not possible. */
+    boolean applyTo(Steppable world) {
+        return switch (act) {
+            case Act.Invoke(Invocation invocation) -> {
+                world.invoke(invocation);
+                yield true;
+            }
+            case Act.Inject(ActiveFault fault) -> {
+                world.inject(fault);
+                yield true;
+            }
+            case Act.Heal(ActiveFault fault) -> {
+                world.heal(fault);
+                yield true;
+            }
+            case Act.HealAll() -> {
+                world.healAll();
+                yield true;
+            }
+            case Act.Observe() -> {
+                world.observe();
+                yield true;
+            }
+            case Act.Hasten(long sequence) -> world.hasten(sequence);
+            case Act.Drop(long sequence) -> world.drop(sequence);
+            case Act.Duplicate(long sequence) -> world.duplicate(sequence);
+            case Act.Delay(long sequence, long nanos) -> world.delay(sequence, nanos);
+            case Act.FailSync(long sequence, ActiveFault fault) ->
+                    world.failSync(sequence, fault.id());
+        };
     }
 
     public sealed interface Act {

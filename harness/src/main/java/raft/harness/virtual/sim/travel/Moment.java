@@ -23,7 +23,7 @@ public record Moment(long number, Occurrence occurrence, List<Change> changes) {
     /**
      * A change of one visible part of a node's state.
      *
-     * @param field one of {@link Travel#FIELDS}
+     * @param field one of {@link NodeFields#ALL}
      */
     public record Change(String node, String field, String before, String after) {
         @Override

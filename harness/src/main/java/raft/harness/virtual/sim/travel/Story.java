@@ -299,7 +299,7 @@ public final class Story {
     }
 
     private String term(Moment moment, String node) {
-        return "term " + travel.termAt(node, moment);
+        return "term " + travel.events().termAt(node, moment);
     }
 
     /** Explains why a node heard nothing from its leader until its timer expired. */

@@ -20,24 +20,19 @@ import raft.harness.plan.SimOptions;
 import raft.harness.run.StatusSamples;
 import raft.harness.virtual.sim.NodeCode;
 import raft.harness.virtual.sim.Steppable;
-import raft.harness.virtual.sim.Steppable.NodeView;
 import raft.harness.virtual.sim.Steppable.Occurrence;
 import raft.harness.virtual.sim.travel.Decision.Act;
-import raft.harness.virtual.sim.travel.Moment.Change;
+import raft.harness.virtual.sim.travel.ListenerJournal.Told;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -45,8 +40,8 @@ import java.util.function.BooleanSupplier;
  *
  * <p>As a {@link Cluster}, it runs forward like any other. It records everything that it is asked
  * to do, such as a client operation or a fault, as a {@link Decision}. To go back to an earlier
- * event, it replays the recorded decisions in a second simulation. A user can also change what
- * happens to a single pending message, timer or fsync.
+ * event, it replays the recorded decisions in a second simulation ({@link Rewinder}). A user can
+ * also change what happens to a single pending message, timer or fsync.
  *
  * <p>A user can load an earlier run. Each decision of that run then happens after the same event as
  * it originally did. Once the user changes something, the event numbers no longer match, so the
@@ -60,26 +55,9 @@ import java.util.function.BooleanSupplier;
  * <p>Each replay is compared with its original: the loaded run until the user changes something,
  * and this cluster's own past after going back. A difference is an {@link OtherRunException}.
  *
- * <p>Not thread-safe. A background thread prepares the second simulation, but never touches the
- * current one.
+ * <p>Not thread-safe.
  */
 public final class Travel implements Cluster, Inspection, SelfChecking {
-    /** The value of the field "members" of a node that has no configuration. */
-    public static final String UNKNOWN_MEMBERS = "unknown";
-
-    /** Fields of a node that {@link Story} can explain. */
-    public static final List<String> FIELDS =
-            List.of(
-                    "role",
-                    "term",
-                    "votedFor",
-                    "leader",
-                    "commit",
-                    "last",
-                    "snapshot",
-                    "members",
-                    "state");
-
     /**
      * Receives decisions, their results ({@link Completion}s) and changes of the nodes' state. When
      * the cluster goes back in time, the listener receives them again from the start.
@@ -120,76 +98,25 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
 
     private final NodeCode code;
     private final SimOptions options;
-    private final Listener listener;
 
     /** The loaded run, or null if there is none. */
     private final @Nullable Recorded original;
 
-    /** Whether a decision in the past was made by hand, so that the loaded run no longer counts. */
-    private boolean changed;
-
     /** The event at which this cluster was seen to differ from the loaded run, or -1. */
     private long leftOriginalAt = -1;
 
-    /** The digest after each event, by its number. */
-    private final List<Long> digests = new ArrayList<>();
-
     private Steppable world;
-    private final List<Moment> moments = new ArrayList<>();
-    private final TreeMap<String, NodeView> views = new TreeMap<>();
+    private final PastEvents events;
+    private final DecisionSchedule schedule;
+    private final ListenerJournal journal;
+    private final Rewinder rewinder;
     private final ArrayDeque<Completion> completions = new ArrayDeque<>();
-    private final List<Decision> past = new ArrayList<>();
-    private ArrayDeque<Decision> future;
-
-    /**
-     * The second simulation (a {@link Waypoint}) stops this many events before the current event.
-     * It is moved forward once it has fallen another {@link #WAYPOINT_LAG_MAX_EVENTS} events
-     * behind.
-     */
-    private static final long WAYPOINT_EVENTS = 4_000;
-
-    private static final long WAYPOINT_LAG_MAX_EVENTS = 16_000;
-
-    /**
-     * A second simulation, stopped at an earlier event. To go back, it is faster to replay from
-     * there than from the start. Another thread may still be running it up to that event.
-     *
-     * @param event the last event that has happened in {@code world}. The decisions that follow
-     *     this event have not been made there yet
-     */
-    private record Waypoint(long event, CompletableFuture<Steppable> world) {}
-
-    private @Nullable Waypoint waypoint;
 
     /** A place in a run, after so many of its decisions. */
     private record Position(List<Decision> decisions, int madeCount, long event, long nanos) {}
 
     /** The furthest place from which the user has gone back; null after a change by hand. */
     private @Nullable Position furthest;
-
-    /**
-     * What the listener received, and the skipped decisions, in order. Going back removes the later
-     * items.
-     */
-    private final List<Told> told = new ArrayList<>();
-
-    /** An item of {@link Travel#told}, and the number of events before it. */
-    private sealed interface Told {
-        /**
-         * @param diverged value of {@link Travel#diverged} from then on
-         * @param skipped whether the decision was left out, see {@link Travel#isWaiting}; it may be
-         *     needed again after going back
-         */
-        record Decided(long afterEvent, Decision decision, boolean diverged, boolean skipped)
-                implements Told {}
-
-        record Completed(long afterEvent, Completion completion, long nowNanos) implements Told {}
-
-        record Changed(Moment moment) implements Told {}
-    }
-
-    /** Whether the user made a decision while the loaded run still had decisions left. */
-    private boolean diverged;
 
     /**
      * True during a jump to another event or time. Completions that occur during a jump are not
@@ -220,15 +147,11 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
         this.original = original;
         this.code = code;
         this.options = options;
-        this.listener = listener;
-        this.future = new ArrayDeque<>(script);
-        this.world = start();
-        digests.add(world.digest());
-        look();
-    }
-
-    private Steppable start() {
-        return start(code);
+        this.schedule = new DecisionSchedule(script);
+        this.journal = new ListenerJournal(listener);
+        this.rewinder = new Rewinder(() -> start(code), journal);
+        this.world = start(code);
+        this.events = new PastEvents(world);
     }
 
     private Steppable start(NodeCode nodes) {
@@ -287,16 +210,8 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
 
     @Override
     public void close() {
-        forget(waypoint);
-        waypoint = null;
+        rewinder.discardWaypoint();
         world.close();
-    }
-
-    /** Closes a waypoint's world as soon as the other thread has finished running it. */
-    private static void forget(@Nullable Waypoint near) {
-        if (near != null) {
-            CompletableFuture<Void> _ = near.world.thenAccept(Steppable::close);
-        }
     }
 
     @Override
@@ -311,7 +226,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
 
     @Override
     public @Nullable Completion poll(long deadlineNanos) {
-        keepWaypoint();
+        rewinder.follow(eventCount());
         while (completions.isEmpty()) {
             if (!advance(deadlineNanos)) {
                 return null;
@@ -331,9 +246,9 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
         if (!world.brokenRules().isEmpty()) {
             return false;
         }
-        Decision next = future.peekFirst();
-        boolean exact = next != null && (!diverged || next.byHand());
-        if (exact && world.eventCount() >= next.afterEvent()) {
+        Decision next = schedule.next();
+        boolean exact = next != null && (!schedule.hasDiverged() || next.byHand());
+        if (next != null && exact && world.eventCount() >= next.afterEvent()) {
             if (next.timeNanos() > deadlineNanos) {
                 moveClock(deadlineNanos);
                 return false;
@@ -357,37 +272,16 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     }
 
     private void takeUp() {
-        Decision next = future.removeFirst();
+        Decision next = schedule.takeNext();
         moveClock(next.timeNanos());
-        if ((diverged || original == null)
+        if ((schedule.hasDiverged() || original == null)
                 && next.act() instanceof Act.Invoke(Invocation request)
-                && isWaiting(request.process())) {
-            past.add(next);
-            told.add(new Told.Decided(world.eventCount(), next, diverged, true));
+                && journal.isWaiting(request.process())) {
+            schedule.skipped(next);
+            journal.skipped(world.eventCount(), next, schedule.hasDiverged());
         } else {
             carryOut(next);
         }
-    }
-
-    /**
-     * Returns whether a client still waits for an answer. After a change by hand or of the nodes'
-     * code, an answer can come later than in the loaded run. The client skips its requests until
-     * then.
-     */
-    private boolean isWaiting(long process) {
-        for (Told each : told.reversed()) {
-            if (each instanceof Told.Completed(long _, Completion.Operation ended, long _)
-                    && ended.invocation().process() == process) {
-                return false;
-            }
-            if (each instanceof Told.Decided(long _, Decision made, boolean _, boolean skipped)
-                    && !skipped
-                    && made.act() instanceof Act.Invoke(Invocation request)
-                    && request.process() == process) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private void moveClock(long nanos) {
@@ -401,8 +295,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
             for (Completion completion = world.poll(nanos);
                     completion != null;
                     completion = world.poll(nanos)) {
-                listener.completed(completion, world.nowNanos());
-                told.add(new Told.Completed(world.eventCount(), completion, world.nowNanos()));
+                journal.completed(world.eventCount(), completion, world.nowNanos());
                 if (!repeating) {
                     completions.addLast(completion);
                 }
@@ -414,17 +307,13 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     }
 
     private void remember(Occurrence happened) {
-        List<Change> changes = look();
-        Moment moment = new Moment(world.eventCount(), happened, changes);
-        moments.add(moment);
-        digests.add(world.digest());
-        if (original != null && !changed && original.contradicts(world)) {
+        Moment moment = events.add(happened, world);
+        if (original != null && !schedule.isChangedByHand() && original.contradicts(world)) {
             leftOriginalAt = world.eventCount();
         }
         requireOriginal();
-        if (!changes.isEmpty()) {
-            listener.changed(moment);
-            told.add(new Told.Changed(moment));
+        if (!moment.changes().isEmpty()) {
+            journal.changed(moment);
         }
         pollWorld(Long.MIN_VALUE);
     }
@@ -435,78 +324,33 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
         }
     }
 
-    /** Returns what changed in the nodes since the last call. */
-    private List<Change> look() {
-        List<Change> changes = new ArrayList<>();
-        for (String node : world.everyNode()) {
-            NodeView now = world.view(node);
-            NodeView before = views.put(node, now);
-            if (before != null && !before.equals(now)) {
-                for (String field : FIELDS) {
-                    String was = value(before, field);
-                    String is = value(now, field);
-                    if (!was.equals(is)) {
-                        changes.add(new Change(node, field, was, is));
-                    }
-                }
-            }
-        }
-        return changes;
-    }
-
-    /** Returns a field of a node as text. */
-    public static String value(NodeView view, String field) {
-        return switch (field) {
-            case "role" -> view.role().isEmpty() ? "none" : view.role();
-            case "term" -> Long.toString(view.term());
-            case "votedFor" -> view.votedFor() == null ? "none" : view.votedFor();
-            case "leader" -> view.leader() == null ? "none" : view.leader();
-            case "commit" -> Long.toString(view.commitIndex());
-            case "applied" -> Long.toString(view.appliedIndex());
-            case "last" -> view.lastIndex() + " of term " + view.lastTerm();
-            case "snapshot" -> Long.toString(view.snapshotIndex());
-            case "members" ->
-                    view.voters().isEmpty()
-                            ? UNKNOWN_MEMBERS
-                            : String.join(",", view.voters())
-                                    + (view.learners().isEmpty()
-                                            ? ""
-                                            : " and learners " + String.join(",", view.learners()));
-            case "state" -> view.state();
-            default -> throw new IllegalArgumentException("no field is called " + field);
-        };
-    }
-
     // ---- Deciding ----
 
     /** Makes a decision by hand, now. Returns false if it was not possible. */
     public boolean decide(String words, Act act) {
         // The user's later decisions belong to a future that no longer exists.
-        future.removeIf(Decision::byHand);
+        schedule.discardFutureByHand();
         furthest = null;
         return carryOut(new Decision(world.eventCount(), world.nowNanos(), true, words, act));
     }
 
     private boolean carryOut(Decision decision) {
-        if (decision.byHand() && !future.isEmpty()) {
-            diverged = true;
-        }
-        listener.decided(decision);
+        schedule.trying(decision);
+        journal.announce(decision);
         long before = world.eventCount();
         Occurrence hastened =
                 decision.act() instanceof Act.Hasten(long sequence) ? pending(sequence) : null;
-        boolean done = carryOut(world, decision.act());
+        boolean done = decision.applyTo(world);
         if (done) {
-            changed |= decision.byHand();
-            past.add(decision);
-            told.add(new Told.Decided(before, decision, diverged, false));
+            schedule.made(decision);
+            journal.made(before, decision, schedule.hasDiverged());
         }
         if (hastened != null && done) {
             remember(hastened);
         }
         if (world.eventCount() == before) {
             // Some changes happen outside of events, for example when a node stops.
-            look();
+            events.look(world);
         }
         pollWorld(Long.MIN_VALUE);
         return done;
@@ -517,37 +361,6 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
                 .filter(pending -> pending.sequence() == sequence)
                 .findFirst()
                 .orElse(null);
-    }
-
-    private static boolean carryOut(Steppable world, Act act) {
-        return switch (act) {
-            case Act.Invoke(Invocation invocation) -> {
-                world.invoke(invocation);
-                yield true;
-            }
-            case Act.Inject(ActiveFault fault) -> {
-                world.inject(fault);
-                yield true;
-            }
-            case Act.Heal(ActiveFault fault) -> {
-                world.heal(fault);
-                yield true;
-            }
-            case Act.HealAll() -> {
-                world.healAll();
-                yield true;
-            }
-            case Act.Observe() -> {
-                world.observe();
-                yield true;
-            }
-            case Act.Hasten(long sequence) -> world.hasten(sequence);
-            case Act.Drop(long sequence) -> world.drop(sequence);
-            case Act.Duplicate(long sequence) -> world.duplicate(sequence);
-            case Act.Delay(long sequence, long nanos) -> world.delay(sequence, nanos);
-            case Act.FailSync(long sequence, ActiveFault fault) ->
-                    world.failSync(sequence, fault.id());
-        };
     }
 
     // ---- Back and forth ----
@@ -566,7 +379,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
 
     /** Returns when the next event or decision happens; Long.MAX_VALUE if there is none. */
     public long nextNanos() {
-        Decision next = future.peekFirst();
+        Decision next = schedule.next();
         return Math.min(world.nextNanos(), next == null ? Long.MAX_VALUE : next.timeNanos());
     }
 
@@ -595,7 +408,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
         long untilNanos = AFTERWARDS_NANOS + Math.max(scriptEndNanos(), nowNanos());
         goTo(0);
         if (run != null && isOriginal) {
-            run(() -> future.isEmpty() && eventCount() >= run.eventCount(), run.endNanos());
+            run(() -> schedule.next() == null && eventCount() >= run.eventCount(), run.endNanos());
         } else {
             run(() -> !brokenRules().isEmpty(), untilNanos);
         }
@@ -604,29 +417,20 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
 
     /** Like {@link #lastDecisionNanos}, but ignores the user's past decisions. */
     public long scriptEndNanos() {
-        long end = 0;
-        for (Decision decision : future) {
-            end = Math.max(end, decision.timeNanos());
-        }
-        for (Decision decision : past) {
-            if (!decision.byHand()) {
-                end = Math.max(end, decision.timeNanos());
-            }
-        }
-        return end;
+        return schedule.scriptEndNanos();
     }
 
     /** Runs one event. Returns null if there is none or a rule is broken. */
     public @Nullable Moment step() {
-        int before = moments.size();
-        while (moments.size() == before) {
+        int before = moments().size();
+        while (moments().size() == before) {
             if (!advance(Long.MAX_VALUE)) {
                 return null;
             }
         }
         completions.clear();
-        keepWaypoint();
-        return moments.getLast();
+        rewinder.follow(eventCount());
+        return moments().getLast();
     }
 
     /**
@@ -641,7 +445,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
             held = holds.getAsBoolean();
         }
         completions.clear();
-        keepWaypoint();
+        rewinder.follow(eventCount());
         return held || holds.getAsBoolean();
     }
 
@@ -655,22 +459,21 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
         if (number < world.eventCount()) {
             goBack(number);
         }
-        repeating = true;
-        try {
-            return run(() -> world.eventCount() >= number, Long.MAX_VALUE);
-        } finally {
-            repeating = false;
-        }
+        return jump(() -> world.eventCount() >= number, Long.MAX_VALUE);
     }
 
     /** Goes to a point in virtual time, backwards or forwards. */
     public void goToTime(long nanos) {
         if (nanos < world.nowNanos()) {
-            goBack(eventsUpTo(nanos));
+            goBack(events.countUpTo(nanos));
         }
+        jump(() -> world.nowNanos() > nanos, Math.max(0, nanos));
+    }
+
+    private boolean jump(BooleanSupplier hasArrived, long untilNanos) {
         repeating = true;
         try {
-            run(() -> world.nowNanos() > nanos, Math.max(0, nanos));
+            return run(hasArrived, untilNanos);
         } finally {
             repeating = false;
         }
@@ -678,15 +481,13 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
 
     /** Returns all past and future decisions in order. {@link #restore} accepts them. */
     public List<Decision> decisions() {
-        List<Decision> all = new ArrayList<>(past);
-        all.addAll(future);
-        return all;
+        return schedule.all();
     }
 
     /** Goes back to time 0, with the given decisions in the future. */
     public void restore(List<Decision> decisions) {
         goBack(0);
-        future = new ArrayDeque<>(decisions);
+        schedule.replaceFuture(decisions);
         if (furthest != null && Collections.indexOfSubList(furthest.decisions, decisions) != 0) {
             furthest = null;
         }
@@ -701,16 +502,11 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
         if (!decisions().equals(end.decisions)) {
             restore(end.decisions);
         }
-        repeating = true;
-        try {
-            run(() -> hasReached(end), end.nanos);
-        } finally {
-            repeating = false;
-        }
+        jump(() -> hasReached(end), end.nanos);
     }
 
     private boolean hasReached(Position place) {
-        return past.size() >= place.madeCount
+        return schedule.past().size() >= place.madeCount
                 && eventCount() >= place.event
                 && nowNanos() >= place.nanos;
     }
@@ -724,187 +520,29 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
         }
     }
 
-    /**
-     * Goes back to the moment after an event, before the decisions that followed it.
-     *
-     * <p>A simulation cannot be copied. So a second simulation replays the run, from the start or
-     * from the waypoint. The replay records no {@link Moment}s, because they are already known.
-     * This saves most of the work.
-     */
+    /** Goes back to the moment after an event, before the decisions that followed it. */
     private void goBack(long number) {
-        List<Told> before = told.stream().takeWhile(each -> isBefore(each, number)).toList();
-        List<Told.Decided> taken = decided(before);
-        Steppable earlier = worldAt(number, taken);
-        if (earlier.digest() != digests.get((int) number)) {
+        Steppable earlier = rewinder.worldAt(number);
+        if (earlier.digest() != events.digestAfter(number)) {
             earlier.close();
             throw new OtherRunException(number);
         }
-        List<Decision> all = decisions();
         if (furthest == null || hasReached(furthest)) {
-            furthest = new Position(all, past.size(), eventCount(), nowNanos());
+            furthest = new Position(decisions(), schedule.past().size(), eventCount(), nowNanos());
         }
         world.close();
         world = earlier;
-        diverged = !taken.isEmpty() && taken.getLast().diverged;
-        past.clear();
-        taken.forEach(each -> past.add(each.decision));
-        future = new ArrayDeque<>(all.subList(taken.size(), all.size()));
-        changed = past.stream().anyMatch(Decision::byHand);
         leftOriginalAt = number < leftOriginalAt ? -1 : leftOriginalAt;
-        moments.subList((int) number, moments.size()).clear();
-        digests.subList((int) number + 1, digests.size()).clear();
-        told.clear();
-        told.addAll(before);
-        views.clear();
         completions.clear();
-        look();
-        tellAgain();
-        keepWaypoint();
-    }
-
-    private static List<Told.Decided> decided(List<Told> told) {
-        return told.stream()
-                .filter(Told.Decided.class::isInstance)
-                .map(Told.Decided.class::cast)
-                .toList();
-    }
-
-    private Steppable worldAt(long number, List<Told.Decided> taken) {
-        Waypoint near = waypoint;
-        waypoint = null;
-        if (near == null || near.event > number) {
-            forget(near);
-            Steppable fresh = start();
-            goOn(fresh, -1, number, taken);
-            return fresh;
-        }
-        Steppable there;
-        try {
-            there = near.world.join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof OtherRunException other ? other : e;
-        }
-        goOn(there, near.event, number, taken);
-        return there;
-    }
-
-    /**
-     * Replays events and decisions up to event {@code number}, without recording them.
-     *
-     * @param from the last event that has happened in {@code world}; -1 for the start. The
-     *     decisions that follow this event must not have been made yet
-     * @param taken all decisions, even those before {@code from}
-     */
-    private static void goOn(Steppable world, long from, long number, List<Told.Decided> taken) {
-        for (Told.Decided each : taken) {
-            if (!each.skipped && each.afterEvent >= from && each.afterEvent < number) {
-                repeat(world, each.afterEvent, each.decision);
-            }
-        }
-        if (!world.runTo(number)) {
-            throw new OtherRunException(world.eventCount());
-        }
-        drain(world, Long.MIN_VALUE);
-    }
-
-    /**
-     * Keeps a second simulation a few thousand events behind this one, to make the next step back
-     * fast. Another thread runs it up to that point.
-     */
-    private void keepWaypoint() {
-        long target = world.eventCount() - WAYPOINT_EVENTS;
-        Waypoint near = waypoint;
-        if (target < WAYPOINT_EVENTS
-                || (near != null && target - near.event < WAYPOINT_LAG_MAX_EVENTS)) {
-            return;
-        }
-        List<Told.Decided> taken =
-                decided(told.stream().takeWhile(each -> isBefore(each, target)).toList());
-        CompletableFuture<Steppable> brought =
-                near == null
-                        ? CompletableFuture.supplyAsync(
-                                () -> {
-                                    Steppable fresh = start();
-                                    goOn(fresh, -1, target, taken);
-                                    return fresh;
-                                })
-                        : near.world.thenApplyAsync(
-                                there -> {
-                                    goOn(there, near.event, target, taken);
-                                    return there;
-                                });
-        waypoint = new Waypoint(target, brought);
-    }
-
-    /**
-     * Returns whether {@code told} had happened by the end of event {@code number}. Decisions made
-     * right after that event do not count.
-     */
-    private static boolean isBefore(Told told, long number) {
-        return switch (told) {
-            case Told.Decided decided -> decided.afterEvent < number;
-            case Told.Completed completed -> completed.afterEvent <= number;
-            case Told.Changed(Moment moment) -> moment.number() <= number;
-        };
-    }
-
-    private static void repeat(Steppable world, long afterEvent, Decision decision) {
-        boolean there = world.runTo(afterEvent);
-        drain(world, Long.MIN_VALUE);
-        long nanos = decision.timeNanos();
-        if (nanos > world.nowNanos() && world.nextNanos() > nanos) {
-            drain(world, nanos);
-        }
-        if (!there || world.eventCount() != afterEvent || !carryOut(world, decision.act())) {
-            throw new OtherRunException(world.eventCount());
-        }
-    }
-
-    private static void drain(Steppable world, long untilNanos) {
-        try {
-            while (world.poll(untilNanos) != null) {
-                // This completion is already known.
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("a simulated cluster never waits", e);
-        }
-    }
-
-    private void tellAgain() {
+        schedule.rewindTo(journal.decidedBefore(number));
+        events.rewindTo(world);
         repeating = true;
         try {
-            listener.restarted();
-            for (Told each : told) {
-                switch (each) {
-                    case Told.Decided(long _, Decision decision, boolean _, boolean skipped) -> {
-                        if (!skipped) {
-                            listener.decided(decision);
-                        }
-                    }
-                    case Told.Completed(long _, Completion completion, long nowNanos) ->
-                            listener.completed(completion, nowNanos);
-                    case Told.Changed(Moment moment) -> listener.changed(moment);
-                }
-            }
+            journal.rewindTo(number);
         } finally {
             repeating = false;
         }
-    }
-
-    /** Returns how many events had happened at a point in virtual time. */
-    private long eventsUpTo(long nanos) {
-        int low = 0;
-        int high = moments.size();
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (moments.get(middle).occurrence().timeNanos() <= nanos) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low;
+        rewinder.follow(eventCount());
     }
 
     /**
@@ -912,14 +550,13 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
      * past can change until now, so a replay writes these files.
      */
     public void saveNodes(Path runFolder) throws IOException {
-        List<Told.Decided> taken = decided(told);
-        try (Steppable replay = start(code.recordingIn(runFolder))) {
-            StatusSamples samples = new StatusSamples(runFolder, replay::utcMillis);
-            long from = -1;
+        List<Told.Decided> taken = journal.decided();
+        try (Steppable recording = start(code.recordingIn(runFolder))) {
+            StatusSamples samples = new StatusSamples(runFolder, recording::utcMillis);
+            PastReplay replay = new PastReplay(recording);
             for (long number : eventsToSample()) {
-                goOn(replay, from, number, taken);
-                from = number;
-                samples.observed(replay.nowNanos(), statuses(replay));
+                replay.advanceTo(number, taken);
+                samples.observed(recording.nowNanos(), ViewStatuses.of(recording));
             }
         }
     }
@@ -927,12 +564,12 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     /** Returns the start, the events after which a node may be up or down, and the last event. */
     private SortedSet<Long> eventsToSample() {
         SortedSet<Long> numbers = new TreeSet<>(List.of(0L, eventCount()));
-        for (Moment moment : moments) {
+        for (Moment moment : events.all()) {
             if (moment.changes().stream().anyMatch(change -> change.field().equals("state"))) {
                 numbers.add(moment.number());
             }
         }
-        for (Decision decision : past) {
+        for (Decision decision : schedule.past()) {
             if (!(decision.act() instanceof Act.Invoke)) {
                 numbers.add(Math.min(decision.afterEvent() + 1, eventCount()));
             }
@@ -952,24 +589,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
 
     /** Returns how each typed request ended, by its position in {@link #decisions}. */
     Map<Integer, HistoryEvent.Type> typedAnswers() {
-        Map<Integer, HistoryEvent.Type> answers = new TreeMap<>();
-        Map<Long, Integer> waiting = new HashMap<>();
-        int position = 0;
-        for (Told each : told) {
-            if (each instanceof Told.Decided decided) {
-                if (decided.decision.isTyped()
-                        && decided.decision.act() instanceof Act.Invoke(Invocation request)) {
-                    waiting.put(request.process(), position);
-                }
-                position++;
-            } else if (each instanceof Told.Completed(long _, Completion.Operation ended, long _)) {
-                Integer asked = waiting.remove(ended.invocation().process());
-                if (asked != null) {
-                    answers.put(asked, ended.type());
-                }
-            }
-        }
-        return answers;
+        return journal.typedAnswers();
     }
 
     /** Returns whether a jump to another event or time is in progress, backwards or forwards. */
@@ -985,38 +605,26 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
 
     /** Returns all events that happened, newest last. */
     public List<Moment> moments() {
-        return Collections.unmodifiableList(moments);
+        return events.all();
     }
 
     /** Returns an event that happened; null for 0 and for future events. */
     public @Nullable Moment moment(long number) {
-        return number < 1 || number > moments.size() ? null : moments.get((int) number - 1);
+        return events.moment(number);
     }
 
     /** Returns the last event that changed a field of a node, or null if it never changed. */
     public @Nullable Moment lastChange(String node, String field) {
-        for (int i = moments.size() - 1; i >= 0; i--) {
-            Moment moment = moments.get(i);
-            boolean writes =
-                    moment.changes().stream()
-                            .anyMatch(
-                                    change ->
-                                            change.node().equals(node)
-                                                    && change.field().equals(field));
-            if (writes) {
-                return moment;
-            }
-        }
-        return null;
+        return events.lastChange(node, field);
+    }
+
+    PastEvents events() {
+        return events;
     }
 
     @Override
     public CompletableFuture<List<NodeStatus>> statuses(long timeoutMillis) {
-        return CompletableFuture.completedFuture(statuses(world));
-    }
-
-    private static List<NodeStatus> statuses(Steppable world) {
-        return world.everyNode().stream().map(node -> status(world.view(node))).toList();
+        return CompletableFuture.completedFuture(ViewStatuses.of(world));
     }
 
     @Override
@@ -1031,127 +639,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
         // Each call returns the transitions of all nodes. So the caller already has all
         // transitions up to the highest event number in the map.
         long last = after.values().stream().mapToLong(Transition::number).max().orElse(0);
-        List<Transition> found = new ArrayList<>();
-        for (Moment moment :
-                moments.subList((int) Math.min(last, moments.size()), moments.size())) {
-            moment.changes().forEach(change -> found.add(transition(moment, change)));
-        }
-        return CompletableFuture.completedFuture(found);
-    }
-
-    private Transition transition(Moment moment, Change change) {
-        String from = change.before();
-        String to = change.after();
-        String topic =
-                switch (change.field()) {
-                    case "votedFor" -> "vote";
-                    case "members" -> "config";
-                    case "last" -> isShorter(change) ? "truncate" : "log";
-                    default -> change.field();
-                };
-        String words =
-                switch (topic) {
-                    case "vote" -> to.equals("none") ? "has not voted" : "votes for " + to;
-                    case "term" -> "term " + to;
-                    case "commit" -> "committed up to " + to;
-                    case "log" -> "log up to " + to;
-                    case "truncate" -> "truncates its log after " + to;
-                    case "config" -> "configuration: " + to;
-                    case "snapshot" -> "has a snapshot up to " + to;
-                    default -> from + " -> " + to;
-                };
-        return new Transition(
-                change.node(),
-                moment.number(),
-                moment.occurrence().timeNanos() / 1_000_000,
-                topic,
-                topic.equals("role") ? termAt(change.node(), moment) : 0,
-                "",
-                words,
-                from,
-                to,
-                "");
-    }
-
-    /** Returns the term of a node after an event; 0 if the term had never changed by then. */
-    long termAt(String node, Moment moment) {
-        for (int i = (int) moment.number() - 1; i >= 0; i--) {
-            for (Change change : moments.get(i).changes()) {
-                if (change.node().equals(node) && change.field().equals("term")) {
-                    return number(change.after());
-                }
-            }
-        }
-        return 0;
-    }
-
-    private static boolean isShorter(Change change) {
-        return number(change.after()) < number(change.before());
-    }
-
-    private static long number(String words) {
-        String digits = words.replaceFirst("[^0-9].*", "");
-        return digits.isEmpty() ? 0 : Long.parseLong(digits);
-    }
-
-    private static NodeStatus status(NodeView view) {
-        if (!view.state().equals("up")) {
-            return NodeStatus.unreachable(view.node());
-        }
-        String json =
-                "{\"id\":\""
-                        + view.node()
-                        + "\",\"role\":\""
-                        + view.role()
-                        + "\",\"term\":"
-                        + view.term()
-                        + ",\"votedFor\":"
-                        + quoted(view.votedFor())
-                        + ",\"leader\":"
-                        + quoted(view.leader())
-                        + ",\"firstIndex\":"
-                        + view.firstIndex()
-                        + ",\"lastIndex\":"
-                        + view.lastIndex()
-                        + ",\"lastTerm\":"
-                        + view.lastTerm()
-                        + ",\"durableIndex\":"
-                        + view.durableIndex()
-                        + ",\"commitIndex\":"
-                        + view.commitIndex()
-                        + ",\"appliedIndex\":"
-                        + view.appliedIndex()
-                        + configuration(view)
-                        + "}";
-        return new NodeStatus(
-                view.node(),
-                true,
-                view.role(),
-                view.term(),
-                view.leader(),
-                view.commitIndex(),
-                view.appliedIndex(),
-                view.lastIndex(),
-                json);
-    }
-
-    private static String configuration(NodeView view) {
-        StringBuilder json = new StringBuilder(",\"configuration\":{\"index\":");
-        json.append(view.configurationIndex());
-        json.append(",\"committed\":").append(view.configurationIndex() <= view.commitIndex());
-        json.append(",\"members\":[");
-        List<String> members = new ArrayList<>();
-        view.voters().forEach(node -> members.add(member(node, true)));
-        view.learners().forEach(node -> members.add(member(node, false)));
-        return json.append(String.join(",", members)).append("]}").toString();
-    }
-
-    private static String member(String node, boolean voter) {
-        return "{\"id\":\"" + node + "\",\"voter\":" + voter + "}";
-    }
-
-    private static String quoted(@Nullable String name) {
-        return name == null ? "null" : "\"" + name + "\"";
+        return CompletableFuture.completedFuture(events.transitionsAfter(last));
     }
 
     /** Returns the fault that keeps a node down after a failed fsync. */
