@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What the clusters of a {@code WarmClusterLoop} have shown. The folders of all runs in it are
- * kept.
+ * What a search on clusters of real processes has found, with its statistics. The folders of all
+ * runs in it are kept.
  *
  * @param findings the most serious first
  * @param unconfirmed what happened with fast clocks, and not at true speed; one of each kind

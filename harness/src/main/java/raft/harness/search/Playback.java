@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Episodes that a cluster in virtual time plays as they are.
+ * A fixed list of short fault sequences, called episodes, that a cluster in virtual time plays as
+ * they are.
  *
  * @param scenarios the first one stands for the start, and has no faults
  * @param intervention null unless the run is an experiment

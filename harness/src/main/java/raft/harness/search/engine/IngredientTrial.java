@@ -17,7 +17,7 @@ import raft.harness.search.warm.Ingredient;
 import java.util.List;
 import java.util.TreeMap;
 
-/** The first episode of a cluster that tries an {@link Ingredient}. It has no other fault. */
+/** A short run without other faults that shows whether a store supports an {@link Ingredient}. */
 final class IngredientTrial {
     private static final int REQUESTS = 150;
     private static final int REQUESTS_PER_ELECTION = 40;

@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Knows which {@link Ingredient}s a store can take. Each gets one trial, on a cluster of its own.
- * Thread-safe.
+ * Knows which kinds of request ({@link Ingredient}) a store supports. Each gets one trial, on a
+ * cluster of its own. Thread-safe.
  */
 final class Ingredients {
     private final SearchOptions options;

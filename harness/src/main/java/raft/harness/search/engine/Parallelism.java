@@ -2,7 +2,7 @@ package raft.harness.search.engine;
 
 /**
  * Decides how many clusters run side by side. While the processor has room, it tries one more, and
- * keeps it only if the episodes per minute rise. Episodes count in the nodes' time, so the sum of
+ * keeps it only if the search gets more done. Faults are timed on the nodes' clocks, so the sum of
  * the clocks' speeds measures that with little noise. Each failed try doubles the pause to the
  * next.
  */

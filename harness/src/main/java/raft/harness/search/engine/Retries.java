@@ -31,7 +31,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Replays saved failures for a search, each in the kind of time in which it was found. */
+/**
+ * Replays the failures of earlier searches on real processes, each in the kind of time, real or
+ * virtual, in which it was found.
+ */
 final class Retries {
 
     /** A saved failure gets the exact run and six other seeds at the start of a search. */

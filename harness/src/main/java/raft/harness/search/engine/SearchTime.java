@@ -4,7 +4,7 @@ import raft.harness.search.ClusterResults;
 import raft.harness.search.SearchResult;
 
 /**
- * The kinds of time that a search has used.
+ * Whether a search has run in virtual time, in real time, or in both.
  *
  * @param whyReal why it has left virtual time or never used it, as a clause after "because"; "" if
  *     there was no choice

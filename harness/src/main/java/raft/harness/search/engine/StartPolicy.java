@@ -6,7 +6,8 @@ import raft.harness.search.RunPool;
 import java.util.List;
 
 /**
- * Decides when a search starts and ends its warm clusters. Each kind of time has its own policy.
+ * Decides when a search starts and ends its clusters. Real and virtual time each have their own
+ * policy.
  */
 interface StartPolicy {
 

@@ -31,8 +31,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Hands storms to one cluster, and decides when the cluster retires. Most retire as soon as their
- * start has paid off, because some bugs need an empty log. Others grow old.
+ * Hands one cluster its short fault sequences (episodes), and decides when the cluster retires.
+ * Episodes with one seed form a storm. Most clusters retire as soon as their start has paid off,
+ * because some bugs need an empty log. Others grow old.
  */
 final class StormFeed implements Runner.EpisodeSource {
     /** A cluster lives at least this many times as long as its start took. */

@@ -17,8 +17,8 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * Decides whether the new storms of a search run in virtual time, and tells the user why. It has
- * the {@link StartPolicy} of each kind of time.
+ * Decides whether the new clusters of a search run in virtual or in real time, and tells the user
+ * why. It has the {@link StartPolicy} of each.
  *
  * <p>Only virtual time repeats a finding exactly. So the search stays there if a short run works
  * and repeats, unless real time is measured to do far more ({@link TrialCost}).

@@ -24,7 +24,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Plays the short runs that {@link TimeChoice} judges: a start, a few elections and a restart. */
+/**
+ * Plays the short runs that show whether a program works in virtual time: a start, a few elections
+ * and a restart. {@link TimeChoice} judges them.
+ */
 final class Trials {
     private static final String PROGRESS = "trying virtual time";
 

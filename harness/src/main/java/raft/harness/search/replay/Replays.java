@@ -36,8 +36,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Replays a saved run or file for the user: chooses its {@link PlanPlayer} and its quota, and keeps
- * the runs that matter.
+ * Starts the replay of a saved run or file for the user. It chooses how to play the runs ({@link
+ * PlanPlayer}) and how many, and keeps those that matter.
  */
 public final class Replays {
 

@@ -27,9 +27,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Tries the candidates of a {@link Shrinker} on new clusters. A real run may pass by chance, so a
- * cluster plays a short plan several times. The last third of the time counts how often the result
- * fails.
+ * Tells a {@link Shrinker} whether a smaller plan still fails, by playing it on new clusters. A
+ * real run may pass by chance, so a cluster plays a short plan several times. The last third of the
+ * time counts how often the result fails.
  */
 final class ClusterOracle implements Shrinker.Oracle {
     private static final int COUNTED_RUNS = 5;

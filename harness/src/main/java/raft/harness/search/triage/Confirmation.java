@@ -26,9 +26,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Tries at true speed, on new clusters, what has happened with fast clocks or in virtual time. Such
- * clusters need much time and little of the processor, so they run beside the search, and beside
- * each other if they start cheaply.
+ * Checks whether a violation that showed with fast clocks or in virtual time also shows at normal
+ * speed, on new clusters. Such clusters need much time and little of the processor, so they run
+ * beside the search, and beside each other if they start cheaply.
  */
 final class Confirmation {
     /** How long the faults of a run may go on. */

@@ -36,9 +36,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Replays a finding in virtual time with one {@link Intervention} at a time, and saves the results
- * with its run. A replay counts only if it equals that run up to its intervention. A crash or stall
- * is also played in real time.
+ * Learns what a finding needs, by replaying it in virtual time with one change ({@link
+ * Intervention}) at a time, such as a fault less. It saves the results with the finding's run. A
+ * replay counts only if it equals that run up to its change. A crash or stall is also played in
+ * real time.
  */
 final class Experiments {
     /** Of a longer plan, only the last faults are tried. */

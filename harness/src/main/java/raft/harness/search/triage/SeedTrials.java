@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
 
-/** Plays the same episodes with one seed after another, and counts how often a finding shows. */
+/** Measures how often a finding shows, by playing its faults with one seed after another. */
 final class SeedTrials {
     static final int USUAL_COUNT = 50;
 

@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Plans the first episodes of a search, and reads a {@link Calibration} from them. It times some
- * writes, counts the messages of the idle cluster, and then cuts the leader off. With slow timers,
- * the first election stands in for that cut.
+ * Measures the timers of a program at the start of a search, which gives a {@link Calibration}. It
+ * times some writes, counts the messages of the idle cluster, and then cuts the leader off. With
+ * slow timers, the first election stands in for that cut.
  */
 final class Calibrator {
     private static final int WRITES = 8;

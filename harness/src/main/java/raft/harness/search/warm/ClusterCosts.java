@@ -1,6 +1,6 @@
 package raft.harness.search.warm;
 
-/** Keeps account of the true time of one cluster: its start, its restarts, and its age. */
+/** Keeps account of the wall-clock time of one cluster: its start, its restarts, and its age. */
 final class ClusterCosts {
     /** The share of a cluster's life that slow restarts may take. */
     private static final double RESTART_RATION = 0.1;

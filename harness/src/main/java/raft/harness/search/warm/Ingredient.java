@@ -11,7 +11,10 @@ import raft.harness.workload.Workload;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** Something that a search adds only if the store and its client can take it. */
+/**
+ * A kind of request that a search adds only if the store and its client support it, such as
+ * deletes.
+ */
 public enum Ingredient {
     MAINTENANCE("the store's maintenance", ""),
 

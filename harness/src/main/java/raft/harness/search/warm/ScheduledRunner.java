@@ -9,7 +9,9 @@ import raft.harness.search.RunResult;
 
 import java.io.IOException;
 
-/** Runs scenarios under the scheduler, where the list of a run's episodes repeats it exactly. */
+/**
+ * Runs scenarios in virtual time, where the list of a run's faults and loads repeats it exactly.
+ */
 public interface ScheduledRunner extends Runner {
     /**
      * Like {@link #run}, for episodes that are given. The search learns nothing from such a run.

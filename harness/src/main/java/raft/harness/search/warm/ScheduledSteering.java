@@ -14,8 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Steers a cluster in virtual time. The search depends on the true time, so it may act only between
- * two episodes. The list of those episodes then repeats the run.
+ * Hands a cluster in virtual time one short fault sequence (episode) after another. The search
+ * depends on the wall clock, so it may act only between two episodes. The list of those episodes
+ * then repeats the run.
  */
 final class ScheduledSteering implements Steering {
     private final WarmCluster warm;
