@@ -16,14 +16,14 @@ import raft.checker.history.HistoryWriter;
 import raft.checker.history.Reading;
 import raft.checker.model.Isolation;
 import raft.harness.explain.report.Counterexample;
-import raft.harness.explain.report.Explained;
+import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.explain.report.RepeatCommand;
 import raft.harness.explain.report.RunSummary;
 import raft.harness.explain.report.SavedRun;
+import raft.harness.explain.why.DetectedFailure;
 import raft.harness.explain.why.Diagnosis;
-import raft.harness.explain.why.Failure;
 import raft.harness.judge.Outcome;
-import raft.harness.plan.NodeChoice;
+import raft.harness.plan.NodeImplementation;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.SavedFinding;
 import raft.harness.search.nightly.SavedNight;
@@ -119,7 +119,7 @@ public final class WhyCommand implements Callable<Integer> {
                 throw new UsageException(
                         run + " has no history to check again or to save; give only the file");
             }
-            return replays.ofFile(Path.of(run), new NodeChoice(bin, bug));
+            return replays.ofFile(Path.of(run), new NodeImplementation(bin, bug));
         }
         if (bin != null || bug != null) {
             throw new UsageException(
@@ -275,7 +275,7 @@ public final class WhyCommand implements Callable<Integer> {
         try (HistoryIndex history = histories.open(name, reading)) {
             // The recorded counterexample is for the recorded model. Broken rules always count.
             Counterexample why = checksAgain() ? null : Counterexample.of(files, history);
-            List<Failure> failures = Explained.failures(files, history, why);
+            List<DetectedFailure> failures = DiagnosedRun.failures(files, history, why);
             if (failures.isEmpty() && !checksAgain() && hasReasons(files)) {
                 return output().printReasons(files);
             }
@@ -296,10 +296,16 @@ public final class WhyCommand implements Callable<Integer> {
             }
             HistoryHeader header =
                     checked == null ? history.header() : checked.applied(history.header());
-            Explained explained = Objects.requireNonNull(Explained.of(files, history, header, why));
-            why = explained.example();
+            DiagnosedRun diagnosedRun =
+                    Objects.requireNonNull(DiagnosedRun.of(files, history, header, why));
+            why = diagnosedRun.example();
             if (save != null && why != null) {
-                keep(why, explained.diagnosis(), files, why.standingAlone(header, history), save);
+                keep(
+                        why,
+                        diagnosedRun.diagnosis(),
+                        files,
+                        why.standingAlone(header, history),
+                        save);
             } else if (save != null) {
                 histories
                         .err()
@@ -308,9 +314,9 @@ public final class WhyCommand implements Callable<Integer> {
                                         + " other");
             }
             if (histories.json()) {
-                output().printExplanation(explained, files, Isolation.promiseOf(header.model()));
+                output().printExplanation(diagnosedRun, files, Isolation.promiseOf(header.model()));
             } else {
-                output().print(explained, files, checked == null ? List.of() : checked.notes());
+                output().print(diagnosedRun, files, checked == null ? List.of() : checked.notes());
                 if (why != null && (checked != null || files.parameters().isImported())) {
                     histories.out().println();
                     output().say(

@@ -3,12 +3,12 @@ package raft.shell;
 import raft.checker.Verdict;
 import raft.checker.history.HistoryWriter;
 import raft.harness.explain.report.Counterexample;
-import raft.harness.explain.report.Explained;
-import raft.harness.explain.report.FirstWords;
+import raft.harness.explain.report.DiagnosedRun;
+import raft.harness.explain.report.NodeStartupOutput;
 import raft.harness.explain.report.RepeatCommand;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.ShortPath;
-import raft.harness.explain.why.Failure;
+import raft.harness.explain.why.DetectedFailure;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
@@ -62,7 +62,7 @@ final class WhyOutput {
                                 default -> "Nothing wrong was found, but too little was tested:";
                             });
             reasons.forEach(reason -> histories.out().println("  " + reason));
-            FirstWords.of(files.folder()).lines(reasons).forEach(histories.out()::println);
+            NodeStartupOutput.of(files.folder()).lines(reasons).forEach(histories.out()::println);
             printRepeat(files);
         }
         return verdict.exitStatus();
@@ -96,9 +96,10 @@ final class WhyOutput {
         return outcome.exitStatus();
     }
 
-    void printExplanation(Explained explained, SavedRun files, String promise) throws IOException {
-        List<Failure> failures = explained.failures();
-        Counterexample why = explained.example();
+    void printExplanation(DiagnosedRun diagnosedRun, SavedRun files, String promise)
+            throws IOException {
+        List<DetectedFailure> failures = diagnosedRun.failures();
+        Counterexample why = diagnosedRun.example();
         Map<String, Object> object = new LinkedHashMap<>();
         object.put("verdict", Outcome.VIOLATION.label());
         object.put("explanation", why == null ? failures.getFirst().words() : why.summary());
@@ -106,7 +107,8 @@ final class WhyOutput {
         String digest = showed(files).digest();
         // The failure of a search in virtual time has the same fields with and without its run.
         boolean isOfSeed = digest != null && files.parameters().fromSearch();
-        object.put("rules", isOfSeed ? names : failures.stream().map(Failure::rule).toList());
+        object.put(
+                "rules", isOfSeed ? names : failures.stream().map(DetectedFailure::rule).toList());
         // A failure of the history has no rule of its own.
         Rule ofHistory =
                 why != null && why.anomaly() != null ? Rules.ISOLATION : Rules.LINEARIZABILITY;
@@ -139,24 +141,24 @@ final class WhyOutput {
         }
         object.put("answers", why == null ? List.of() : why.answers());
         object.put("reasons", files.results().reasons());
-        object.put("situation", explained.diagnosis().situation());
+        object.put("situation", diagnosedRun.diagnosis().situation());
         object.put(
                 "surroundings",
                 Stream.concat(
-                                explained.diagnosis().surroundings().stream(),
+                                diagnosedRun.diagnosis().surroundings().stream(),
                                 files.results().stuckNodes().stream())
                         .toList());
-        object.put("diagnosis", explained.diagnosis());
+        object.put("diagnosis", diagnosedRun.diagnosis());
         printJson(object);
     }
 
     /**
      * @param notes the assumptions of a check that has just run
      */
-    void print(Explained explained, SavedRun files, List<String> notes) {
+    void print(DiagnosedRun diagnosedRun, SavedRun files, List<String> notes) {
         // Most warnings are about exceptions, and count only if the nodes' output is gone.
         List<String> warnings =
-                explained.diagnosis().exceptions().isEmpty()
+                diagnosedRun.diagnosis().exceptions().isEmpty()
                         ? files.results().warnings()
                         : List.of();
         List<String> untold =
@@ -164,13 +166,13 @@ final class WhyOutput {
                         .distinct()
                         .filter(
                                 note ->
-                                        !(explained.diagnosis().words() + explained.proof())
+                                        !(diagnosedRun.diagnosis().words() + diagnosedRun.proof())
                                                 .contains(note))
                         .toList();
-        ExplanationView.lines(explained, true, untold, histories.width())
+        ExplanationView.lines(diagnosedRun, true, untold, histories.width())
                 .forEach(histories.out()::println);
         List<String> more = new ArrayList<>(files.results().stuckNodes());
-        more.addAll(explained.otherFindings());
+        more.addAll(diagnosedRun.otherFindings());
         if (!more.isEmpty()) {
             histories.out().println();
             histories.out().println("Other findings:");

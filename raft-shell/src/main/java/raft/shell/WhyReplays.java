@@ -4,13 +4,13 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine;
 
-import raft.harness.explain.report.Explained;
+import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.explain.report.RepeatCommand;
 import raft.harness.explain.report.ShortPath;
 import raft.harness.explain.why.Diagnosis;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rules;
-import raft.harness.plan.NodeChoice;
+import raft.harness.plan.NodeImplementation;
 import raft.harness.search.CampaignFolder;
 import raft.harness.support.files.ShellWords;
 import raft.harness.virtual.sim.ScenarioFile;
@@ -49,7 +49,7 @@ final class WhyReplays {
     private final Consent consent;
 
     /** The exit status of 'sim replay', and whether its run differed from the original. */
-    private record Replayed(int status, boolean wasOtherRun, @Nullable Explained explained) {}
+    private record Replayed(int status, boolean wasOtherRun, @Nullable DiagnosedRun explained) {}
 
     WhyReplays(Histories histories, Consent consent) {
         this.histories = histories;
@@ -61,7 +61,7 @@ final class WhyReplays {
         CampaignFolder.Failure failure = found.failure();
         Path file = found.scenarioInsteadOfSeed();
         Showed scenario = file == null ? Showed.NOTHING : ScenarioFile.showed(file);
-        NodeChoice nodes =
+        NodeImplementation nodes =
                 file == null || scenario.nodes() != null ? scenario.nodes() : found.nodes();
         String repeat = failure.repeat();
         // A search of an earlier release names the options of that release.
@@ -92,7 +92,7 @@ final class WhyReplays {
      *
      * @throws UsageException if it is any other command than 'sim replay'
      */
-    private NodeChoice nodesOf(String line, Path saved) {
+    private NodeImplementation nodesOf(String line, Path saved) {
         try (Session there = new Session(histories.root(), _ -> {})) {
             var call = translated(there, line);
             if (call.parser()
@@ -129,9 +129,9 @@ final class WhyReplays {
      *
      * @param given the user's options; without any, the file names the nodes
      */
-    int ofFile(Path file, NodeChoice given) throws IOException {
+    int ofFile(Path file, NodeImplementation given) throws IOException {
         Showed original = ScenarioFile.isOne(file) ? ScenarioFile.showed(file) : Showed.NOTHING;
-        NodeChoice nodes =
+        NodeImplementation nodes =
                 given.words().isEmpty()
                         ? Objects.requireNonNullElse(original.nodes(), given)
                         : given;
@@ -172,8 +172,8 @@ final class WhyReplays {
             return null;
         }
         PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
-        Explained explained = replay(line + trust(), original, nowhere, nowhere).explained;
-        return explained == null ? null : explained.diagnosis();
+        DiagnosedRun diagnosedRun = replay(line + trust(), original, nowhere, nowhere).explained;
+        return diagnosedRun == null ? null : diagnosedRun.diagnosis();
     }
 
     private int printJson(

@@ -10,12 +10,12 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import raft.checker.history.HistoryIndex;
-import raft.harness.explain.report.Explained;
+import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.explain.report.SavedRun;
+import raft.harness.explain.why.DetectedFailure;
 import raft.harness.explain.why.Diagnosis;
-import raft.harness.explain.why.Facts;
-import raft.harness.explain.why.Failure;
-import raft.harness.explain.why.Inquiry;
+import raft.harness.explain.why.DiagnosisBuilder;
+import raft.harness.explain.why.RecordedFacts;
 import raft.harness.judge.Rules;
 import raft.harness.search.CampaignFolder;
 import raft.shell.view.DiagnosisView;
@@ -117,10 +117,12 @@ final class MistakesTest {
         try (HistoryIndex history = HistoryIndex.open(run.history())) {
             long end = history.timeNanos(history.size() - 1);
             var failure =
-                    new Failure(Rules.STATE_MACHINE_SAFETY, "differs", "n1", end, end, List.of());
-            Facts facts = Explained.facts(run, history, history.header(), null, List.of(failure));
+                    new DetectedFailure(
+                            Rules.STATE_MACHINE_SAFETY, "differs", "n1", end, end, List.of());
+            RecordedFacts facts =
+                    DiagnosedRun.facts(run, history, history.header(), null, List.of(failure));
             assertThat(facts.starts().values()).anyMatch(starts -> starts.size() > 1);
-            assertThat(new Inquiry(facts).diagnosis().step().rule())
+            assertThat(new DiagnosisBuilder(facts).diagnosis().step().rule())
                     .isEqualTo(failure.rule().name());
         }
     }
@@ -184,7 +186,7 @@ final class MistakesTest {
         CampaignFolder.Found found = CampaignFolder.newestFailure(root);
         Path scenario = found.folder().resolve("whole-" + found.failure().seed() + ".json");
         Commands.Ended test = commands.run("test", "--bin", bin, "--replay", scenario.toString());
-        Diagnosis diagnosis = Explained.of(root.resolve("latest")).diagnosis();
+        Diagnosis diagnosis = DiagnosedRun.of(root.resolve("latest")).diagnosis();
         new NodeJournals(root.resolve("latest"), true).check(diagnosis);
         assertThat(new DiagnosisView(diagnosis, 80).firstScreen())
                 .hasSizeLessThanOrEqualTo(DiagnosisView.SCREEN_LINES)

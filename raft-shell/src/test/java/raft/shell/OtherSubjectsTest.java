@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.NodeStatus;
-import raft.harness.plan.NodeChoice;
+import raft.harness.plan.NodeImplementation;
 import raft.harness.run.PlantedBug;
 import raft.harness.search.nightly.NightFolder;
 import raft.harness.subject.Simulated;
@@ -118,7 +118,8 @@ final class OtherSubjectsTest {
                         bug.isEmpty() ? null : PlantedBug.named(bug.substring(6)), LabFiles.HERE);
         SimRun.Result replayed = SimRun.run(ScenarioFile.read(file), code, null);
         assertThat(replayed.failed()).isEqualTo(!bug.isEmpty());
-        NodeChoice nodes = new NodeChoice(null, bug.isEmpty() ? null : bug.substring(6));
+        NodeImplementation nodes =
+                new NodeImplementation(null, bug.isEmpty() ? null : bug.substring(6));
         assertThat(Showed.of(replayed, nodes)).isEqualTo(ScenarioFile.showed(file));
     }
 

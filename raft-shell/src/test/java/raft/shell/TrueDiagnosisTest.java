@@ -8,12 +8,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import raft.checker.history.HistoryIndex;
-import raft.harness.explain.report.Explained;
+import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.explain.report.SavedRun;
+import raft.harness.explain.why.DetectedFailure;
 import raft.harness.explain.why.Diagnosis;
-import raft.harness.explain.why.Facts;
-import raft.harness.explain.why.Failure;
-import raft.harness.explain.why.Inquiry;
+import raft.harness.explain.why.DiagnosisBuilder;
+import raft.harness.explain.why.RecordedFacts;
 import raft.harness.judge.Rules;
 import raft.harness.real.netns.Namespaces;
 import raft.testing.NeedsPrograms;
@@ -77,7 +77,7 @@ final class TrueDiagnosisTest {
         Commands.Ended test = testSockets(" --stale-reads", "partition-leader-alone");
         assertThat(test.status()).as("%s", test).isOne();
 
-        Diagnosis diagnosis = Explained.of(folder.resolve("runs/latest")).diagnosis();
+        Diagnosis diagnosis = DiagnosedRun.of(folder.resolve("runs/latest")).diagnosis();
         new NodeJournals(folder.resolve("runs/latest"), false).check(diagnosis);
         assertThat(diagnosis.kind()).isEqualTo(Diagnosis.Kind.STALE_READ);
         assertThat(diagnosis.step().rule()).isEqualTo(Rules.READS.name());
@@ -116,12 +116,13 @@ final class TrueDiagnosisTest {
                 List<String> nodes = history.header().nodes();
                 long nanos = endNanos / MOMENTS * moment;
                 for (String node : nodes) {
-                    Failure failure =
-                            new Failure(
+                    DetectedFailure failure =
+                            new DetectedFailure(
                                     Rules.COMMIT_RULE, "accused", node, nanos, nanos, List.of());
-                    Facts facts =
-                            Explained.facts(run, history, history.header(), null, List.of(failure));
-                    truth.check(new Inquiry(facts).diagnosis());
+                    RecordedFacts facts =
+                            DiagnosedRun.facts(
+                                    run, history, history.header(), null, List.of(failure));
+                    truth.check(new DiagnosisBuilder(facts).diagnosis());
                 }
             }
         }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import raft.harness.explain.report.Explained;
+import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.explain.why.Claim;
 import raft.harness.explain.why.Diagnosis;
 import raft.testing.NeedsPrograms;
@@ -89,7 +89,7 @@ final class TrueExplanationTest extends ThreadsProject {
                 .contains("accepted a write, but served no read", "read() probably serves reads");
 
         Path saved = project.resolve("histories/latest");
-        Diagnosis.WrongStep step = Explained.of(saved).diagnosis().step();
+        Diagnosis.WrongStep step = DiagnosedRun.of(saved).diagnosis().step();
         RawRun raw = new RawRun(saved);
         for (Claim.Kind kind :
                 List.of(

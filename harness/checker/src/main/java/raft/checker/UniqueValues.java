@@ -40,7 +40,7 @@ import java.util.Arrays;
  * refused cas must be put where the register does not have the value that it expected. First, the
  * other operations are put in order, each at its earliest possible time. A refused cas fits into
  * this order, unless the register had the expected value the whole time that the cas ran. In that
- * case, {@link Mending} tries to repair the order around the cas. If that fails, there is no
+ * case, {@link OrderRepair} tries to repair the order around the cas. If that fails, there is no
  * verdict and a search must decide.
  */
 final class UniqueValues {
@@ -369,7 +369,7 @@ final class UniqueValues {
         int[] order = new int[count];
         int[] times = new int[count];
         int length = schedule(point, order, times);
-        int[] mended = Mending.of(part, withRefused(order, times, length), gauge);
+        int[] mended = OrderRepair.of(part, withRefused(order, times, length), gauge);
         return mended == null ? null : new Fits(mended);
     }
 

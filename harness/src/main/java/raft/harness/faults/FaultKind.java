@@ -33,212 +33,326 @@ public enum FaultKind {
     // ---- Partitions. Sides are cut from each other both ways unless the kind says otherwise. ----
 
     /** One node against all others. */
-    PARTITION_ONE(Family.PARTITION, Target.ANY, among -> among.split(1)),
+    PARTITION_ONE(Family.PARTITION, Target.ANY, faultTargets -> faultTargets.split(1)),
     /** The largest minority against a majority. */
-    PARTITION_MINORITY(Family.PARTITION, Target.ANY, among -> among.split(among.minority())),
+    PARTITION_MINORITY(
+            Family.PARTITION,
+            Target.ANY,
+            faultTargets -> faultTargets.split(faultTargets.minority())),
     /** Isolates each node of a majority, so there is no quorum. */
-    PARTITION_MAJORITY(Family.PARTITION, Target.ANY, Among::majorityEachAlone),
+    PARTITION_MAJORITY(Family.PARTITION, Target.ANY, FaultTargets::majorityEachAlone),
     /** Two sides of equal size, or as equal as possible. */
-    PARTITION_HALVES(Family.PARTITION, Target.ANY, among -> among.split(among.voterCount() / 2)),
+    PARTITION_HALVES(
+            Family.PARTITION,
+            Target.ANY,
+            faultTargets -> faultTargets.split(faultTargets.voterCount() / 2)),
     /** Cuts off fewer than a third of the voters, but at least one. */
     PARTITION_MINORITY_THIRD(
             Family.PARTITION,
             Target.ANY,
-            among -> among.split(Math.max(1, (among.voterCount() - 1) / 3))),
+            faultTargets -> faultTargets.split(Math.max(1, (faultTargets.voterCount() - 1) / 3))),
     /** Every node hears a majority, but no two nodes hear the same majority. */
-    PARTITION_MAJORITIES_RING(Family.PARTITION, Target.ANY, Among::ring),
+    PARTITION_MAJORITIES_RING(Family.PARTITION, Target.ANY, FaultTargets::ring),
     /** Two halves that are connected only through one node. */
-    PARTITION_BRIDGE(Family.PARTITION, Target.ANY, Among::bridge),
+    PARTITION_BRIDGE(Family.PARTITION, Target.ANY, FaultTargets::bridge),
     /** The leader against all others. This fault has found the most real bugs. */
-    PARTITION_LEADER_ALONE(Family.PARTITION, Target.LEADER, among -> among.split(1)),
+    PARTITION_LEADER_ALONE(Family.PARTITION, Target.LEADER, faultTargets -> faultTargets.split(1)),
     /** The leader with a minority; the others can elect a new leader. */
     PARTITION_LEADER_MINORITY(
-            Family.PARTITION, Target.LEADER, among -> among.split(among.minority())),
+            Family.PARTITION,
+            Target.LEADER,
+            faultTargets -> faultTargets.split(faultTargets.minority())),
     /** The leader keeps a bare majority; the others must not elect a leader. */
     PARTITION_LEADER_MAJORITY(
-            Family.PARTITION, Target.LEADER, among -> among.split(among.majority())),
+            Family.PARTITION,
+            Target.LEADER,
+            faultTargets -> faultTargets.split(faultTargets.majority())),
     /** Packets from the first half to the second are lost; the other direction works. */
-    PARTITION_ONE_WAY(Family.PARTITION, Target.ANY, Among::oneWay),
+    PARTITION_ONE_WAY(Family.PARTITION, Target.ANY, FaultTargets::oneWay),
     /** The leader hears all nodes, but no node hears the leader. */
     PARTITION_LEADER_MUTE(
-            Family.PARTITION, Target.LEADER, among -> among.cut(among.first(), among.rest())),
+            Family.PARTITION,
+            Target.LEADER,
+            faultTargets -> faultTargets.cut(faultTargets.first(), faultTargets.rest())),
     /** All nodes hear the leader, but the leader hears no node. */
     PARTITION_LEADER_DEAF(
-            Family.PARTITION, Target.LEADER, among -> among.cut(among.rest(), among.first())),
+            Family.PARTITION,
+            Target.LEADER,
+            faultTargets -> faultTargets.cut(faultTargets.rest(), faultTargets.first())),
     /** Cuts the link between two nodes in both directions. */
-    PARTITION_LINK(Family.PARTITION, Target.ANY, Among::oneLink),
+    PARTITION_LINK(Family.PARTITION, Target.ANY, FaultTargets::oneLink),
     /** Repeatedly cuts the leader off from all others and reconnects it. */
     PARTITION_FLAPPING(
             Family.PARTITION,
             Target.LEADER,
             Parameter.of("periodMillis", 100, 60_000, 1_000, 400, 2_000),
-            Among::flapping),
+            FaultTargets::flapping),
 
     // ---- Processes. ----
 
-    KILL_ONE(Family.KILL, Target.ANY, among -> new FaultAction.Kill(among.first())),
-    KILL_LEADER(Family.KILL, Target.LEADER, among -> new FaultAction.Kill(among.first())),
+    KILL_ONE(Family.KILL, Target.ANY, faultTargets -> new FaultAction.Kill(faultTargets.first())),
+    KILL_LEADER(
+            Family.KILL, Target.LEADER, faultTargets -> new FaultAction.Kill(faultTargets.first())),
     KILL_MINORITY(
-            Family.KILL, Target.ANY, among -> new FaultAction.Kill(among.some(among.minority()))),
+            Family.KILL,
+            Target.ANY,
+            faultTargets -> new FaultAction.Kill(faultTargets.some(faultTargets.minority()))),
     KILL_MAJORITY(
-            Family.KILL, Target.ANY, among -> new FaultAction.Kill(among.some(among.majority()))),
-    KILL_ALL(Family.KILL, Target.ANY, among -> new FaultAction.Kill(among.order())),
+            Family.KILL,
+            Target.ANY,
+            faultTargets -> new FaultAction.Kill(faultTargets.some(faultTargets.majority()))),
+    KILL_ALL(Family.KILL, Target.ANY, faultTargets -> new FaultAction.Kill(faultTargets.order())),
     /** A stop with SIGTERM, as an operator would do it. */
-    STOP_ONE(Family.KILL, Target.ANY, among -> new FaultAction.Stop(among.first())),
-    STOP_LEADER(Family.KILL, Target.LEADER, among -> new FaultAction.Stop(among.first())),
+    STOP_ONE(Family.KILL, Target.ANY, faultTargets -> new FaultAction.Stop(faultTargets.first())),
+    STOP_LEADER(
+            Family.KILL, Target.LEADER, faultTargets -> new FaultAction.Stop(faultTargets.first())),
     /** All nodes are stopped with SIGTERM at the same time and started together. */
-    RESTART_ALL(Family.KILL, Target.ANY, among -> new FaultAction.Stop(among.order())),
+    RESTART_ALL(
+            Family.KILL, Target.ANY, faultTargets -> new FaultAction.Stop(faultTargets.order())),
     /** All nodes are restarted one after another, as in an upgrade, starting with the leader. */
     RESTART_ROLLING(
-            Family.KILL, Target.LEADER, among -> new FaultAction.RollingRestart(among.order())),
+            Family.KILL,
+            Target.LEADER,
+            faultTargets -> new FaultAction.RollingRestart(faultTargets.order())),
 
-    PAUSE_ONE(Family.PAUSE, Target.ANY, among -> new FaultAction.Pause(among.first())),
-    PAUSE_LEADER(Family.PAUSE, Target.LEADER, among -> new FaultAction.Pause(among.first())),
+    PAUSE_ONE(
+            Family.PAUSE, Target.ANY, faultTargets -> new FaultAction.Pause(faultTargets.first())),
+    PAUSE_LEADER(
+            Family.PAUSE,
+            Target.LEADER,
+            faultTargets -> new FaultAction.Pause(faultTargets.first())),
     PAUSE_MINORITY(
-            Family.PAUSE, Target.ANY, among -> new FaultAction.Pause(among.some(among.minority()))),
+            Family.PAUSE,
+            Target.ANY,
+            faultTargets -> new FaultAction.Pause(faultTargets.some(faultTargets.minority()))),
     PAUSE_MAJORITY(
-            Family.PAUSE, Target.ANY, among -> new FaultAction.Pause(among.some(among.majority()))),
-    PAUSE_ALL(Family.PAUSE, Target.ANY, among -> new FaultAction.Pause(among.order())),
+            Family.PAUSE,
+            Target.ANY,
+            faultTargets -> new FaultAction.Pause(faultTargets.some(faultTargets.majority()))),
+    PAUSE_ALL(
+            Family.PAUSE, Target.ANY, faultTargets -> new FaultAction.Pause(faultTargets.order())),
 
     // ---- Clocks. By default, jumps range in size from milliseconds to minutes. ----
 
     CLOCK_JUMP(
             Family.CLOCK,
             Target.ANY,
-            Among.JUMP,
-            (among, number) -> new FaultAction.ClockJump(among.some(among.minority()), number)),
+            FaultTargets.JUMP,
+            (faultTargets, number) ->
+                    new FaultAction.ClockJump(faultTargets.some(faultTargets.minority()), number)),
     CLOCK_JUMP_LEADER(
             Family.CLOCK,
             Target.LEADER,
-            Among.JUMP,
-            (among, number) -> new FaultAction.ClockJump(among.first(), number)),
-    CLOCK_STROBE(Family.CLOCK, Target.LEADER, Among.STROBE, Among::strobe),
+            FaultTargets.JUMP,
+            (faultTargets, number) -> new FaultAction.ClockJump(faultTargets.first(), number)),
+    CLOCK_STROBE(Family.CLOCK, Target.LEADER, FaultTargets.STROBE, FaultTargets::strobe),
     CLOCK_DRIFT(
             Family.CLOCK,
             Target.LEADER,
             Parameter.of("ratePercent", 5, 200, 50, 80, 120, 150, 200),
-            (among, number) -> new FaultAction.ClockDrift(among.first(), Math.toIntExact(number))),
-    CLOCK_RESET(Family.CLOCK, Target.ANY, true, among -> new FaultAction.ClockReset(among.order())),
+            (faultTargets, number) ->
+                    new FaultAction.ClockDrift(faultTargets.first(), Math.toIntExact(number))),
+    CLOCK_RESET(
+            Family.CLOCK,
+            Target.ANY,
+            true,
+            faultTargets -> new FaultAction.ClockReset(faultTargets.order())),
 
     // ---- Packets: on all links, on the leader's links, or on one link. ----
 
-    PACKETS_LOSS(Family.PACKETS, Target.ANY, Among.LOSS, Among.lossOn(Among::allLinks)),
+    PACKETS_LOSS(
+            Family.PACKETS,
+            Target.ANY,
+            FaultTargets.LOSS,
+            FaultTargets.lossOn(FaultTargets::allLinks)),
     PACKETS_LOSS_LEADER(
-            Family.PACKETS, Target.LEADER, Among.LOSS, Among.lossOn(Among::linksOfFirst)),
-    PACKETS_LOSS_LINK(Family.PACKETS, Target.LEADER, Among.LOSS, Among.lossOn(Among::firstLink)),
-    PACKETS_RATE(Family.PACKETS, Target.ANY, Among.RATE, Among.rateOn(Among::allLinks)),
+            Family.PACKETS,
+            Target.LEADER,
+            FaultTargets.LOSS,
+            FaultTargets.lossOn(FaultTargets::linksOfFirst)),
+    PACKETS_LOSS_LINK(
+            Family.PACKETS,
+            Target.LEADER,
+            FaultTargets.LOSS,
+            FaultTargets.lossOn(FaultTargets::firstLink)),
+    PACKETS_RATE(
+            Family.PACKETS,
+            Target.ANY,
+            FaultTargets.RATE,
+            FaultTargets.rateOn(FaultTargets::allLinks)),
     PACKETS_RATE_LEADER(
-            Family.PACKETS, Target.LEADER, Among.RATE, Among.rateOn(Among::linksOfFirst)),
-    PACKETS_RATE_LINK(Family.PACKETS, Target.LEADER, Among.RATE, Among.rateOn(Among::firstLink)),
-    PACKETS_DELAY(Family.PACKETS, Target.ANY, Among.DELAY, Among.delayOn(Among::allLinks)),
+            Family.PACKETS,
+            Target.LEADER,
+            FaultTargets.RATE,
+            FaultTargets.rateOn(FaultTargets::linksOfFirst)),
+    PACKETS_RATE_LINK(
+            Family.PACKETS,
+            Target.LEADER,
+            FaultTargets.RATE,
+            FaultTargets.rateOn(FaultTargets::firstLink)),
+    PACKETS_DELAY(
+            Family.PACKETS,
+            Target.ANY,
+            FaultTargets.DELAY,
+            FaultTargets.delayOn(FaultTargets::allLinks)),
     PACKETS_DELAY_LEADER(
-            Family.PACKETS, Target.LEADER, Among.DELAY, Among.delayOn(Among::linksOfFirst)),
-    PACKETS_DELAY_LINK(Family.PACKETS, Target.LEADER, Among.DELAY, Among.delayOn(Among::firstLink)),
+            Family.PACKETS,
+            Target.LEADER,
+            FaultTargets.DELAY,
+            FaultTargets.delayOn(FaultTargets::linksOfFirst)),
+    PACKETS_DELAY_LINK(
+            Family.PACKETS,
+            Target.LEADER,
+            FaultTargets.DELAY,
+            FaultTargets.delayOn(FaultTargets::firstLink)),
     PACKETS_DUPLICATE(
             Family.PACKETS,
             Target.ANY,
-            Among.SHARE,
-            (among, number) ->
-                    new FaultAction.PacketDuplication(among.allLinks(), Math.toIntExact(number))),
+            FaultTargets.SHARE,
+            (faultTargets, number) ->
+                    new FaultAction.PacketDuplication(
+                            faultTargets.allLinks(), Math.toIntExact(number))),
     PACKETS_REORDER(
             Family.PACKETS,
             Target.ANY,
-            Among.SHARE,
-            (among, number) ->
+            FaultTargets.SHARE,
+            (faultTargets, number) ->
                     new FaultAction.PacketReordering(
-                            among.allLinks(), Math.toIntExact(number), 20)),
+                            faultTargets.allLinks(), Math.toIntExact(number), 20)),
     PACKETS_CORRUPT(
             Family.PACKETS,
             Target.ANY,
             Parameter.of("percent", 1, 100, 2, 5, 10),
-            (among, number) ->
-                    new FaultAction.PacketCorruption(among.allLinks(), Math.toIntExact(number))),
+            (faultTargets, number) ->
+                    new FaultAction.PacketCorruption(
+                            faultTargets.allLinks(), Math.toIntExact(number))),
 
     // ---- Disks. The class DamagedLogs keeps a majority of the logs intact. ----
 
-    DISK_BIT_FLIP(Family.DISK, Target.ANY, among -> new FaultAction.BitFlip(among.first())),
+    DISK_BIT_FLIP(
+            Family.DISK, Target.ANY, faultTargets -> new FaultAction.BitFlip(faultTargets.first())),
     /** One bit of the last record is flipped, or the end of the log is overwritten with zeros. */
     DISK_LOG_END(
             Family.DISK,
             Target.ANY,
             Parameter.of("zeroedBytes", 0, 1 << 30, 0, 300, 4_096),
-            (among, number) ->
-                    new FaultAction.DamagedLogEnd(among.first(), Math.toIntExact(number))),
-    DISK_LOG_MISSING(Family.DISK, Target.ANY, among -> new FaultAction.MissingLog(among.first())),
+            (faultTargets, number) ->
+                    new FaultAction.DamagedLogEnd(faultTargets.first(), Math.toIntExact(number))),
+    DISK_LOG_MISSING(
+            Family.DISK,
+            Target.ANY,
+            faultTargets -> new FaultAction.MissingLog(faultTargets.first())),
     DISK_LOST_WRITES(
-            Family.DISK, Target.ANY, among -> new FaultAction.LostWrites(among.first(), 0)),
+            Family.DISK,
+            Target.ANY,
+            faultTargets -> new FaultAction.LostWrites(faultTargets.first(), 0)),
     DISK_LOST_WRITES_LEADER(
-            Family.DISK, Target.LEADER, among -> new FaultAction.LostWrites(among.first(), 0)),
+            Family.DISK,
+            Target.LEADER,
+            faultTargets -> new FaultAction.LostWrites(faultTargets.first(), 0)),
     /** All nodes lose power at the same time. Acknowledged writes must survive. */
     DISK_LOST_WRITES_ALL(
-            Family.DISK, Target.ANY, among -> new FaultAction.LostWrites(among.order(), 0)),
+            Family.DISK,
+            Target.ANY,
+            faultTargets -> new FaultAction.LostWrites(faultTargets.order(), 0)),
     /** Like a power loss, but a part of the last write reached the disk. */
     DISK_TORN_WRITE(
             Family.DISK,
             Target.LEADER,
             Parameter.of("keptPercent", 1, 99, 50, 10, 90),
-            (among, number) -> new FaultAction.LostWrites(among.first(), Math.toIntExact(number))),
-    DISK_FULL(Family.DISK, Target.ANY, among -> new FaultAction.FullDisk(among.first())),
-    DISK_FULL_LEADER(Family.DISK, Target.LEADER, among -> new FaultAction.FullDisk(among.first())),
+            (faultTargets, number) ->
+                    new FaultAction.LostWrites(faultTargets.first(), Math.toIntExact(number))),
+    DISK_FULL(
+            Family.DISK,
+            Target.ANY,
+            faultTargets -> new FaultAction.FullDisk(faultTargets.first())),
+    DISK_FULL_LEADER(
+            Family.DISK,
+            Target.LEADER,
+            faultTargets -> new FaultAction.FullDisk(faultTargets.first())),
     /** All disks are full at the same time. */
-    DISK_FULL_ALL(Family.DISK, Target.ANY, among -> new FaultAction.FullDisk(among.order())),
+    DISK_FULL_ALL(
+            Family.DISK,
+            Target.ANY,
+            faultTargets -> new FaultAction.FullDisk(faultTargets.order())),
     DISK_SLOW(
             Family.DISK,
             Target.ANY,
-            Among.SYNC,
-            (among, number) ->
+            FaultTargets.SYNC,
+            (faultTargets, number) ->
                     new FaultAction.SlowDisk(
-                            among.some(among.minority()), Math.toIntExact(number))),
+                            faultTargets.some(faultTargets.minority()), Math.toIntExact(number))),
     DISK_SLOW_LEADER(
             Family.DISK,
             Target.LEADER,
-            Among.SYNC,
-            (among, number) -> new FaultAction.SlowDisk(among.first(), Math.toIntExact(number))),
-    DISK_ERROR(Family.DISK, Target.ANY, among -> new FaultAction.DiskErrors(among.first())),
+            FaultTargets.SYNC,
+            (faultTargets, number) ->
+                    new FaultAction.SlowDisk(faultTargets.first(), Math.toIntExact(number))),
+    DISK_ERROR(
+            Family.DISK,
+            Target.ANY,
+            faultTargets -> new FaultAction.DiskErrors(faultTargets.first())),
     DISK_ERROR_LEADER(
-            Family.DISK, Target.LEADER, among -> new FaultAction.DiskErrors(among.first())),
+            Family.DISK,
+            Target.LEADER,
+            faultTargets -> new FaultAction.DiskErrors(faultTargets.first())),
     DISK_SYNC_FAILS_ONCE(
-            Family.DISK, Target.ANY, among -> new FaultAction.FailedSync(among.first())),
+            Family.DISK,
+            Target.ANY,
+            faultTargets -> new FaultAction.FailedSync(faultTargets.first())),
 
     // ---- Resources. ----
 
     RESOURCES_CPU(
             Family.RESOURCES,
             Target.ANY,
-            Among.CPU,
-            (among, number) ->
+            FaultTargets.CPU,
+            (faultTargets, number) ->
                     new FaultAction.CpuQuota(
-                            among.some(among.minority()), Math.toIntExact(number))),
+                            faultTargets.some(faultTargets.minority()), Math.toIntExact(number))),
     RESOURCES_CPU_LEADER(
             Family.RESOURCES,
             Target.LEADER,
-            Among.CPU,
-            (among, number) -> new FaultAction.CpuQuota(among.first(), Math.toIntExact(number))),
+            FaultTargets.CPU,
+            (faultTargets, number) ->
+                    new FaultAction.CpuQuota(faultTargets.first(), Math.toIntExact(number))),
     RESOURCES_MEMORY(
             Family.RESOURCES,
             Target.LEADER,
             Parameter.of("headroomMegabytes", 0, 4_096, 8, 2, 32),
-            (among, number) -> new FaultAction.MemoryLimit(among.first(), number << 20)),
+            (faultTargets, number) ->
+                    new FaultAction.MemoryLimit(faultTargets.first(), number << 20)),
 
     // ---- Membership. Voters are added or removed one at a time, to keep a quorum. ----
 
-    MEMBERSHIP_GROW(Family.MEMBERSHIP, Target.ANY, Among::grow),
+    MEMBERSHIP_GROW(Family.MEMBERSHIP, Target.ANY, FaultTargets::grow),
     MEMBERSHIP_SHRINK(
-            Family.MEMBERSHIP, Target.ANY, among -> new FaultAction.RemoveVoter(among.one())),
+            Family.MEMBERSHIP,
+            Target.ANY,
+            faultTargets -> new FaultAction.RemoveVoter(faultTargets.one())),
     MEMBERSHIP_REMOVE_LEADER(
-            Family.MEMBERSHIP, Target.LEADER, among -> new FaultAction.RemoveVoter(among.one())),
+            Family.MEMBERSHIP,
+            Target.LEADER,
+            faultTargets -> new FaultAction.RemoveVoter(faultTargets.one())),
     MEMBERSHIP_REPLACE(
-            Family.MEMBERSHIP, Target.ANY, among -> new FaultAction.ReplaceVoter(among.one())),
+            Family.MEMBERSHIP,
+            Target.ANY,
+            faultTargets -> new FaultAction.ReplaceVoter(faultTargets.one())),
 
     // ---- Raft. ----
 
     RAFT_TRANSFER(
             Family.RAFT,
             Target.LEADER,
-            among -> new FaultAction.TransferLeadership(among.second())),
-    RAFT_SNAPSHOT(Family.RAFT, Target.ANY, among -> new FaultAction.TakeSnapshot(among.voters())),
+            faultTargets -> new FaultAction.TransferLeadership(faultTargets.second())),
+    RAFT_SNAPSHOT(
+            Family.RAFT,
+            Target.ANY,
+            faultTargets -> new FaultAction.TakeSnapshot(faultTargets.voters())),
     RAFT_ELECTION(
-            Family.RAFT, Target.LEADER, among -> new FaultAction.StartElection(among.second())),
+            Family.RAFT,
+            Target.LEADER,
+            faultTargets -> new FaultAction.StartElection(faultTargets.second())),
 
     // ---- Files of other stores. These come last, because a seed picks a kind by its position.
     // ----
@@ -246,9 +360,14 @@ public enum FaultKind {
             Family.DISK,
             Target.ANY,
             Parameter.of("cutBytes", 1, 1 << 30, 300, 7, 4_096),
-            (among, number) -> new FaultAction.CutFile(among.first(), Math.toIntExact(number))),
+            (faultTargets, number) ->
+                    new FaultAction.CutFile(faultTargets.first(), Math.toIntExact(number))),
     /** A node alone cannot notice this, so few stores promise to survive it. */
-    DISK_FILE_OLD(Family.DISK, Target.ANY, true, among -> new FaultAction.OldFile(among.first())),
+    DISK_FILE_OLD(
+            Family.DISK,
+            Target.ANY,
+            true,
+            faultTargets -> new FaultAction.OldFile(faultTargets.first())),
 
     // ---- For storms. ----
     /**
@@ -256,48 +375,66 @@ public enum FaultKind {
      * cluster is stuck.
      */
     PARTITION_BARE_MAJORITY(
-            Family.PARTITION, Target.ANY, true, among -> among.split(among.minority())),
+            Family.PARTITION,
+            Target.ANY,
+            true,
+            faultTargets -> faultTargets.split(faultTargets.minority())),
     PACKETS_HOLD(
             Family.PACKETS,
             Target.ANY,
             true,
-            Among.SELECTION,
-            (among, number) ->
-                    new FaultAction.PacketHold(among.allLinks(), Math.toIntExact(number))),
+            FaultTargets.SELECTION,
+            (faultTargets, number) ->
+                    new FaultAction.PacketHold(faultTargets.allLinks(), Math.toIntExact(number))),
     PACKETS_HOLD_LEADER(
             Family.PACKETS,
             Target.LEADER,
             true,
-            Among.SELECTION,
-            (among, number) ->
-                    new FaultAction.PacketHold(among.linksOfFirst(), Math.toIntExact(number))),
+            FaultTargets.SELECTION,
+            (faultTargets, number) ->
+                    new FaultAction.PacketHold(
+                            faultTargets.linksOfFirst(), Math.toIntExact(number))),
     /** The first messages to a node arrive only when the fault ends. */
     PACKETS_LATE_IN(
             Family.PACKETS,
             Target.LEADER,
             true,
-            Among.CATCH,
-            (among, number) -> among.late(among.rest(), among.first(), number)),
+            FaultTargets.CATCH,
+            (faultTargets, number) ->
+                    faultTargets.late(faultTargets.rest(), faultTargets.first(), number)),
     PACKETS_LATE_OUT(
             Family.PACKETS,
             Target.LEADER,
             true,
-            Among.CATCH,
-            (among, number) -> among.late(among.first(), among.rest(), number)),
+            FaultTargets.CATCH,
+            (faultTargets, number) ->
+                    faultTargets.late(faultTargets.first(), faultTargets.rest(), number)),
     DISK_SLOW_FOLLOWERS(
             Family.DISK,
             Target.LEADER,
             true,
-            Among.SYNC,
-            (among, number) -> new FaultAction.SlowDisk(among.rest(), Math.toIntExact(number))),
+            FaultTargets.SYNC,
+            (faultTargets, number) ->
+                    new FaultAction.SlowDisk(faultTargets.rest(), Math.toIntExact(number))),
 
     // ---- Requests whose result the plan does not wait for. ----
 
     MEMBERSHIP_ASK_REMOVE(
-            Family.MEMBERSHIP, Target.NOT_LEADER, true, among -> among.ask(Change.REMOVE)),
+            Family.MEMBERSHIP,
+            Target.NOT_LEADER,
+            true,
+            faultTargets -> faultTargets.ask(Change.REMOVE)),
     /** For a node that another fault has removed. */
-    MEMBERSHIP_ASK_ADD(Family.MEMBERSHIP, Target.AWAY_LAST, true, among -> among.ask(Change.ADD)),
-    RAFT_ASK_TRANSFER(Family.RAFT, Target.NOT_LEADER, true, among -> among.ask(Change.TRANSFER)),
+    MEMBERSHIP_ASK_ADD(
+            Family.MEMBERSHIP,
+            Target.AWAY_LAST,
+            true,
+            faultTargets -> faultTargets.ask(Change.ADD)),
+    RAFT_ASK_TRANSFER(
+            Family.RAFT,
+            Target.NOT_LEADER,
+            true,
+            faultTargets -> faultTargets.ask(Change.TRANSFER)),
 
     // ---- For nodes with sockets. ----
 
@@ -306,36 +443,46 @@ public enum FaultKind {
             Target.ANY,
             true,
             Parameter.of("percent", 1, 100, 5, 1, 20),
-            (among, number) ->
-                    new FaultAction.ConnectionReset(among.allLinks(), Math.toIntExact(number))),
+            (faultTargets, number) ->
+                    new FaultAction.ConnectionReset(
+                            faultTargets.allLinks(), Math.toIntExact(number))),
     /**
      * Like {@link #PARTITION_ONE}, but the relay loses what it holds back, and the message that has
      * started the fault.
      */
-    PARTITION_RESET(Family.PARTITION, Target.ANY, true, among -> among.split(1)),
+    PARTITION_RESET(Family.PARTITION, Target.ANY, true, faultTargets -> faultTargets.split(1)),
     DISK_HANG(
             Family.DISK,
             Target.ANY,
             true,
             Parameter.of("step", 1, 10_000, 1, 2, 3, 4),
-            (among, number) -> new FaultAction.HangingDisk(among.first(), Math.toIntExact(number))),
+            (faultTargets, number) ->
+                    new FaultAction.HangingDisk(faultTargets.first(), Math.toIntExact(number))),
     PAUSE_THREADS(
             Family.PAUSE,
             Target.ANY,
             true,
             Parameter.of("holdMillis", 1, 600_000, 100, 20, 1_000),
-            (among, number) -> new FaultAction.HeldThreads(among.order(), Math.toIntExact(number))),
+            (faultTargets, number) ->
+                    new FaultAction.HeldThreads(faultTargets.order(), Math.toIntExact(number))),
     DISK_HANG_BACKGROUND(
             Family.DISK,
             Target.ANY,
             true,
             Parameter.of("step", 1, 10_000, 1, 2, 3, 4, 5, 6, 8, 12),
-            (among, number) ->
-                    new FaultAction.HangingDisk(among.first(), Math.toIntExact(number), true)),
+            (faultTargets, number) ->
+                    new FaultAction.HangingDisk(
+                            faultTargets.first(), Math.toIntExact(number), true)),
     DISK_WRITES_FAIL(
-            Family.DISK, Target.ANY, true, among -> new FaultAction.FailedWrites(among.first())),
+            Family.DISK,
+            Target.ANY,
+            true,
+            faultTargets -> new FaultAction.FailedWrites(faultTargets.first())),
     RAFT_MAINTENANCE(
-            Family.RAFT, Target.ANY, true, among -> new FaultAction.Maintenance(among.one()));
+            Family.RAFT,
+            Target.ANY,
+            true,
+            faultTargets -> new FaultAction.Maintenance(faultTargets.one()));
 
     /** Groups of faults that users name on the command line. */
     public enum Family {
@@ -374,9 +521,9 @@ public enum FaultKind {
     private final Target target;
     private final boolean byNameOnly;
     private final @Nullable Parameter parameter;
-    private final BiFunction<Among, Long, FaultAction> decision;
+    private final BiFunction<FaultTargets, Long, FaultAction> decision;
 
-    FaultKind(Family family, Target target, Function<Among, FaultAction> decision) {
+    FaultKind(Family family, Target target, Function<FaultTargets, FaultAction> decision) {
         this(family, target, false, decision);
     }
 
@@ -384,15 +531,20 @@ public enum FaultKind {
             Family family,
             Target target,
             boolean byNameOnly,
-            Function<Among, FaultAction> decision) {
-        this(family, target, byNameOnly, null, (among, number) -> decision.apply(among));
+            Function<FaultTargets, FaultAction> decision) {
+        this(
+                family,
+                target,
+                byNameOnly,
+                null,
+                (faultTargets, number) -> decision.apply(faultTargets));
     }
 
     FaultKind(
             Family family,
             Target target,
             Parameter parameter,
-            BiFunction<Among, Long, FaultAction> decision) {
+            BiFunction<FaultTargets, Long, FaultAction> decision) {
         this(family, target, false, parameter, decision);
     }
 
@@ -401,7 +553,7 @@ public enum FaultKind {
             Target target,
             boolean byNameOnly,
             @Nullable Parameter parameter,
-            BiFunction<Among, Long, FaultAction> decision) {
+            BiFunction<FaultTargets, Long, FaultAction> decision) {
         this.family = family;
         this.target = target;
         this.byNameOnly = byNameOnly;
@@ -419,15 +571,15 @@ public enum FaultKind {
      */
     FaultAction resolve(
             Target chosen, List<String> order, View view, Map<String, Long> parameters) {
-        return resolve(Among.of(order, view, chosen), parameters);
+        return resolve(FaultTargets.of(order, view, chosen), parameters);
     }
 
-    FaultAction resolve(Among among, Map<String, Long> parameters) {
+    FaultAction resolve(FaultTargets faultTargets, Map<String, Long> parameters) {
         if (parameter == null) {
-            return decision.apply(among, 0L);
+            return decision.apply(faultTargets, 0L);
         }
         Long number = parameters.get(parameter.name());
-        return decision.apply(among, number == null ? parameter.usual() : number);
+        return decision.apply(faultTargets, number == null ? parameter.usual() : number);
     }
 
     /** Returns what this kind does to a cluster of five nodes. */
@@ -530,11 +682,13 @@ public enum FaultKind {
             Random random, long electionMillis, boolean mustDepose) {
         SortedMap<String, Long> all = drawParameters(random);
         if (!mustDepose) {
-            all.computeIfPresent(Among.SELECTION.name(), (_, _) -> random.nextLong(2, 1_000_000));
+            all.computeIfPresent(
+                    FaultTargets.SELECTION.name(), (_, _) -> random.nextLong(2, 1_000_000));
         }
         all.computeIfPresent(
-                Among.SYNC.name(), (_, _) -> Math.min(Among.SYNC.max(), electionMillis));
-        for (Parameter time : List.of(Among.CATCH, Among.DELAY)) {
+                FaultTargets.SYNC.name(),
+                (_, _) -> Math.min(FaultTargets.SYNC.max(), electionMillis));
+        for (Parameter time : List.of(FaultTargets.CATCH, FaultTargets.DELAY)) {
             all.computeIfPresent(
                     time.name(),
                     (_, usual) ->

@@ -210,8 +210,8 @@ public record PlannedFault(
         return candidates(view, chosen).one();
     }
 
-    private Among candidates(View view, Map<Long, String> chosen) {
-        return Among.of(order, view, target).sorted(references.order(chosen));
+    private FaultTargets candidates(View view, Map<Long, String> chosen) {
+        return FaultTargets.of(order, view, target).sorted(references.order(chosen));
     }
 
     /**

@@ -215,7 +215,7 @@ public enum Recipe {
                             step.kind.complete(
                                     new TreeMap<>(
                                             step.kind == FaultKind.CLOCK_JUMP_LEADER
-                                                    ? Map.of(Among.JUMP.name(), JUMP_MILLIS)
+                                                    ? Map.of(FaultTargets.JUMP.name(), JUMP_MILLIS)
                                                     : Map.of()))));
         }
         return faults;

@@ -21,7 +21,7 @@ import java.util.List;
  * @param node the node that broke the rule; "" if the judge does not say
  * @param nodes the nodes that it is about, with or without blame; an explanation begins at the
  *     first
- * @param proof the messages that show it, by their {@link raft.harness.cluster.Gist#number}
+ * @param proof the messages that show it, by their {@link raft.harness.cluster.RaftFields#number}
  * @param trace what a node printed when it crashed, from the start of its stack trace; otherwise ""
  */
 public record Judgment(

@@ -14,7 +14,7 @@ import java.util.Set;
  */
 public enum Chapter {
     STORE("a store on one node", 1, 60),
-    /** The lab plays the leader, see {@link Conversations}. */
+    /** The lab plays the leader, see {@link ScriptedRpcCheck}. */
     LOG("the follower's log", 0, 0),
     REPLICATION("replication by a fixed leader", 3, 60),
     /** The check of this chapter ignores lost writes and stale reads. */

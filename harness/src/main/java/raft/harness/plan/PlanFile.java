@@ -51,7 +51,7 @@ public final class PlanFile {
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable FindingSignature signature,
             List<PlannedFault.Line> faults,
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Reproducer virtualTime,
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Recording recording,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ReplayMetadata recording,
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String recordedFaults) {
 
         /** Returns a checksum of the faults, for the field "recordedFaults". */
@@ -83,7 +83,7 @@ public final class PlanFile {
             FaultPlan plan,
             @Nullable FindingSignature finding,
             @Nullable Reproducer reproducer,
-            @Nullable Recording recording) {
+            @Nullable ReplayMetadata recording) {
 
         /** Returns how often the plan has shown its finding with other seeds. */
         public FailureRate rate() {
@@ -141,21 +141,22 @@ public final class PlanFile {
      *
      * @param finding what a replay must check
      */
-    public static void keep(Recording recording, @Nullable FindingSignature finding, Path file)
+    public static void keep(
+            ReplayMetadata replayMetadata, @Nullable FindingSignature finding, Path file)
             throws IOException {
-        FailureRate rate = recording.rate();
+        FailureRate rate = replayMetadata.rate();
         keep(
                 file,
                 finding,
                 saved -> saved == null ? null : saved.counted(rate.failures(), rate.runs()),
-                recording);
+                replayMetadata);
     }
 
     private static void keep(
             Path file,
             @Nullable FindingSignature finding,
             UnaryOperator<@Nullable Reproducer> reproducer,
-            @Nullable Recording recording)
+            @Nullable ReplayMetadata replayMetadata)
             throws IOException {
         Document saved = UserJson.read(file, "a fault plan").as(Document.class, JSON);
         Document named = document(FaultPlan.NONE, null, finding);
@@ -169,8 +170,8 @@ public final class PlanFile {
                         finding,
                         saved.faults,
                         reproducer.apply(saved.virtualTime),
-                        recording,
-                        recording == null ? null : saved.faultChecksum());
+                        replayMetadata,
+                        replayMetadata == null ? null : saved.faultChecksum());
         FileTools.replace(
                 file, JSON.writerWithDefaultPrettyPrinter().writeValueAsString(whole) + "\n");
     }
@@ -289,17 +290,17 @@ public final class PlanFile {
                 throw new IOException(file + ", fault " + line.id() + ": " + e.getMessage(), e);
             }
         }
-        Recording recording = document.recording;
+        ReplayMetadata replayMetadata = document.recording;
         boolean isRecorded =
-                recording != null
-                        && recording.isWhole()
+                replayMetadata != null
+                        && replayMetadata.isWhole()
                         && document.faultChecksum().equals(document.recordedFaults);
         try {
             return new Content(
                     plan(document.schema, faults, document.storm, document.electionMillis),
                     document.finding(),
                     document.virtualTime,
-                    isRecorded ? recording : null);
+                    isRecorded ? replayMetadata : null);
         } catch (IllegalArgumentException e) {
             throw new IOException(file + ": " + e.getMessage(), e);
         }

@@ -13,7 +13,7 @@ import raft.harness.faults.Target;
 import raft.harness.faults.Trigger;
 import raft.harness.plan.Keyed.Purpose;
 import raft.harness.plan.episodes.ClusterCapabilities;
-import raft.harness.plan.episodes.StormPlanner;
+import raft.harness.plan.episodes.EpisodeChainPlanner;
 import raft.harness.workload.Workload;
 import raft.harness.workload.Workloads;
 
@@ -231,7 +231,7 @@ public record Scenario(
                     runMillis);
         }
         if (!losesPowerOnly(seed) && Keyed.below(Keyed.key(seed, Purpose.PLAN, 0, 0, 5), 10) == 0) {
-            return StormPlanner.swarm(
+            return EpisodeChainPlanner.swarm(
                     seed,
                     ClusterCapabilities.inVirtualTime(members, SimulatedFaults.inStorms()),
                     runMillis);

@@ -7,9 +7,9 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.plan.episodes.ClusterCapabilities;
 import raft.harness.plan.episodes.Episode;
-import raft.harness.plan.episodes.EpisodeTour;
-import raft.harness.plan.episodes.Episodes;
-import raft.harness.plan.episodes.StormPlanner;
+import raft.harness.plan.episodes.EpisodeCatalogue;
+import raft.harness.plan.episodes.EpisodeChainPlanner;
+import raft.harness.plan.episodes.RoundRobinEpisodeRun;
 
 import java.time.Duration;
 import java.util.List;
@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 
 /**
  * Turns a seed into a storm in virtual time, with its cluster and its load. Most seeds mix episodes
- * on a rough network. Some repeat one busy episode, which takes much longer. Every seventh is an
- * {@link EpisodeTour}.
+ * on a rough network. Some repeat one busy episode, which takes much longer. Every seventh is a
+ * {@link RoundRobinEpisodeRun}.
  *
  * @param faults the kinds that it may use
  * @param nodeCount 0 to let the seed choose
@@ -54,8 +54,8 @@ public record ScenarioGenerator(
     /** Snapshots get two turns, because other runs have too few writes for them. */
     private static final List<Episode> BUSY =
             Stream.concat(
-                            Episodes.ALL.stream(),
-                            Episodes.ALL.stream().filter(ScenarioGenerator::needsSnapshots))
+                            EpisodeCatalogue.ALL.stream(),
+                            EpisodeCatalogue.ALL.stream().filter(ScenarioGenerator::needsSnapshots))
                     .filter(one -> one.needs().isBusy())
                     .toList();
 
@@ -89,10 +89,10 @@ public record ScenarioGenerator(
     }
 
     /** Returns null unless this seed is a tour. */
-    public @Nullable EpisodeTour tour(long seed) {
+    public @Nullable RoundRobinEpisodeRun tour(long seed) {
         // These seeds would have had three nodes, as most others do.
         return seed > QUICK_SEEDS && seed % TOUR_PERIOD == TOUR_PERIOD - 1
-                ? EpisodeTour.of(
+                ? RoundRobinEpisodeRun.of(
                         (seed - QUICK_SEEDS) / TOUR_PERIOD, largest(), nodeCount == 0, runMillis)
                 : null;
     }
@@ -103,7 +103,7 @@ public record ScenarioGenerator(
     }
 
     public Scenario scenario(long seed) {
-        EpisodeTour tour = tour(seed);
+        RoundRobinEpisodeRun tour = tour(seed);
         return tour == null ? storm(seed) : directed(seed, tour.size(), tour.plan());
     }
 
@@ -117,9 +117,11 @@ public record ScenarioGenerator(
         }
         SimOptions options =
                 SimOptions.swarm(seed)
-                        .withNodes(nodeCount == 0 ? StormPlanner.size(seed) : nodeCount);
+                        .withNodes(nodeCount == 0 ? EpisodeChainPlanner.size(seed) : nodeCount);
         long rate =
-                StormPlanner.requestsPerElection(seed) * 1_000L / FaultPlan.USUAL_ELECTION_MILLIS;
+                EpisodeChainPlanner.requestsPerElection(seed)
+                        * 1_000L
+                        / FaultPlan.USUAL_ELECTION_MILLIS;
         String registers =
                 REGISTERS.get(
                         Keyed.below(
@@ -127,7 +129,7 @@ public record ScenarioGenerator(
                                 REGISTERS.size()));
         return of(
                 options,
-                StormPlanner.swarm(seed, cluster(options), runMillis),
+                EpisodeChainPlanner.swarm(seed, cluster(options), runMillis),
                 new Load(registers, (double) rate, CLIENTS, Load.USUAL.timeout()));
     }
 
@@ -142,7 +144,7 @@ public record ScenarioGenerator(
         String registers = episode.needs().isBusy() ? episode.needs().busyWorkload() : workload;
         return of(
                 options,
-                StormPlanner.repeating(episode, options.seed(), cluster(options), runMillis),
+                EpisodeChainPlanner.repeating(episode, options.seed(), cluster(options), runMillis),
                 new Load(registers, BUSY_RATE, BUSY_RATE, BUSY_TIMEOUT));
     }
 

@@ -22,12 +22,18 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The complete settings of one run: those in {@link Asked}, and the lab's choices for the rest.
+ * The complete settings of one run: those in {@link RequestedSettings}, and the lab's choices for
+ * the rest.
  *
  * @param time how long clients send requests
  */
 public record Settings(
-        Asked asked, List<String> members, Load load, Faults faults, Duration time, long seed) {
+        RequestedSettings asked,
+        List<String> members,
+        Load load,
+        Faults faults,
+        Duration time,
+        long seed) {
     private static final Duration TIME = Duration.ofSeconds(60);
 
     private static final int STORM_NODES_MIN = 3;
@@ -52,25 +58,26 @@ public record Settings(
      *
      * @throws IllegalArgumentException if the faults need a promise that is waived
      */
-    public static Settings of(Asked byUser, Policy policy, List<String> members, long seed) {
-        Asked asked = byUser.waiving(policy.waived(byUser.waived()));
+    public static Settings of(
+            RequestedSettings byUser, RunPolicy policy, List<String> members, long seed) {
+        RequestedSettings requestedSettings = byUser.waiving(policy.waived(byUser.waived()));
         List<Family> unusual =
                 Stream.of(FaultKind.KILL_ONE, FaultKind.CLOCK_DRIFT)
-                        .filter(kind -> Promise.ruleOut(asked.waived(), kind))
+                        .filter(kind -> Promise.ruleOut(requestedSettings.waived(), kind))
                         .map(FaultKind::family)
                         .toList();
-        String names = faultNames(asked, policy.without(unusual), members.size());
-        FaultPlan plan = asked.faults().plan();
+        String names = faultNames(requestedSettings, policy.without(unusual), members.size());
+        FaultPlan plan = requestedSettings.faults().plan();
         FaultChoice choice = plan == null ? FaultChoice.parse(names) : FaultChoice.ofPlan(plan);
         return new Settings(
-                asked,
+                requestedSettings,
                 members,
-                load(asked.clients(), policy.loadFor(names), policy.leastTimeout()),
+                load(requestedSettings.clients(), policy.loadFor(names), policy.leastTimeout()),
                 new Faults(
                         names,
-                        withoutWaived(choice, asked.waived(), plan != null),
-                        asked.faults().length()),
-                requireNonNullElse(asked.time(), TIME),
+                        withoutWaived(choice, requestedSettings.waived(), plan != null),
+                        requestedSettings.faults().length()),
+                requireNonNullElse(requestedSettings.time(), TIME),
                 seed);
     }
 
@@ -93,12 +100,13 @@ public record Settings(
         return left;
     }
 
-    private static String faultNames(Asked asked, Policy policy, int nodeCount) {
-        Asked.Faults faults = asked.faults();
+    private static String faultNames(
+            RequestedSettings requestedSettings, RunPolicy policy, int nodeCount) {
+        RequestedSettings.Faults faults = requestedSettings.faults();
         if (faults.names() != null) {
             return faults.names();
         }
-        if (asked.availability() != null) {
+        if (requestedSettings.availability() != null) {
             // As in Maelstrom, a promise of availability comes without faults that nobody asked
             // for.
             return FaultChoice.NO_FAULTS;
@@ -112,7 +120,7 @@ public record Settings(
                 : policy.usualFaults();
     }
 
-    private static Load load(Asked.Clients asked, Load usual, Duration leastTimeout) {
+    private static Load load(RequestedSettings.Clients asked, Load usual, Duration leastTimeout) {
         Duration patient =
                 longer(usual.timeout(), asked.latency().multipliedBy(LATENCIES_PER_TIMEOUT));
         return new Load(
@@ -127,15 +135,15 @@ public record Settings(
     }
 
     /** Returns these settings for a cluster that may be slow. What was asked stays. */
-    public Settings adaptedTo(Pace pace) {
-        if (!pace.isSlow()) {
+    public Settings adaptedTo(ClusterSpeed clusterSpeed) {
+        if (!clusterSpeed.isSlow()) {
             return this;
         }
-        Load slower = loadAt(pace);
+        Load slower = loadAt(clusterSpeed);
         int requestCount = faults.choice.requests().size();
         Duration length =
                 requestCount > 0 && plan() == null && faults.length == null
-                        ? Duration.ofMillis(pace.faultMillis(slower.timeout().toMillis()))
+                        ? Duration.ofMillis(clusterSpeed.faultMillis(slower.timeout().toMillis()))
                         : faults.length;
         return new Settings(
                 asked,
@@ -170,16 +178,16 @@ public record Settings(
                         ShellWords.seconds(timeFor(length)));
     }
 
-    private Load loadAt(Pace pace) {
+    private Load loadAt(ClusterSpeed clusterSpeed) {
         Duration timeout = load.timeout();
         double rate = load.rate();
-        if (pace.hasSlowWrites() && asked.clients().timeout() == null) {
-            timeout = Duration.ofMillis(pace.timeoutMillis());
+        if (clusterSpeed.hasSlowWrites() && asked.clients().timeout() == null) {
+            timeout = Duration.ofMillis(clusterSpeed.timeoutMillis());
         }
-        if (pace.hasSlowWrites() && asked.clients().rate() == null) {
+        if (clusterSpeed.hasSlowWrites() && asked.clients().rate() == null) {
             // Even clients that all wait for their timeout must reach half the rate.
             long reachable = load.clients() * 1_000L / Math.max(1, timeout.toMillis());
-            rate = Math.min(rate, Math.min(pace.rate(), (double) Math.max(1, reachable)));
+            rate = Math.min(rate, Math.min(clusterSpeed.rate(), (double) Math.max(1, reachable)));
         }
         // The few requests must meet on one key.
         boolean needsOneKey = rate < FEW_PER_SECOND && load.workload().equals(Scenario.REGISTER);
@@ -231,7 +239,7 @@ public record Settings(
         return asked.faults().names() != null && !isStorm();
     }
 
-    /** Returns whether {@link Asked#inEarlierRelease} has decided the faults. */
+    /** Returns whether {@link RequestedSettings#inEarlierRelease} has decided the faults. */
     public boolean hasEarlierFaults() {
         return asked.faults().ofEarlierRelease()
                 && asked.faults().names() == null
@@ -240,9 +248,9 @@ public record Settings(
     }
 
     /** Returns whether the faults follow the nodes' own timers; see {@link FaultPlan#isPaced}. */
-    public boolean isPaced(Policy policy) {
+    public boolean isPaced(RunPolicy policy) {
         FaultPlan plan = plan();
-        return plan != null ? plan.isPaced() : isStorm() && policy.has(Policy.Trait.HAS_RELAY);
+        return plan != null ? plan.isPaced() : isStorm() && policy.has(RunPolicy.Trait.HAS_RELAY);
     }
 
     /** Returns the settings that repeat a run whose plan has grown. */

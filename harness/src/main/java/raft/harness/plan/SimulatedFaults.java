@@ -3,7 +3,7 @@ package raft.harness.plan;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
-import raft.harness.plan.episodes.Episodes;
+import raft.harness.plan.episodes.EpisodeCatalogue;
 
 import java.util.Map;
 import java.util.Set;
@@ -55,8 +55,8 @@ public final class SimulatedFaults {
     /** Returns the kinds for a storm of our node. */
     public static Set<FaultKind> inStorms() {
         Set<FaultKind> kinds = ALL.kinds();
-        kinds.addAll(Episodes.faultsOfScripts());
-        kinds.removeAll(Episodes.FAULTS_OF_SOCKETS);
+        kinds.addAll(EpisodeCatalogue.faultsOfScripts());
+        kinds.removeAll(EpisodeCatalogue.FAULTS_OF_SOCKETS);
 
         // Its timers use the monotonic clock, so a jump starts no election.
         kinds.remove(FaultKind.CLOCK_JUMP_LEADER);

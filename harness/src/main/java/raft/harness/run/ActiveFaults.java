@@ -119,7 +119,9 @@ final class ActiveFaults {
 
     /** Skips a fault that targets the leader if this cluster cannot tell which node leads. */
     private void ask(Fault fault, boolean injects) {
-        run.write(chronicle -> chronicle.faultAsked(fault.resolved, injects, run.now()));
+        run.write(
+                historyEventFactory ->
+                        historyEventFactory.faultAsked(fault.resolved, injects, run.now()));
         if (fault.planned.target() == Target.LEADER && !run.cluster.whyNoLeader().isEmpty()) {
             FaultOutcome why = Findings.of(FaultOutcome.Status.SKIPPED, run.cluster.whyNoLeader());
             changed(new Completion.FaultChange(fault.planned.id(), injects, why));
@@ -134,11 +136,11 @@ final class ActiveFaults {
     void changed(Completion.FaultChange change) {
         Fault fault = fault(change.faultId());
         run.write(
-                chronicle ->
+                historyEventFactory ->
                         change.injected() && run.record.missedLeader(change)
-                                ? chronicle.leaderMissed(
+                                ? historyEventFactory.leaderMissed(
                                         fault.resolved, change.outcome(), run.now())
-                                : chronicle.faultChanged(
+                                : historyEventFactory.faultChanged(
                                         fault.resolved,
                                         change.injected(),
                                         change.outcome(),

@@ -11,7 +11,7 @@ import raft.harness.cluster.Cluster;
 import raft.harness.cluster.ClusterTraits;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.NodeStatus;
-import raft.harness.explain.report.RawAnswers;
+import raft.harness.explain.report.RawStoreAnswers;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultKind;
@@ -63,7 +63,7 @@ final class ClientSelfTest {
         private String line(HistoryEvent event) {
             String raw = rawAnswers.get(event.index());
             return EventLine.of(event, true)
-                    + (raw == null ? "" : "  answer: " + RawAnswers.shown(raw));
+                    + (raw == null ? "" : "  answer: " + RawStoreAnswers.shown(raw));
         }
     }
 

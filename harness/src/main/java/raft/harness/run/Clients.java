@@ -108,7 +108,8 @@ final class Clients {
                         operation,
                         timeoutNanos,
                         workload.profile().retry());
-        HistoryEvent invocation = run.write(chronicle -> chronicle.invoked(asked, run.now()));
+        HistoryEvent invocation =
+                run.write(historyEventFactory -> historyEventFactory.invoked(asked, run.now()));
         outstanding.put(process, invocation);
         if (!asked.isRead()) {
             run.state.writeInvoked(invocation.index());
@@ -125,7 +126,8 @@ final class Clients {
     /** Records the end of an operation, and returns its event in the history. */
     HistoryEvent ended(Completion.Operation ended) {
         Invocation asked = ended.invocation();
-        HistoryEvent event = run.write(chronicle -> chronicle.ended(ended, run.now()));
+        HistoryEvent event =
+                run.write(historyEventFactory -> historyEventFactory.ended(ended, run.now()));
         HistoryEvent invocation = outstanding.remove(asked.process());
         if (invocation == null) {
             throw new IllegalStateException(

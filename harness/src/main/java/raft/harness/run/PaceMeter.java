@@ -8,13 +8,13 @@ import raft.checker.history.Value;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
-import raft.harness.plan.Pace;
+import raft.harness.plan.ClusterSpeed;
 import raft.harness.workload.Operation;
 import raft.harness.workload.Retry;
 
 import java.util.List;
 
-/** Measures the {@link Pace} of a cluster. */
+/** Measures the {@link ClusterSpeed} of a cluster. */
 final class PaceMeter {
     private static final int TOGETHER = 4;
     private static final long PATIENCE_NANOS = 30_000_000_000L;
@@ -31,7 +31,7 @@ final class PaceMeter {
      *
      * @param functions the workload's operations; the client may have no others
      */
-    static @Nullable Pace measure(Cluster cluster, List<String> functions)
+    static @Nullable ClusterSpeed measure(Cluster cluster, List<String> functions)
             throws InterruptedException {
         boolean appends = functions.contains(TxnStep.FUNCTION);
         if (!appends && !functions.contains("write")) {
@@ -43,12 +43,12 @@ final class PaceMeter {
                         ? -1
                         : nanosOfWrites(cluster, appends, 1, 1);
         long several =
-                one < Pace.FAST_WRITE_MILLIS * 1_000_000
+                one < ClusterSpeed.FAST_WRITE_MILLIS * 1_000_000
                         ? one
                         : nanosOfWrites(cluster, appends, 2, TOGETHER);
         return one < 0 || several < 0
                 ? null
-                : new Pace(
+                : new ClusterSpeed(
                         Math.max(0, cluster.traits().firstWriteMillis() - one / 1_000_000),
                         one / 1_000_000,
                         TOGETHER * 1e9 / Math.max(1, several));

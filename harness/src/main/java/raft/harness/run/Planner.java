@@ -11,11 +11,11 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Recipe;
 import raft.harness.judge.Gate;
-import raft.harness.plan.Policy;
-import raft.harness.plan.Policy.Trait;
+import raft.harness.plan.RunPolicy;
+import raft.harness.plan.RunPolicy.Trait;
 import raft.harness.plan.Settings;
 import raft.harness.plan.episodes.ClusterCapabilities;
-import raft.harness.plan.episodes.StormPlanner;
+import raft.harness.plan.episodes.EpisodeChainPlanner;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Fits the faults that a run was asked for to the cluster that has started. */
-record Planner(Settings settings, Policy policy, Cluster cluster, Consumer<String> progress) {
+record Planner(Settings settings, RunPolicy policy, Cluster cluster, Consumer<String> progress) {
     /**
      * @param choice the part of the requested faults that the cluster can have
      */
@@ -92,7 +92,7 @@ record Planner(Settings settings, Policy policy, Cluster cluster, Consumer<Strin
         possible.removeAll(impossible().keySet());
 
         FaultPlan storm =
-                StormPlanner.test(
+                EpisodeChainPlanner.test(
                         settings.seed(),
                         new ClusterCapabilities(
                                 cluster.nodes(),

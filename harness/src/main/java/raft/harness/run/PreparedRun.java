@@ -2,13 +2,13 @@ package raft.harness.run;
 
 import raft.checker.history.HistoryHeader;
 import raft.harness.cluster.Cluster;
-import raft.harness.explain.report.Parameters;
+import raft.harness.explain.report.RunParameters;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Promise;
 import raft.harness.judge.Gate;
 import raft.harness.judge.Judgment;
-import raft.harness.plan.Policy;
+import raft.harness.plan.RunPolicy;
 import raft.harness.plan.Settings;
 import raft.harness.workload.Workload;
 
@@ -96,9 +96,9 @@ record PreparedRun(
     }
 
     /** Returns how long the cluster may need to recover. One that is given long faults is slow. */
-    long recoveryNanos(Policy policy) {
+    long recoveryNanos(RunPolicy policy) {
         Long faultMillis =
-                policy.has(Policy.Trait.MEASURES_PACE) ? settings.faultIntervalMillis() : null;
+                policy.has(RunPolicy.Trait.MEASURES_PACE) ? settings.faultIntervalMillis() : null;
         long millis =
                 Math.max(
                         FaultPlan.stallMillis(plan.electionMillis()),
@@ -106,7 +106,7 @@ record PreparedRun(
         return millis * 1_000_000;
     }
 
-    HistoryHeader header(Parameters.Origin origin, Cluster cluster) {
+    HistoryHeader header(RunParameters.Origin origin, Cluster cluster) {
         return new HistoryHeader(
                 HistoryHeader.SCHEMA,
                 origin.run(),

@@ -3,10 +3,10 @@ package raft.harness.run;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryEvent;
-import raft.harness.cluster.Chronicle;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.ClusterTraits;
 import raft.harness.cluster.Completion;
+import raft.harness.cluster.HistoryEventFactory;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Trigger;
@@ -37,7 +37,7 @@ final class Run {
     Interpreter.Options options;
 
     private final Interpreter.EventLog history;
-    private final Chronicle chronicle = new Chronicle();
+    private final HistoryEventFactory historyEventFactory = new HistoryEventFactory();
     private long startNanos;
 
     Run(
@@ -99,8 +99,8 @@ final class Run {
     }
 
     /** Appends the event that {@code entry} makes to the history, and returns that event. */
-    HistoryEvent write(Function<Chronicle, HistoryEvent> entry) {
-        HistoryEvent event = entry.apply(chronicle);
+    HistoryEvent write(Function<HistoryEventFactory, HistoryEvent> entry) {
+        HistoryEvent event = entry.apply(historyEventFactory);
         try {
             history.append(event);
         } catch (IOException e) {

@@ -3,8 +3,8 @@ package raft.harness.run;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.VirtualTimeException;
-import raft.harness.explain.report.FirstWords;
-import raft.harness.explain.report.Parameters;
+import raft.harness.explain.report.NodeStartupOutput;
+import raft.harness.explain.report.RunParameters;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.faults.FaultPlan;
 import raft.harness.judge.FindingSignature;
@@ -13,7 +13,7 @@ import raft.harness.judge.Outcome;
 import raft.harness.judge.Rules;
 import raft.harness.judge.RunRecord;
 import raft.harness.plan.PlanFile;
-import raft.harness.plan.Policy;
+import raft.harness.plan.RunPolicy;
 import raft.harness.plan.Settings;
 import raft.harness.support.files.FileFormat;
 
@@ -23,7 +23,7 @@ import java.util.List;
 
 /** What all stages of a test share. */
 record RunContext(
-        Policy policy, Parameters.Origin origin, RunFolder folder, TestRun.Control control) {
+        RunPolicy policy, RunParameters.Origin origin, RunFolder folder, TestRun.Control control) {
     Path path() {
         return folder.path();
     }
@@ -41,7 +41,7 @@ record RunContext(
     }
 
     void saveParameters(Settings settings) throws IOException {
-        folder.save(SavedRun.TEST, FileFormat.TEST, Parameters.ofTest(origin, settings));
+        folder.save(SavedRun.TEST, FileFormat.TEST, RunParameters.ofTest(origin, settings));
     }
 
     /**
@@ -60,7 +60,7 @@ record RunContext(
      * @param symptom the reason without that advice, or ""
      */
     List<Judgment> failedStart(String reason, String symptom) {
-        String cause = FirstWords.of(path()).cause();
+        String cause = NodeStartupOutput.of(path()).cause();
         List<String> reasons = cause.isEmpty() ? List.of(reason) : List.of(cause, symptom);
         return reasons.stream().filter(one -> !one.isEmpty()).map(Judgment::error).toList();
     }

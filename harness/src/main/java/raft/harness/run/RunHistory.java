@@ -7,7 +7,7 @@ import raft.checker.history.HistoryWriter;
 import raft.checker.history.Value;
 import raft.harness.cluster.ClientSide;
 import raft.harness.explain.report.FaultFile;
-import raft.harness.explain.report.RawAnswers;
+import raft.harness.explain.report.RawStoreAnswers;
 import raft.harness.faults.ActiveFault;
 import raft.harness.judge.StaleReads;
 
@@ -21,7 +21,7 @@ final class RunHistory implements Interpreter.EventLog {
     private final ClientSide clients;
     private final boolean hasClientProgram;
     private final HistoryWriter history;
-    private final RawAnswers answers;
+    private final RawStoreAnswers answers;
     private final Consumer<HistoryEvent> liveCheck;
 
     /** Null unless fresh reads are waived. */
@@ -31,7 +31,7 @@ final class RunHistory implements Interpreter.EventLog {
             RunContext context,
             ClientSide clients,
             HistoryWriter history,
-            RawAnswers answers,
+            RawStoreAnswers answers,
             boolean waivesFreshReads,
             Consumer<HistoryEvent> liveCheck) {
         this.context = context;

@@ -13,9 +13,9 @@ import raft.harness.judge.Judge;
 import raft.harness.judge.Judges;
 import raft.harness.judge.RunRecord;
 import raft.harness.judge.StaleReads;
-import raft.harness.plan.Asked;
-import raft.harness.plan.Policy;
-import raft.harness.plan.Policy.Trait;
+import raft.harness.plan.RequestedSettings;
+import raft.harness.plan.RunPolicy;
+import raft.harness.plan.RunPolicy.Trait;
 import raft.harness.workload.DataType;
 import raft.harness.workload.Profile;
 
@@ -46,7 +46,7 @@ public record RunJudge(Profile profile, Budget budget) {
     /**
      * @param searchGates see {@link TestRun.Control#searchGates}
      */
-    JudgedRun judge(RecordedRun run, Policy policy, List<Gate> searchGates) {
+    JudgedRun judge(RecordedRun run, RunPolicy policy, List<Gate> searchGates) {
         PreparedRun played = run.played();
         List<Judge> judges = new ArrayList<>(List.of(Judges.SEEN_LIVE));
         Double availability = played.settings().asked().availability();
@@ -95,20 +95,20 @@ public record RunJudge(Profile profile, Budget budget) {
         return new JudgedRun(evidence, decision, gates, onlyStaleReads, seconds);
     }
 
-    private static List<Gate> gates(RecordedRun run, Policy policy, List<Gate> searchGates) {
+    private static List<Gate> gates(RecordedRun run, RunPolicy policy, List<Gate> searchGates) {
         List<Gate> gates =
                 new ArrayList<>(gatesOfRecord(run.evidence().record(), run.played(), policy));
         gates.addAll(searchGates);
-        Asked asked = run.played().settings().asked();
-        FindingSignature finding = asked.faults().finding();
+        RequestedSettings requestedSettings = run.played().settings().asked();
+        FindingSignature finding = requestedSettings.faults().finding();
         if (finding != null) {
-            Stream.ofNullable(finding.failedGate(run.messages(), asked.waived()))
+            Stream.ofNullable(finding.failedGate(run.messages(), requestedSettings.waived()))
                     .forEach(gates::add);
         }
         return List.copyOf(gates);
     }
 
-    private static List<Gate> gatesOfRecord(RunRecord record, PreparedRun run, Policy policy) {
+    private static List<Gate> gatesOfRecord(RunRecord record, PreparedRun run, RunPolicy policy) {
         // A shrunk run is small on purpose: it only tests whether one failure still occurs.
         if (run.workload().isShrunk()) {
             return Gate.ofFinalPhase(record);

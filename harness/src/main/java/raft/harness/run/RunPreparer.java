@@ -11,8 +11,8 @@ import raft.harness.explain.report.ShortPath;
 import raft.harness.faults.FaultPlan;
 import raft.harness.judge.Gate;
 import raft.harness.judge.Judgment;
-import raft.harness.plan.Pace;
-import raft.harness.plan.Policy.Trait;
+import raft.harness.plan.ClusterSpeed;
+import raft.harness.plan.RunPolicy.Trait;
 import raft.harness.plan.Settings;
 import raft.harness.run.PreparedRun.Obstacle;
 import raft.harness.support.files.ShellWords;
@@ -40,9 +40,9 @@ record RunPreparer(RunContext context, Cluster cluster) {
             try (var _ = new SlowStep("starting the client programs", context::tell)) {
                 cluster.clientSide().startFor(settings.load().clients());
             }
-            Pace pace = measure(run);
-            run = pace == null ? run : adapt(run, pace);
-            run = run.drawsPlan() ? drawPlan(run, pace) : run;
+            ClusterSpeed clusterSpeed = measure(run);
+            run = clusterSpeed == null ? run : adapt(run, clusterSpeed);
+            run = run.drawsPlan() ? drawPlan(run, clusterSpeed) : run;
             return run.with(testClient(run));
         } catch (IOException | RuntimeException e) {
             return run.with(Obstacle.of(List.of(RunContext.errorOf(e))));
@@ -72,7 +72,7 @@ record RunPreparer(RunContext context, Cluster cluster) {
                 : Offer.sentBy(run.workload());
     }
 
-    private @Nullable Pace measure(PreparedRun run) throws InterruptedException {
+    private @Nullable ClusterSpeed measure(PreparedRun run) throws InterruptedException {
         // The plan of a search comes with a load that fits the nodes. But an exact replay needs the
         // same first writes.
         boolean isFitted =
@@ -87,8 +87,8 @@ record RunPreparer(RunContext context, Cluster cluster) {
         }
     }
 
-    private PreparedRun adapt(PreparedRun run, Pace pace) throws IOException {
-        Settings adapted = run.settings().adaptedTo(pace);
+    private PreparedRun adapt(PreparedRun run, ClusterSpeed clusterSpeed) throws IOException {
+        Settings adapted = run.settings().adaptedTo(clusterSpeed);
         List<String> changes = adapted.changesSince(run.settings());
         if (changes.isEmpty()) {
             return run;
@@ -99,17 +99,20 @@ record RunPreparer(RunContext context, Cluster cluster) {
                             Locale.ROOT,
                             "the first election took %.1f s and a write takes %.2f s, so the run"
                                     + " uses %s",
-                            pace.electionMillis() / 1e3,
-                            pace.writeMillis() / 1e3,
+                            clusterSpeed.electionMillis() / 1e3,
+                            clusterSpeed.writeMillis() / 1e3,
                             ShellWords.line(changes)));
         }
         context.saveParameters(adapted);
         return fitToClient(PreparedRun.of(adapted, run.version()).with(run.plan(), run.choice()));
     }
 
-    private PreparedRun drawPlan(PreparedRun run, @Nullable Pace pace) throws IOException {
+    private PreparedRun drawPlan(PreparedRun run, @Nullable ClusterSpeed clusterSpeed)
+            throws IOException {
         long electionMillis =
-                Math.max(FaultPlan.USUAL_ELECTION_MILLIS, pace == null ? 0 : pace.electionMillis());
+                Math.max(
+                        FaultPlan.USUAL_ELECTION_MILLIS,
+                        clusterSpeed == null ? 0 : clusterSpeed.electionMillis());
         Planner.Drawn drawn = planner(run).draw(electionMillis);
         context.savePlan(drawn.plan(), null, null);
         return run.with(drawn.plan(), drawn.choice());

@@ -12,7 +12,7 @@ import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Exit;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.ThreadDumps;
-import raft.harness.explain.report.RawAnswers;
+import raft.harness.explain.report.RawStoreAnswers;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.GoalCounts;
 import raft.harness.faults.Promise;
@@ -25,7 +25,7 @@ import raft.harness.judge.ReachedGoals;
 import raft.harness.judge.ReportedGoals;
 import raft.harness.judge.Rules;
 import raft.harness.judge.RunRecord;
-import raft.harness.plan.Policy.Trait;
+import raft.harness.plan.RunPolicy.Trait;
 import raft.harness.plan.Settings;
 import raft.harness.workload.DataType;
 import raft.harness.workload.Profile;
@@ -112,7 +112,7 @@ final class RunRecorder {
                         new HistoryWriter(
                                 context.folder().historyFile(),
                                 run.header(context.origin(), cluster));
-                var answers = new RawAnswers(context.path());
+                var answers = new RawStoreAnswers(context.path());
                 var nodes = new Witness(cluster, context.path());
                 var watch =
                         profile.isJudgedLive()

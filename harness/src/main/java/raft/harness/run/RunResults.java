@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.EventLine;
 import raft.checker.Verdict;
 import raft.harness.explain.report.Results;
-import raft.harness.explain.why.Signatures;
+import raft.harness.explain.why.ViolationSignatures;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.judge.Evidence;
 import raft.harness.judge.FaultTotals;
@@ -235,7 +235,7 @@ public final class RunResults {
             boolean lacksTrace = one.rule().equals(Rules.CRASH) && one.trace().isEmpty();
             masked.add(one.withTrace(secrets.mask(lacksTrace ? lastOutput : one.trace())));
         }
-        return Signatures.of(masked, onlyStaleReads);
+        return ViolationSignatures.of(masked, onlyStaleReads);
     }
 
     private Map<String, Map<String, Long>> counts() {

@@ -6,8 +6,8 @@ import raft.checker.Verdict;
 import raft.checker.history.History;
 import raft.checker.history.HistoryIndex;
 import raft.harness.explain.report.Counterexample;
-import raft.harness.explain.report.Explained;
-import raft.harness.explain.report.RawAnswers;
+import raft.harness.explain.report.DiagnosedRun;
+import raft.harness.explain.report.RawStoreAnswers;
 import raft.harness.explain.report.RepeatCommand;
 import raft.harness.explain.report.ReportPage;
 import raft.harness.explain.report.Results;
@@ -53,8 +53,8 @@ record RunSaver(RunContext context) {
     /** The diagnosis reads the run's files, which must have the results. */
     private List<FindingSignature> diagnosed(List<FindingSignature> signatures) {
         try {
-            Explained explained = Explained.of(context.path());
-            return explained == null ? signatures : explained.named(signatures);
+            DiagnosedRun diagnosedRun = DiagnosedRun.of(context.path());
+            return diagnosedRun == null ? signatures : diagnosedRun.named(signatures);
         } catch (RuntimeException e) {
             // A bug in the explanation must not hide the violation. The page reports it.
             return signatures;
@@ -93,11 +93,11 @@ record RunSaver(RunContext context) {
 
     /** Keeps only the raw answers that can explain a violation. */
     private void keepRawAnswers(@Nullable History history, Verdict checked) {
-        if (!Files.exists(context.path().resolve(RawAnswers.FILE))) {
+        if (!Files.exists(context.path().resolve(RawStoreAnswers.FILE))) {
             return;
         }
         try {
-            RawAnswers.keepOnly(
+            RawStoreAnswers.keepOnly(
                     context.path(),
                     history != null && checked instanceof Verdict.Violation violation
                             ? Counterexample.of(
@@ -106,7 +106,7 @@ record RunSaver(RunContext context) {
                                     .withSources(history)
                             : List.of());
         } catch (IOException e) {
-            context.tell(RawAnswers.FILE + " could not be written: " + e.getMessage());
+            context.tell(RawStoreAnswers.FILE + " could not be written: " + e.getMessage());
         }
     }
 

@@ -3,9 +3,9 @@ package raft.harness.run;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.Value;
-import raft.harness.cluster.Chronicle;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Completion;
+import raft.harness.cluster.HistoryEventFactory;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.Outcomes;
 import raft.harness.cluster.Outcomes.Ending;
@@ -40,7 +40,7 @@ final class SelfTestClients {
         }
     }
 
-    private final Chronicle chronicle = new Chronicle();
+    private final HistoryEventFactory historyEventFactory = new HistoryEventFactory();
     private final List<HistoryEvent> events = new ArrayList<>();
     private final Map<Long, String> rawAnswers = new HashMap<>();
     private final Cluster cluster;
@@ -190,7 +190,7 @@ final class SelfTestClients {
 
     private List<Completion.Operation> send(List<Invocation> asked) throws InterruptedException {
         for (Invocation one : asked) {
-            events.add(chronicle.invoked(one, cluster.nowNanos()));
+            events.add(historyEventFactory.invoked(one, cluster.nowNanos()));
             cluster.invoke(one);
         }
         Map<Long, Completion.Operation> ended = new HashMap<>();
@@ -198,7 +198,7 @@ final class SelfTestClients {
             if (cluster.poll(Long.MAX_VALUE) instanceof Completion.Operation operation) {
                 long process = operation.invocation().process();
                 ended.put(process, operation);
-                events.add(chronicle.ended(operation, cluster.nowNanos()));
+                events.add(historyEventFactory.ended(operation, cluster.nowNanos()));
                 String raw = cluster.clientSide().takeRawAnswer(process);
                 if (raw != null) {
                     rawAnswers.put(events.getLast().index(), raw);

@@ -3,17 +3,17 @@ package raft.harness.run;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.History;
-import raft.harness.explain.report.Parameters;
 import raft.harness.explain.report.RepeatCommand;
 import raft.harness.explain.report.ReportPage;
 import raft.harness.explain.report.Results;
+import raft.harness.explain.report.RunParameters;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.judge.Evidence;
 import raft.harness.judge.Judges;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.NodeLogs;
-import raft.harness.plan.Policy;
-import raft.harness.plan.Policy.Trait;
+import raft.harness.plan.RunPolicy;
+import raft.harness.plan.RunPolicy.Trait;
 import raft.harness.support.files.FileFormat;
 import raft.harness.support.files.Scrubber;
 import raft.harness.support.files.Secrets;
@@ -33,7 +33,7 @@ public final class SessionResults {
     public static final String OTHER_WRITERS = "guest-wrote";
 
     private final RunFolder folder;
-    private final Parameters parameters;
+    private final RunParameters parameters;
     private final Secrets secrets;
     private final Consumer<String> warnings;
 
@@ -41,7 +41,10 @@ public final class SessionResults {
      * @param warnings gets a sentence for each file that cannot be written
      */
     public SessionResults(
-            RunFolder folder, Parameters parameters, Secrets secrets, Consumer<String> warnings) {
+            RunFolder folder,
+            RunParameters parameters,
+            Secrets secrets,
+            Consumer<String> warnings) {
         this.folder = folder;
         this.parameters = parameters;
         this.secrets = secrets;
@@ -57,7 +60,7 @@ public final class SessionResults {
     public Results save(
             SessionRecord session,
             @Nullable History history,
-            @Nullable Policy policy,
+            @Nullable RunPolicy policy,
             SessionWaivers waivers) {
         // A mask could hide a crash, so the output is read first.
         NodeLogs logs = policy == null ? null : nodeLogs(session, policy);
@@ -101,7 +104,7 @@ public final class SessionResults {
                 : "";
     }
 
-    private @Nullable NodeLogs nodeLogs(SessionRecord session, Policy policy) {
+    private @Nullable NodeLogs nodeLogs(SessionRecord session, RunPolicy policy) {
         try {
             new DeliveryWatch(folder.path(), policy.has(Trait.REPORTS_DELIVERIES))
                     .look()

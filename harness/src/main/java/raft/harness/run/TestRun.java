@@ -7,13 +7,13 @@ import raft.checker.history.HistoryEvent;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Offer;
 import raft.harness.cluster.UnservedException;
-import raft.harness.explain.report.Parameters;
 import raft.harness.explain.report.Results;
+import raft.harness.explain.report.RunParameters;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.ShortPath;
-import raft.harness.explain.report.StalledStart;
+import raft.harness.explain.report.StartupStallDiagnosis;
 import raft.harness.judge.Gate;
-import raft.harness.plan.Policy;
+import raft.harness.plan.RunPolicy;
 import raft.harness.plan.Settings;
 import raft.harness.support.files.Scrubber;
 import raft.harness.support.files.Secrets;
@@ -95,8 +95,8 @@ public final class TestRun {
      */
     public static Results run(
             Settings settings,
-            Policy policy,
-            Parameters.Origin origin,
+            RunPolicy policy,
+            RunParameters.Origin origin,
             ClusterStarter starter,
             Control control)
             throws IOException, InterruptedException {
@@ -107,7 +107,7 @@ public final class TestRun {
                         settings.seed(),
                         Instant.now());
         RunContext context = new RunContext(policy, origin, folder, control);
-        boolean ownsPlan = context.isOfSearch() || policy.has(Policy.Trait.OWNS_PLAN);
+        boolean ownsPlan = context.isOfSearch() || policy.has(RunPolicy.Trait.OWNS_PLAN);
         Path ownPlan = Path.of(ShortPath.of(folder.path().resolve(SavedRun.PLAN)));
         RecordedRun recorded =
                 record(context, ownsPlan ? settings.withPlanFile(ownPlan) : settings, starter);
@@ -152,7 +152,7 @@ public final class TestRun {
                     reason =
                             Stream.concat(
                                             Stream.of(reason),
-                                            StalledStart.lines(context.path()).stream())
+                                            StartupStallDiagnosis.lines(context.path()).stream())
                                     .collect(Collectors.joining("\n  "));
                 }
                 context.failedStart(reason, symptom).forEach(recorder::add);

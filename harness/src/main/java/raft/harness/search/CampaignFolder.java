@@ -12,7 +12,7 @@ import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
-import raft.harness.plan.NodeChoice;
+import raft.harness.plan.NodeImplementation;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Seed;
 import raft.harness.plan.coverage.Coverage;
@@ -104,11 +104,11 @@ public final class CampaignFolder {
                     && (commandDigest == null || commandDigest.equals(now.commandDigest));
         }
 
-        public NodeChoice nodes() {
-            return new NodeChoice(program, plant);
+        public NodeImplementation nodes() {
+            return new NodeImplementation(program, plant);
         }
 
-        private boolean fit(Scenario scenario, NodeChoice nodes) {
+        private boolean fit(Scenario scenario, NodeImplementation nodes) {
             return scenario.runNanos() == workSeconds * 1_000_000_000L && nodes.isSame(nodes());
         }
 
@@ -190,7 +190,7 @@ public final class CampaignFolder {
         }
 
         /** Returns what the search tested, or null if it did not finish. */
-        public @Nullable NodeChoice nodes() throws IOException {
+        public @Nullable NodeImplementation nodes() throws IOException {
             return Files.exists(folder.resolve("campaign.json"))
                     ? new CampaignFolder(folder).parameters().nodes()
                     : null;
@@ -204,7 +204,8 @@ public final class CampaignFolder {
      * @param nodeCount 0 if the seed chooses
      * @param words see {@link Failure#scenario}
      */
-    public record Query(NodeChoice nodes, @Nullable String workload, int nodeCount, String words) {}
+    public record Query(
+            NodeImplementation nodes, @Nullable String workload, int nodeCount, String words) {}
 
     /** Returns the folder of an existing search. */
     public static CampaignFolder at(Path folder) {

@@ -5,7 +5,7 @@ import com.google.common.collect.Sets;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryEvent;
-import raft.harness.explain.report.Explained;
+import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.explain.report.Results;
 import raft.harness.explain.why.Diagnosis;
 import raft.harness.faults.ClockSkews;
@@ -41,7 +41,7 @@ public record Finding(
         int failedCount,
         int runCount,
         int rounds,
-        Set<Precondition> preconditions) {
+        Set<FindingPrecondition> preconditions) {
 
     /** Returns null if the run has no violation. */
     public static @Nullable Finding of(RunResult run) throws IOException {
@@ -70,7 +70,13 @@ public record Finding(
                                                 .toList())
                         .toList();
         return new Finding(
-                whole.signature, whole.words, run, 0, 0, 1, Precondition.of(run.scenario(), last));
+                whole.signature,
+                whole.words,
+                run,
+                0,
+                0,
+                1,
+                FindingPrecondition.of(run.scenario(), last));
     }
 
     /** Returns null if the run has no violation. */
@@ -111,7 +117,7 @@ public record Finding(
     public SavedFinding saved(long count) {
         return new SavedFinding(
                 signature,
-                preconditions.stream().map(Precondition::words).toList(),
+                preconditions.stream().map(FindingPrecondition::words).toList(),
                 words,
                 count,
                 run.folder());
@@ -156,7 +162,7 @@ public record Finding(
     }
 
     private boolean changesMembers() {
-        return preconditions.stream().anyMatch(Precondition::changesMembers);
+        return preconditions.stream().anyMatch(FindingPrecondition::changesMembers);
     }
 
     /**
@@ -166,18 +172,18 @@ public record Finding(
      * @param needsNoLoss whether plain kills do as well as its power losses
      */
     public Finding without(Set<Long> needlessFaults, boolean needsNoLoss) {
-        Set<Precondition> needed = Sets.newEnumSet(preconditions, Precondition.class);
+        Set<FindingPrecondition> needed = Sets.newEnumSet(preconditions, FindingPrecondition.class);
         List<PlannedFault> all = run.scenario().plan().faults();
         for (PlannedFault fault : all) {
-            Precondition own = Precondition.of(fault.kind());
+            FindingPrecondition own = FindingPrecondition.of(fault.kind());
             if (needlessFaults.contains(fault.id())
-                    && all.stream().filter(one -> Precondition.of(one.kind()) == own).count()
+                    && all.stream().filter(one -> FindingPrecondition.of(one.kind()) == own).count()
                             == 1) {
                 needed.remove(own);
             }
         }
         if (needsNoLoss) {
-            needed.remove(Precondition.POWER_LOSS);
+            needed.remove(FindingPrecondition.POWER_LOSS);
         }
         return new Finding(signature, words, run, failedCount, runCount, rounds, needed);
     }
@@ -220,8 +226,8 @@ public record Finding(
         if (rule().equals(Rules.PERSISTENT_STATE.name())) {
             return true;
         }
-        Explained explained = Explained.of(run.folder());
-        Diagnosis.WrongStep step = explained == null ? null : explained.diagnosis().step();
+        DiagnosedRun diagnosedRun = DiagnosedRun.of(run.folder());
+        Diagnosis.WrongStep step = diagnosedRun == null ? null : diagnosedRun.diagnosis().step();
         return step != null && step.rule().equals(Rules.PERSISTENT_STATE.name());
     }
 

@@ -48,7 +48,8 @@ public final class RunHandle {
     }
 
     /**
-     * Returns whether its stall was only assumed; see {@link Playback.End#AT_VIOLATION_OR_LOOP}.
+     * Returns whether its stall was only assumed; see {@link
+     * EpisodeScript.End#AT_VIOLATION_OR_LOOP}.
      */
     public boolean hasEndedAtLoop() {
         return hasEndedAtLoop;

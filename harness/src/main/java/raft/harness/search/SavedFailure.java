@@ -14,9 +14,9 @@ import raft.harness.plan.FailureRate;
 import raft.harness.plan.Load;
 import raft.harness.plan.NodeEnvironment;
 import raft.harness.plan.PlanFile;
-import raft.harness.plan.RecordedTest;
-import raft.harness.plan.Recording;
+import raft.harness.plan.ReplayMetadata;
 import raft.harness.plan.Reproducer;
+import raft.harness.plan.SavedTestSettings;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Seed;
 import raft.harness.subject.Subject;
@@ -208,7 +208,7 @@ public final class SavedFailure {
         }
         Path plan = search.plan(failure.seed());
         if (Files.isRegularFile(plan)
-                && Playback.read(plan) != null
+                && EpisodeScript.read(plan) != null
                 && fits(stormOfPlan(plan, 0, options), subject, options)) {
             saved.readPlan(plan);
         }
@@ -245,22 +245,22 @@ public final class SavedFailure {
             throws IOException {
         List<String> members = options.members(size(file));
         FaultPlan plan = PlanFile.read(file, members);
-        Playback playback = Playback.read(file);
+        EpisodeScript episodeScript = EpisodeScript.read(file);
         // A plan without faults is saved without the time of an election.
         return Scenario.ofRealNodes(
                 seed,
                 members,
-                playback != null && plan.faults().isEmpty()
-                        ? playback.scenarios().getFirst().plan()
+                episodeScript != null && plan.faults().isEmpty()
+                        ? episodeScript.scenarios().getFirst().plan()
                         : plan,
                 Load.USUAL);
     }
 
     private static int size(Path plan) throws IOException {
-        Playback playback = Playback.read(plan);
-        return playback == null
+        EpisodeScript episodeScript = EpisodeScript.read(plan);
+        return episodeScript == null
                 ? PlanFile.nodeCount(plan)
-                : playback.scenarios().getFirst().options().nodeCount();
+                : episodeScript.scenarios().getFirst().options().nodeCount();
     }
 
     /** A file must not make the search do what it would not do by itself. */
@@ -314,14 +314,17 @@ public final class SavedFailure {
      * otherwise null.
      */
     public @Nullable Path replayed() throws IOException {
-        Recording recording = recording();
-        if (run == null || recording == null || recording.replayOf() == null || hasFailed()) {
+        ReplayMetadata replayMetadata = recording();
+        if (run == null
+                || replayMetadata == null
+                || replayMetadata.replayOf() == null
+                || hasFailed()) {
             return null;
         }
         Path original =
                 run.folder()
                         .toRealPath()
-                        .resolve(recording.replayOf().replace("\0", ""))
+                        .resolve(replayMetadata.replayOf().replace("\0", ""))
                         .normalize();
         return Files.exists(original) ? original : null;
     }
@@ -372,7 +375,7 @@ public final class SavedFailure {
 
     /** Returns the number of nodes that its plan was made for, or 0 if the files do not say. */
     public int nodeCount() throws IOException {
-        RecordedTest test = settings();
+        SavedTestSettings test = settings();
         Reproducer episodes = Objects.requireNonNull(plan).reproducer();
         return IntStream.of(
                         episodes == null ? 0 : episodes.nodes(),
@@ -383,25 +386,25 @@ public final class SavedFailure {
                 .orElse(0);
     }
 
-    public @Nullable Recording recording() {
+    public @Nullable ReplayMetadata recording() {
         return plan == null ? null : plan.recording();
     }
 
     public Set<Promise> waived() {
-        Recording recording = recording();
+        ReplayMetadata replayMetadata = recording();
         List<String> labels =
                 run != null
                         ? run.results().waived()
-                        : recording == null ? List.of() : recording.waived();
+                        : replayMetadata == null ? List.of() : replayMetadata.waived();
         return labels.stream().map(Promise::ofLabel).collect(Collectors.toUnmodifiableSet());
     }
 
     /** Returns the settings of its test, or null if the file has none. */
-    public @Nullable RecordedTest settings() {
-        Recording recording = recording();
+    public @Nullable SavedTestSettings settings() {
+        ReplayMetadata replayMetadata = recording();
         return run != null && plan != null
                 ? run.settings(plan.plan())
-                : recording == null ? null : recording.test();
+                : replayMetadata == null ? null : replayMetadata.test();
     }
 
     /** Returns whether a search has played its episodes under the scheduler. */
@@ -414,12 +417,13 @@ public final class SavedFailure {
      *
      * @param names those of the nodes; empty for n1, n2, …
      */
-    public Playback episodes(List<String> names) throws IOException {
-        return Objects.requireNonNull(Playback.read(Objects.requireNonNull(planFile))).on(names);
+    public EpisodeScript episodes(List<String> names) throws IOException {
+        return Objects.requireNonNull(EpisodeScript.read(Objects.requireNonNull(planFile)))
+                .on(names);
     }
 
     public boolean wasScheduled() {
-        RecordedTest settings = settings();
+        SavedTestSettings settings = settings();
         return hasEpisodes() || (settings != null && settings.scheduled());
     }
 
@@ -439,7 +443,7 @@ public final class SavedFailure {
 
     /** Returns null unless the scheduler has run it. */
     public @Nullable NodeEnvironment environment() {
-        Recording recording = recording();
-        return recording == null ? null : recording.environment();
+        ReplayMetadata replayMetadata = recording();
+        return replayMetadata == null ? null : replayMetadata.environment();
     }
 }

@@ -10,7 +10,7 @@ import java.util.List;
 /**
  * A finding, as the folder of its search keeps it.
  *
- * @param preconditions see {@link Precondition#words}
+ * @param preconditions see {@link FindingPrecondition#words}
  * @param words what the judges say
  * @param count how many seeds have shown it; 1 in real time
  * @param evidence the folder of its run, or its scenario if no run was recorded

@@ -8,12 +8,12 @@ import raft.harness.cluster.ExecutionMode;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Promise;
-import raft.harness.plan.Asked;
+import raft.harness.plan.RequestedSettings;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.ScenarioGenerator;
 import raft.harness.plan.SimOptions;
 import raft.harness.plan.SimulatedFaults;
-import raft.harness.plan.episodes.Episodes;
+import raft.harness.plan.episodes.EpisodeCatalogue;
 import raft.harness.search.shards.Shard;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
@@ -116,7 +116,8 @@ public record SearchOptions(
          * @param size the test's number of nodes
          * @param isSizeChosen whether the user has asked for that number
          */
-        public void precedeTest(Subject subject, Asked test, int size, boolean isSizeChosen) {
+        public void precedeTest(
+                Subject subject, RequestedSettings test, int size, boolean isSizeChosen) {
             isOfTest = true;
             workload = test.workload().equals(Scenario.REGISTER) ? null : test.workload();
             waived = test.waived();
@@ -236,7 +237,7 @@ public record SearchOptions(
         return FaultChoice.parse(Objects.requireNonNullElse(faults, "all")).requests().stream()
                 .filter(request -> request.kinds().size() == 1)
                 .flatMap(request -> request.kinds().stream())
-                .filter(Episodes.DAMAGE::contains)
+                .filter(EpisodeCatalogue.DAMAGE::contains)
                 .collect(Sets.toImmutableEnumSet());
     }
 
@@ -255,7 +256,7 @@ public record SearchOptions(
                     : SimulatedFaults.inStorms();
         }
         return Sets.filter(
-                Episodes.faultsInRealTime(),
+                EpisodeCatalogue.faultsInRealTime(),
                 kind -> !kind.restarts() || !subject.lacks().contains(FaultKind.Family.KILL));
     }
 

@@ -1,9 +1,9 @@
 package raft.harness.search;
 
-import raft.harness.explain.report.FaultsPart;
+import raft.harness.explain.report.FaultsSection;
 import raft.harness.explain.report.Html;
-import raft.harness.explain.report.MessagesPart;
-import raft.harness.explain.report.Page;
+import raft.harness.explain.report.HtmlPageFrame;
+import raft.harness.explain.report.MessagesSection;
 import raft.harness.explain.report.ReportPage;
 import raft.harness.explain.report.RunSummary;
 import raft.harness.explain.report.SearchSummary;
@@ -51,7 +51,7 @@ public final class SearchPage {
         if (hasEnded) {
             body.append(work(summary, folder.totals()));
         }
-        return Page.of("Search " + name, navigation, body.toString(), Map.of());
+        return HtmlPageFrame.of("Search " + name, navigation, body.toString(), Map.of());
     }
 
     private static String heading(int findingCount, boolean hasEnded) {
@@ -104,7 +104,7 @@ public final class SearchPage {
         String faults =
                 totals.provenFaults().byFamily().isEmpty()
                         ? ""
-                        : FaultsPart.of(Map.of(summary.cluster(), totals.provenFaults()));
+                        : FaultsSection.of(Map.of(summary.cluster(), totals.provenFaults()));
         String coverage =
                 totals.coverage() == null
                         ? ""
@@ -115,6 +115,6 @@ public final class SearchPage {
                                                 "\n",
                                                 "<section><h2>Coverage</h2><pre>",
                                                 "</pre></section>"));
-        return faults + MessagesPart.of(totals.messages().lines()) + coverage;
+        return faults + MessagesSection.of(totals.messages().lines()) + coverage;
     }
 }

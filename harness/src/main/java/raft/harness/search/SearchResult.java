@@ -25,7 +25,7 @@ public record SearchResult(
         SearchTotals totals,
         List<CampaignFolder.Failure> failures,
         List<Shard> missing,
-        @Nullable ClusterResults clusters,
+        @Nullable WarmSearchResults clusters,
         EpisodeCoverage episodes) {
     /** With this many one-minute runs, our node should often meet every rare situation. */
     private static final int ENOUGH_SEEDS = 2_000;

@@ -7,7 +7,7 @@ import raft.harness.faults.Promise;
 import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.FaultTotals;
 import raft.harness.plan.coverage.Coverage;
-import raft.harness.plan.episodes.EpisodeAgenda;
+import raft.harness.plan.episodes.EpisodeSelector;
 
 import java.util.List;
 import java.util.Map;
@@ -32,7 +32,7 @@ public final class SearchStatistics {
             int recoveredCount) {}
 
     public final Coverage coverage = new Coverage();
-    private final EpisodeAgenda agenda;
+    private final EpisodeSelector agenda;
     private final long startNanos = System.nanoTime();
     private final Set<Integer> sizes = new TreeSet<>();
     private CoverageTotals messages = CoverageTotals.NONE;
@@ -49,11 +49,11 @@ public final class SearchStatistics {
     private double nodeSeconds;
     private double firstStormSeconds = Double.MAX_VALUE;
 
-    public SearchStatistics(EpisodeAgenda agenda) {
+    public SearchStatistics(EpisodeSelector agenda) {
         this.agenda = agenda;
     }
 
-    /** See {@link EpisodeAgenda#lacksSnapshots}. */
+    /** See {@link EpisodeSelector#lacksSnapshots}. */
     public boolean lacksSnapshots() {
         return agenda.lacksSnapshots();
     }

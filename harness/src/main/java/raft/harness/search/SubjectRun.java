@@ -8,8 +8,8 @@ import raft.harness.clients.program.ProgramFiles;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.ScaledClock;
-import raft.harness.explain.report.Parameters;
 import raft.harness.explain.report.Results;
+import raft.harness.explain.report.RunParameters;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
@@ -19,7 +19,7 @@ import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Gate;
 import raft.harness.plan.Load;
 import raft.harness.plan.PlanFile;
-import raft.harness.plan.Policy;
+import raft.harness.plan.RunPolicy;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
 import raft.harness.plan.SimOptions;
@@ -69,9 +69,9 @@ public final class SubjectRun {
     /**
      * What the command knows about all its runs.
      *
-     * @param optionsFile see {@link Parameters.Source#optionsFile}
-     * @param fromSearch see {@link Parameters.Source#fromSearch}
-     * @param commit see {@link Parameters.Source#commit}
+     * @param optionsFile see {@link RunParameters.Source#optionsFile}
+     * @param fromSearch see {@link RunParameters.Source#fromSearch}
+     * @param commit see {@link RunParameters.Source#commit}
      */
     public record Context(
             String labVersion, @Nullable Path optionsFile, boolean fromSearch, String commit) {
@@ -124,7 +124,7 @@ public final class SubjectRun {
     private final @Nullable ProgramOrigin program;
     private final @Nullable Path replayed;
     private final Context context;
-    private final String runId = Parameters.newRunId();
+    private final String runId = RunParameters.newRunId();
     private @Nullable Cluster started;
 
     /**
@@ -172,7 +172,7 @@ public final class SubjectRun {
     /**
      * @throws IOException if the run cannot be saved; the message is for the user
      */
-    public Results run(Policy policy, Starter starter, Supervision supervision)
+    public Results run(RunPolicy policy, Starter starter, Supervision supervision)
             throws IOException, InterruptedException {
         TestRun.Control control = supervision.control(subject.choice().nodes().newSecrets());
         try {
@@ -202,7 +202,7 @@ public final class SubjectRun {
      */
     public Scenario played(Results results) throws IOException {
         Path folder = Path.of(results.run());
-        Parameters saved = new SavedRun(folder).parameters();
+        RunParameters saved = new SavedRun(folder).parameters();
         Load load =
                 new Load(
                         saved.workload(),
@@ -216,7 +216,7 @@ public final class SubjectRun {
                 .lasting(saved.timeMillis() * 1_000_000);
     }
 
-    private Setup setup(Policy policy, Path folder, Consumer<String> progress, Secrets secrets) {
+    private Setup setup(RunPolicy policy, Path folder, Consumer<String> progress, Secrets secrets) {
         FaultPlan plan = settings.plan();
         FaultChoice choice = settings.faults().choice();
         boolean needsSpare =
@@ -277,9 +277,9 @@ public final class SubjectRun {
                         .by(program == null ? null : program.files));
     }
 
-    public Parameters.Origin origin() {
+    public RunParameters.Origin origin() {
         Choice choice = subject.choice();
-        return new Parameters.Origin(
+        return new RunParameters.Origin(
                 runId,
                 subject.kind().label(),
                 subject.system(),
@@ -293,7 +293,7 @@ public final class SubjectRun {
                         context.labVersion,
                         "java " + Runtime.version(),
                         System.getProperty("os.name") + " " + System.getProperty("os.version")),
-                Parameters.Source.here(
+                RunParameters.Source.here(
                         subject.arguments(),
                         choice.binArguments(),
                         context.optionsFile,
@@ -304,7 +304,7 @@ public final class SubjectRun {
                         context.commit));
     }
 
-    private Parameters.Command command() {
+    private RunParameters.Command command() {
         Choice choice = subject.choice();
         int nodeCount = settings.members().size();
         List<String> before = new ArrayList<>(List.of(ShellWords.LAB, "test"));
@@ -331,6 +331,6 @@ public final class SubjectRun {
             after.addAll(choice.binArguments());
         }
         boolean seedDecides = subject.mode().runsInMemory() && replayed == null;
-        return new Parameters.Command(before, seedDecides ? Simulation.name() : null, after);
+        return new RunParameters.Command(before, seedDecides ? Simulation.name() : null, after);
     }
 }

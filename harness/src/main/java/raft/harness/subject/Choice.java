@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.clients.program.Kits;
 import raft.harness.clients.program.Program;
 import raft.harness.cluster.ClusterKind;
-import raft.harness.plan.NodeChoice;
+import raft.harness.plan.NodeImplementation;
 import raft.harness.real.docker.engine.DockerOptions;
 import raft.harness.real.host.Equipment;
 import raft.harness.support.files.FileTools;
@@ -188,8 +188,8 @@ public record Choice(
     }
 
     /** Returns the options that a saved scenario needs to name its nodes. */
-    public NodeChoice simulatedNodes() {
-        return new NodeChoice(bin, bug);
+    public NodeImplementation simulatedNodes() {
+        return new NodeImplementation(bin, bug);
     }
 
     /** Returns whether the user has chosen the simulation of our own node. */

@@ -13,7 +13,7 @@ import raft.harness.cluster.ExecutionMode;
 import raft.harness.cluster.ScaledClock;
 import raft.harness.faults.Needs;
 import raft.harness.plan.NodeEnvironment;
-import raft.harness.plan.Policy;
+import raft.harness.plan.RunPolicy;
 import raft.harness.real.compose.ComposedSystem;
 import raft.harness.real.docker.DockerCluster;
 import raft.harness.real.docker.engine.DockerOptions;
@@ -36,7 +36,7 @@ import raft.harness.support.files.FileWarnings;
 import raft.harness.support.files.ShellWords;
 import raft.harness.support.os.OperatingSystem;
 import raft.harness.system.ImageSource;
-import raft.harness.traffic.messages.Names;
+import raft.harness.traffic.messages.UserFieldNames;
 import raft.harness.virtual.scheduled.Debugger;
 import raft.harness.virtual.scheduled.LocalPlaces;
 import raft.harness.virtual.scheduled.RestoredEnvironment;
@@ -133,7 +133,7 @@ final class Command implements Subject {
         this.files = ConfigFiles.namedIn(options(), workingFolder);
         // These show mistakes before anything starts.
         var _ = client(findClient());
-        var _ = Names.find(List.of(workingFolder));
+        var _ = UserFieldNames.find(List.of(workingFolder));
         var _ = localNodes(List.of("n1"));
     }
 
@@ -334,17 +334,17 @@ final class Command implements Subject {
     }
 
     @Override
-    public Policy policy() {
-        Policy plain =
-                Policy.STORE
-                        .with(Policy.Trait.MEASURES_PACE, true)
-                        .with(Policy.Trait.IS_SCHEDULED, isScheduled)
-                        .with(Policy.Trait.RETRIES_FAULTS, !isScheduled);
-        Policy placed = isLocal ? plain.withRelay() : plain;
+    public RunPolicy policy() {
+        RunPolicy plain =
+                RunPolicy.STORE
+                        .with(RunPolicy.Trait.MEASURES_PACE, true)
+                        .with(RunPolicy.Trait.IS_SCHEDULED, isScheduled)
+                        .with(RunPolicy.Trait.RETRIES_FAULTS, !isScheduled);
+        RunPolicy placed = isLocal ? plain.withRelay() : plain;
         if (build != null) {
-            return placed.with(Policy.Trait.TESTS_CLIENT, false)
-                    .with(Policy.Trait.REPORTS_DELIVERIES, true)
-                    .with(Policy.Trait.LACKS_PERSISTENCE, !build.solution().hasPersistence());
+            return placed.with(RunPolicy.Trait.TESTS_CLIENT, false)
+                    .with(RunPolicy.Trait.REPORTS_DELIVERIES, true)
+                    .with(RunPolicy.Trait.LACKS_PERSISTENCE, !build.solution().hasPersistence());
         }
         return placed;
     }

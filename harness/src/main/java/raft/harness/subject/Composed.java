@@ -7,11 +7,11 @@ import raft.harness.clients.program.Program;
 import raft.harness.clients.program.UserClient;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.SlowStep;
-import raft.harness.plan.Policy;
+import raft.harness.plan.RunPolicy;
 import raft.harness.real.compose.ComposedSystem;
 import raft.harness.real.compose.ServicePorts;
 import raft.harness.real.docker.DockerCluster;
-import raft.harness.real.docker.engine.Drafts;
+import raft.harness.real.docker.engine.ContainerDrafts;
 import raft.harness.real.docker.engine.Engine;
 import raft.harness.real.docker.engine.Images;
 import raft.harness.real.docker.engine.RunningCluster;
@@ -79,8 +79,8 @@ final class Composed extends InContainers {
     }
 
     @Override
-    public Policy policy() {
-        return Policy.STORE;
+    public RunPolicy policy() {
+        return RunPolicy.STORE;
     }
 
     @Override
@@ -101,7 +101,7 @@ final class Composed extends InContainers {
         services.record(Files.createDirectories(scratch), List.of(), progress);
         try (Engine engine = Engine.connect();
                 var _ = new SlowStep("preparing the images of the services", progress)) {
-            drafts = Drafts.of(engine, services, searchId);
+            drafts = ContainerDrafts.of(engine, services, searchId);
         }
     }
 

@@ -9,11 +9,11 @@ import raft.harness.clients.program.ClientSystem;
 import raft.harness.clients.program.Program;
 import raft.harness.clients.program.UserClient;
 import raft.harness.cluster.SlowStep;
-import raft.harness.explain.report.Parameters;
+import raft.harness.explain.report.RunParameters;
 import raft.harness.real.compose.ComposeFile;
 import raft.harness.real.compose.ComposedSystem;
+import raft.harness.real.docker.engine.ContainerDrafts;
 import raft.harness.real.docker.engine.ContainerSpec;
-import raft.harness.real.docker.engine.Drafts;
 import raft.harness.real.docker.engine.Images;
 import raft.harness.real.docker.engine.ProjectFolder;
 import raft.harness.real.docker.engine.Sandbox;
@@ -70,7 +70,7 @@ final class ComposedNodes implements ImageNodes {
                             Files.createDirectories(ProjectFolder.cache()), "compose."));
             Images.ensure(drafted.image(), progress);
             try (var _ = new SlowStep("preparing the images of the services", progress)) {
-                specs = Drafts.specs(drafted, Parameters.newRunId(), progress);
+                specs = ContainerDrafts.specs(drafted, RunParameters.newRunId(), progress);
             }
         }
         return specs;

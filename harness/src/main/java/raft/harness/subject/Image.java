@@ -2,7 +2,7 @@ package raft.harness.subject;
 
 import raft.harness.clients.protocol.ProtocolSystem;
 import raft.harness.cluster.Cluster;
-import raft.harness.plan.Policy;
+import raft.harness.plan.RunPolicy;
 import raft.harness.real.docker.engine.Images;
 import raft.harness.real.docker.engine.RunningCluster;
 import raft.harness.subject.follow.FollowedCluster;
@@ -23,9 +23,9 @@ final class Image extends InContainers {
     }
 
     @Override
-    public Policy policy() {
-        Policy store = Policy.STORE.with(Policy.Trait.TESTS_CLIENT, false);
-        return new Policy(store.load(), store.traits(), Policy.SIMULATED.judges());
+    public RunPolicy policy() {
+        RunPolicy store = RunPolicy.STORE.with(RunPolicy.Trait.TESTS_CLIENT, false);
+        return new RunPolicy(store.load(), store.traits(), RunPolicy.SIMULATED.judges());
     }
 
     @Override

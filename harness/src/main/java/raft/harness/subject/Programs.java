@@ -10,10 +10,10 @@ import raft.harness.clients.program.ProgramFiles;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.ExecutionMode;
-import raft.harness.explain.why.Project;
+import raft.harness.explain.why.SourceProject;
 import raft.harness.faults.FaultKind.Family;
 import raft.harness.plan.Chapter;
-import raft.harness.plan.Policy;
+import raft.harness.plan.RunPolicy;
 import raft.harness.plan.SimOptions;
 import raft.harness.virtual.bin.ProgramClusters;
 import raft.harness.virtual.bin.ProgramRuns;
@@ -91,8 +91,9 @@ public final class Programs implements Subject {
     }
 
     @Override
-    public Policy policy() {
-        return (abilities.steps() ? Policy.PROGRAM : Policy.REAL_TIME_PROGRAM).without(lacks());
+    public RunPolicy policy() {
+        return (abilities.steps() ? RunPolicy.PROGRAM : RunPolicy.REAL_TIME_PROGRAM)
+                .without(lacks());
     }
 
     /** A program that keeps its state only in memory must lose it when it is killed. */
@@ -164,7 +165,7 @@ public final class Programs implements Subject {
     public ProgramParts parts() {
         List<Path> paths = new ArrayList<>(ProgramFiles.of(program).files());
         Path folder =
-                Project.ofProgram(
+                SourceProject.ofProgram(
                                 Path.of("").toAbsolutePath(), Objects.requireNonNull(choice.bin()))
                         .folder();
         paths.add(folder);

@@ -10,7 +10,7 @@ import raft.harness.cluster.ScaledClock;
 import raft.harness.cluster.SlowStep;
 import raft.harness.faults.FaultKind.Family;
 import raft.harness.plan.NodeEnvironment;
-import raft.harness.plan.Policy;
+import raft.harness.plan.RunPolicy;
 import raft.harness.real.docker.engine.ContainerSpec;
 import raft.harness.real.docker.engine.Engine;
 import raft.harness.real.docker.engine.ProjectFolder;
@@ -104,11 +104,11 @@ final class Sandboxed implements Subject {
     }
 
     @Override
-    public Policy policy() {
+    public RunPolicy policy() {
         return real.policy()
-                .with(Policy.Trait.MEASURES_PACE, true)
-                .with(Policy.Trait.IS_SCHEDULED, true)
-                .with(Policy.Trait.RETRIES_FAULTS, false)
+                .with(RunPolicy.Trait.MEASURES_PACE, true)
+                .with(RunPolicy.Trait.IS_SCHEDULED, true)
+                .with(RunPolicy.Trait.RETRIES_FAULTS, false)
                 .withRelay();
     }
 

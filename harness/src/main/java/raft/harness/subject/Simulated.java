@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.ExecutionMode;
-import raft.harness.plan.Policy;
+import raft.harness.plan.RunPolicy;
 import raft.harness.run.PlantedBug;
 import raft.harness.virtual.sim.NodeCode;
 import raft.harness.virtual.sim.NodeLogFiles;
@@ -48,8 +48,8 @@ public final class Simulated implements Subject {
     }
 
     @Override
-    public Policy policy() {
-        return Policy.SIMULATED;
+    public RunPolicy policy() {
+        return RunPolicy.SIMULATED;
     }
 
     @Override

@@ -7,10 +7,10 @@ import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.ExecutionMode;
 import raft.harness.faults.FaultKind.Family;
 import raft.harness.faults.FaultPlan;
-import raft.harness.plan.Asked;
 import raft.harness.plan.NodeEnvironment;
 import raft.harness.plan.PlanFile;
-import raft.harness.plan.Policy;
+import raft.harness.plan.RequestedSettings;
+import raft.harness.plan.RunPolicy;
 import raft.harness.plan.Settings;
 import raft.harness.real.docker.engine.Cleaner;
 import raft.harness.real.docker.engine.RunningCluster;
@@ -52,14 +52,14 @@ public sealed interface Subject permits InContainers, Simulated, Programs, Comma
     /** Finds out what the nodes support. Call it before {@link #policy} and the methods below. */
     default void prepare(List<String> members) throws IOException, InterruptedException {}
 
-    Policy policy();
+    RunPolicy policy();
 
     /**
      * Returns the policy for one test. A costly replay has nothing more to show after a violation.
      */
-    default Policy policyFor(Settings test) {
+    default RunPolicy policyFor(Settings test) {
         boolean endsEarly = test.asked().faults().finding() != null && !mode().runsInMemory();
-        return endsEarly ? policy().with(Policy.Trait.ENDS_AT_VIOLATION, true) : policy();
+        return endsEarly ? policy().with(RunPolicy.Trait.ENDS_AT_VIOLATION, true) : policy();
     }
 
     /**
@@ -67,7 +67,9 @@ public sealed interface Subject permits InContainers, Simulated, Programs, Comma
      *
      * @throws IOException with one sentence for the user
      */
-    default Asked withPlan(Asked asked, Path file, List<String> members) throws IOException {
+    default RequestedSettings withPlan(
+            RequestedSettings requestedSettings, Path file, List<String> members)
+            throws IOException {
         try {
             PlanFile.Content saved = PlanFile.content(file, members);
             // A plan may name an extra node, which our simulated cluster cannot have.
@@ -75,7 +77,7 @@ public sealed interface Subject permits InContainers, Simulated, Programs, Comma
                     kind().isSimulation()
                             ? saved.plan().without(FaultPlan.spareBeside(members))
                             : saved.plan();
-            return asked.withFinding(saved.finding()).withPlan(plan, file);
+            return requestedSettings.withFinding(saved.finding()).withPlan(plan, file);
         } catch (NoSuchFileException e) {
             throw new IOException(file + " does not exist", e);
         }

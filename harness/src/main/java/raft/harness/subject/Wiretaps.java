@@ -10,7 +10,7 @@ import raft.harness.real.host.Equipment;
 import raft.harness.system.ImageSource;
 import raft.harness.system.SystemUnderTest;
 import raft.harness.traffic.decode.Decoders;
-import raft.harness.traffic.messages.Names;
+import raft.harness.traffic.messages.UserFieldNames;
 import raft.harness.traffic.wire.Wiretap;
 
 import java.io.IOException;
@@ -60,7 +60,7 @@ final class Wiretaps {
                 System.getProperty(SWITCH, "").equals("off")
                         ? Eavesdropper.NONE
                         : new Wiretap(
-                                Names.find(projects),
+                                UserFieldNames.find(projects),
                                 new Decoders(projects, own, setup.secrets().tokens()),
                                 setup.folder(),
                                 isToldRoles,

@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import raft.harness.plan.episodes.ClusterCapabilities;
-import raft.harness.plan.episodes.StormPlanner;
+import raft.harness.plan.episodes.EpisodeChainPlanner;
 
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -66,7 +66,7 @@ final class ClockSkewsTest {
     void stormKeepsItsFaultsAndWaitsForNoSkew() {
         for (long seed = 0; seed < 20; seed++) {
             FaultPlan plain =
-                    StormPlanner.test(
+                    EpisodeChainPlanner.test(
                             seed,
                             new ClusterCapabilities(
                                     NODES, FaultChoice.STORM_KINDS, 450, true, true),

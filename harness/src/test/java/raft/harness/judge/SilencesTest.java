@@ -7,8 +7,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import raft.checker.history.Value;
-import raft.harness.cluster.Chronicle;
 import raft.harness.cluster.Completion;
+import raft.harness.cluster.HistoryEventFactory;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.Outcomes.Ending;
 
@@ -18,16 +18,16 @@ final class SilencesTest {
     @Test
     void nodeIsNotBlamedForRequestsThatWereNotSent() {
         var silences = new Silences();
-        var chronicle = new Chronicle();
+        var historyEventFactory = new HistoryEventFactory();
         var read = new Invocation(0, "n1", "read", Value.of(1), Value.NIL, 1);
         for (int i = 0; i < 20; i++) {
             Ending ending =
                     i < 3
                             ? Ending.TIMED_OUT
                             : i < 10 ? Ending.TIMED_OUT_UNSENT : Ending.CLOSED_UNSENT;
-            var invoked = chronicle.invoked(read, i);
+            var invoked = historyEventFactory.invoked(read, i);
             var ended = Completion.Operation.of(read, ending, null, "", i < 3 ? "n1" : null, 0, 0);
-            silences.completed(chronicle.ended(ended, i), invoked);
+            silences.completed(historyEventFactory.ended(ended, i), invoked);
         }
 
         assertThat(silences.describe(Map.of()))
@@ -39,16 +39,16 @@ final class SilencesTest {
     @CsvSource({"30, true", "9, false"})
     void theTimeoutOfAClientProgramIsNoAnswer(int seconds, boolean isTold) {
         var silences = new Silences();
-        var chronicle = new Chronicle();
+        var historyEventFactory = new HistoryEventFactory();
         var read = new Invocation(0, "n1", "read", Value.of(1), Value.NIL, 1);
         for (long second = 1; second <= seconds; second++) {
             Ending ending =
                     second == 1
                             ? Ending.REFUSED
                             : second % 2 == 0 ? Ending.UNKNOWN : Ending.TIMED_OUT;
-            var invoked = chronicle.invoked(read, second * 1_000_000_000);
+            var invoked = historyEventFactory.invoked(read, second * 1_000_000_000);
             silences.completed(
-                    chronicle.ended(
+                    historyEventFactory.ended(
                             Completion.Operation.of(read, ending, null, "", "n1", 0, 0),
                             invoked.timeNanos()),
                     invoked);

@@ -13,21 +13,21 @@ import java.util.List;
 
 final class SettingsTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
-    private static final Asked NOTHING = faults(null);
+    private static final RequestedSettings NOTHING = faults(null);
 
     /** An election takes 20 s, and a write 1 s. */
-    private static final Pace SLOW = new Pace(20_000, 1_010, 0.98);
+    private static final ClusterSpeed SLOW = new ClusterSpeed(20_000, 1_010, 0.98);
 
-    private static Asked faults(String names) {
-        return new Asked(
-                new Asked.Clients(null, null, null, null, Duration.ZERO, null),
-                new Asked.Faults(names, null, null, null, null, false, null),
+    private static RequestedSettings faults(String names) {
+        return new RequestedSettings(
+                new RequestedSettings.Clients(null, null, null, null, Duration.ZERO, null),
+                new RequestedSettings.Faults(names, null, null, null, null, false, null),
                 null,
                 null);
     }
 
-    private static Settings of(Asked asked, Policy policy) {
-        return Settings.of(asked, policy, NODES, 7);
+    private static Settings of(RequestedSettings requestedSettings, RunPolicy policy) {
+        return Settings.of(requestedSettings, policy, NODES, 7);
     }
 
     private static String words(Settings settings) {
@@ -37,26 +37,26 @@ final class SettingsTest {
     @ParameterizedTest
     @CsvSource({", 100, 20", "kill, 100, 20", "storm, 100, 20", "none, 200, 10"})
     void storeWithFaultsGetsFewerRequestsFromMoreClients(String names, double rate, int clients) {
-        assertThat(of(faults(names), Policy.STORE).load())
+        assertThat(of(faults(names), RunPolicy.STORE).load())
                 .isEqualTo(new Load("register", rate, clients, Duration.ofMillis(500)));
     }
 
     @Test
     void programInRealTimeGetsAStormIfItHasThreeNodes() {
-        Settings three = of(NOTHING, Policy.REAL_TIME_PROGRAM);
-        Settings two = Settings.of(NOTHING, Policy.REAL_TIME_PROGRAM, NODES.subList(0, 2), 7);
+        Settings three = of(NOTHING, RunPolicy.REAL_TIME_PROGRAM);
+        Settings two = Settings.of(NOTHING, RunPolicy.REAL_TIME_PROGRAM, NODES.subList(0, 2), 7);
 
         assertThat(three.isUnaskedStorm()).isTrue();
         assertThat(three.load().clients()).isEqualTo(40);
-        assertThat(two.faults().names()).isEqualTo(Policy.USUAL_FAULTS);
-        assertThat(of(faults("storm"), Policy.REAL_TIME_PROGRAM).isUnaskedStorm()).isFalse();
+        assertThat(two.faults().names()).isEqualTo(RunPolicy.USUAL_FAULTS);
+        assertThat(of(faults("storm"), RunPolicy.REAL_TIME_PROGRAM).isUnaskedStorm()).isFalse();
     }
 
     @Test
     void commandOfAnEarlierReleaseGetsNeitherStormNorClocks() {
-        assertThat(of(NOTHING.inEarlierRelease(), Policy.REAL_TIME_PROGRAM).faults().names())
+        assertThat(of(NOTHING.inEarlierRelease(), RunPolicy.REAL_TIME_PROGRAM).faults().names())
                 .isEqualTo("partition,kill,pause");
-        assertThat(of(faults("clock").inEarlierRelease(), Policy.PROGRAM).faults().names())
+        assertThat(of(faults("clock").inEarlierRelease(), RunPolicy.PROGRAM).faults().names())
                 .isEqualTo("clock");
     }
 
@@ -66,7 +66,7 @@ final class SettingsTest {
         Settings settings =
                 Settings.of(
                         NOTHING.repeating(saved),
-                        Policy.PROGRAM,
+                        RunPolicy.PROGRAM,
                         Scenario.members(saved.options()),
                         11);
 
@@ -75,7 +75,7 @@ final class SettingsTest {
 
     @Test
     void slowClusterChangesAllThatWasLeftOpen() {
-        Settings first = of(faults("partition,kill"), Policy.STORE);
+        Settings first = of(faults("partition,kill"), RunPolicy.STORE);
         Settings adapted = first.adaptedTo(SLOW);
 
         assertThat(String.join(" ", adapted.changesSince(first)))
@@ -91,30 +91,30 @@ final class SettingsTest {
 
     @Test
     void slowClusterChangesNothingThatWasAsked() {
-        Asked all =
-                new Asked(
-                        new Asked.Clients(
+        RequestedSettings all =
+                new RequestedSettings(
+                        new RequestedSettings.Clients(
                                 "set", 50.0, 3, Duration.ofSeconds(1), Duration.ZERO, null),
-                        new Asked.Faults(
+                        new RequestedSettings.Faults(
                                 "kill", Duration.ofSeconds(9), null, null, null, false, null),
                         Duration.ofSeconds(10),
                         null);
-        Settings settings = of(all, Policy.STORE);
+        Settings settings = of(all, RunPolicy.STORE);
 
         assertThat(settings.adaptedTo(SLOW)).isEqualTo(settings);
     }
 
     @Test
     void fastClusterChangesNothing() {
-        Settings settings = of(NOTHING, Policy.STORE);
+        Settings settings = of(NOTHING, RunPolicy.STORE);
 
-        assertThat(settings.adaptedTo(new Pace(1_500, 20, 200))).isEqualTo(settings);
+        assertThat(settings.adaptedTo(new ClusterSpeed(1_500, 20, 200))).isEqualTo(settings);
     }
 
     @Test
     void savedPlanKeepsTheLengthOfItsFaults() {
         FaultPlan plan = Scenario.ofSeed(11, 8_000).plan();
-        Settings adapted = of(NOTHING.withPlan(plan, null), Policy.STORE).adaptedTo(SLOW);
+        Settings adapted = of(NOTHING.withPlan(plan, null), RunPolicy.STORE).adaptedTo(SLOW);
 
         assertThat(adapted.faults().length()).isNull();
         assertThat(words(adapted)).doesNotContain("--faults");
@@ -122,15 +122,16 @@ final class SettingsTest {
 
     @Test
     void faultsThatDoNotFitIntoTheTimeLimitAreNotAnnounced() {
-        Asked open = faults("partition,kill");
+        RequestedSettings open = faults("partition,kill");
         Settings first =
                 of(
-                        new Asked(open.clients(), open.faults(), Duration.ofSeconds(40), null),
-                        Policy.STORE);
+                        new RequestedSettings(
+                                open.clients(), open.faults(), Duration.ofSeconds(40), null),
+                        RunPolicy.STORE);
         Settings adapted = first.adaptedTo(SLOW);
 
         assertThat(adapted.changesSince(first)).doesNotContain("--fault-length");
         assertThat(adapted.whyShorterFaults()).contains("shorter than 54s", "--time-limit 218s");
-        assertThat(of(open, Policy.STORE).adaptedTo(SLOW).whyShorterFaults()).isEmpty();
+        assertThat(of(open, RunPolicy.STORE).adaptedTo(SLOW).whyShorterFaults()).isEmpty();
     }
 }

@@ -11,10 +11,10 @@ import raft.checker.history.HistoryEvent.Type;
 import raft.harness.cluster.ClientSide;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.Offer;
-import raft.harness.explain.report.RawAnswers;
+import raft.harness.explain.report.RawStoreAnswers;
 import raft.harness.explain.report.ReportPage;
 import raft.harness.explain.report.Results;
-import raft.harness.explain.report.Summary;
+import raft.harness.explain.report.TerminalSummary;
 import raft.harness.faults.FaultChoice;
 import raft.harness.judge.Outcome;
 
@@ -68,7 +68,7 @@ final class ClientProgramRunTest {
         assertThat(results.verdict()).isEqualTo("valid");
         assertThat(cluster.asked).extracting(Invocation::f).containsOnly("read", "write");
         assertThat(askedBeforeStart).isZero();
-        assertThat(Path.of(results.run(), RawAnswers.FILE)).doesNotExist();
+        assertThat(Path.of(results.run(), RawStoreAnswers.FILE)).doesNotExist();
     }
 
     @Test
@@ -109,10 +109,11 @@ final class ClientProgramRunTest {
                                 : right;
         Results results = run("register", "read", "write");
 
-        assertThat(Summary.lines(results))
+        assertThat(TerminalSummary.lines(results))
                 .anyMatch(
                         line -> line.matches(".*failed write at n.: 200 <b>\\\\r\\\\nx{200,300}…"));
         assertThat(Path.of(results.run(), ReportPage.FILE)).content().contains("200 &lt;b&gt;");
-        assertThat(Files.readAllLines(Path.of(results.run(), RawAnswers.FILE))).hasSizeLessThan(9);
+        assertThat(Files.readAllLines(Path.of(results.run(), RawStoreAnswers.FILE)))
+                .hasSizeLessThan(9);
     }
 }

@@ -15,14 +15,14 @@ import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
 import raft.harness.cluster.Invocation;
 import raft.harness.explain.report.Results;
-import raft.harness.explain.report.Summary;
+import raft.harness.explain.report.TerminalSummary;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
 import raft.harness.plan.Load;
-import raft.harness.plan.Policy;
+import raft.harness.plan.RunPolicy;
 import raft.harness.support.files.Secrets;
 import raft.harness.workload.Workloads;
 
@@ -48,7 +48,8 @@ final class EvidenceTest {
 
     private final FakeCluster cluster = new FakeCluster();
     private final MemoryStore store = new MemoryStore();
-    private Policy policy = new Policy(Load.USUAL, Set.of(Policy.Trait.CHECKS_LOAD), List.of());
+    private RunPolicy policy =
+            new RunPolicy(Load.USUAL, Set.of(RunPolicy.Trait.CHECKS_LOAD), List.of());
     private double rate = 100;
     private boolean namesRate;
 
@@ -110,7 +111,7 @@ final class EvidenceTest {
     void storeThatKeepsItsDataIsValid(String workload) throws Exception {
         refuseWhileKilled();
         Results results = run(workload, KILL);
-        assertThat(results.verdict()).as("%s", Summary.lines(results)).isEqualTo("valid");
+        assertThat(results.verdict()).as("%s", TerminalSummary.lines(results)).isEqualTo("valid");
         assertThat(results.gates()).extracting(Results.GateResult::name).contains("final-writes");
     }
 
@@ -190,7 +191,7 @@ final class EvidenceTest {
     void storeThatShowsAppendsLateIsValidAtReadCommitted() throws Exception {
         changeLists((_, list) -> list.subList(0, Math.max(0, list.size() - 2)));
         Results results = run("txn-list-append:isolation=read-committed,length=1", KILL);
-        assertThat(results.verdict()).as("%s", Summary.lines(results)).isEqualTo("valid");
+        assertThat(results.verdict()).as("%s", TerminalSummary.lines(results)).isEqualTo("valid");
     }
 
     @ParameterizedTest
@@ -206,14 +207,14 @@ final class EvidenceTest {
         assertThat(writes.recoveryMillis()).isEqualTo(-1);
         assertThat(writes.longestUnavailableMillis()).isGreaterThan(39_000);
         assertThat(reads.longestUnavailableMillis()).isLessThan(1_000);
-        assertThat(String.join("\n", Summary.lines(results)))
+        assertThat(String.join("\n", TerminalSummary.lines(results)))
                 .containsPattern("no write succeeded after (9\\.|10\\.0)")
                 .containsPattern("kill-all .* -\n");
     }
 
     @Test
     void programWhoseWritesNeverReturnIsStuck() throws Exception {
-        policy = Policy.PROGRAM;
+        policy = RunPolicy.PROGRAM;
         cluster.refusal =
                 asked -> !asked.isRead() && cluster.nowNanos() > 10 * SECOND ? "refused" : null;
         assertThat(run("register", KILL).brokenRules())
@@ -262,7 +263,7 @@ final class EvidenceTest {
                                 ? "refused"
                                 : null;
         Results results = run("register:keys=60,cas=off", KILL);
-        assertThat(results.verdict()).as("%s", Summary.lines(results)).isEqualTo("valid");
+        assertThat(results.verdict()).as("%s", TerminalSummary.lines(results)).isEqualTo("valid");
         assertThat(results.seconds()).isGreaterThan(50);
     }
 
@@ -293,7 +294,7 @@ final class EvidenceTest {
         namesRate = true;
         Results results = run("register", KILL);
         assertThat(failedGates(results)).containsExactly("rate");
-        assertThat(String.join("\n", Summary.lines(results)))
+        assertThat(String.join("\n", TerminalSummary.lines(results)))
                 .contains(
                         "of the requested 5000 operations per second; lower --rate or raise"
                                 + " --concurrency");
@@ -325,7 +326,7 @@ final class EvidenceTest {
                 .flatMap(family -> FaultKind.drawnOf(family).stream())
                 .forEach(kind -> cluster.impossible.put(kind, "not here"));
         Results results = run("register", FaultChoice.parse("all"), null);
-        assertThat(Summary.lines(results))
+        assertThat(TerminalSummary.lines(results))
                 .anyMatch(
                         line ->
                                 line.startsWith("VALID")

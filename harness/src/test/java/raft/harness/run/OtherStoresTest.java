@@ -11,7 +11,7 @@ import raft.checker.history.HistoryReader;
 import raft.checker.history.Value;
 import raft.harness.cluster.Invocation;
 import raft.harness.explain.report.Results;
-import raft.harness.explain.report.Summary;
+import raft.harness.explain.report.TerminalSummary;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
 
@@ -70,7 +70,7 @@ final class OtherStoresTest {
         cluster.refusal = asked -> asked.f().equals("cas") ? "not-supported: cas" : null;
         Results results = run("register", "none");
 
-        assertThat(Summary.lines(results))
+        assertThat(TerminalSummary.lines(results))
                 .anyMatch(line -> line.startsWith("VALID (reads and writes only): "));
         assertThat(results.untested()).containsExactly("cas");
         assertThat(casCount()).isPositive().isLessThan(results.operations() / 20);
@@ -118,7 +118,7 @@ final class OtherStoresTest {
         answerReadsWrongly();
         Results results = run("register", "none");
 
-        assertThat(String.join("\n", Summary.lines(results)))
+        assertThat(String.join("\n", TerminalSummary.lines(results)))
                 .contains("either the client or the store", "--no-self-test", "self-test.jsonl")
                 .doesNotContain("VIOLATION");
         assertThat(results.selfTest()).anyMatch(line -> line.contains("-7"));

@@ -1,13 +1,13 @@
 package raft.harness.run;
 
 import raft.checker.Budget;
-import raft.harness.explain.report.Parameters;
 import raft.harness.explain.report.Results;
+import raft.harness.explain.report.RunParameters;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultPlan;
-import raft.harness.plan.Asked;
 import raft.harness.plan.Load;
-import raft.harness.plan.Policy;
+import raft.harness.plan.RequestedSettings;
+import raft.harness.plan.RunPolicy;
 import raft.harness.plan.Settings;
 import raft.harness.support.files.Secrets;
 
@@ -31,20 +31,20 @@ public final class Runs {
             long millis,
             long seed) {
         Settings settings(FaultChoice choice, FaultPlan plan, boolean namesRate) {
-            var asked =
-                    new Asked(
-                            new Asked.Clients(
+            var requestedSettings =
+                    new RequestedSettings(
+                            new RequestedSettings.Clients(
                                     null,
                                     namesRate ? load.rate() : null,
                                     null,
                                     null,
                                     Duration.ZERO,
                                     null),
-                            new Asked.Faults(null, null, null, plan, null, false, null),
+                            new RequestedSettings.Faults(null, null, null, plan, null, false, null),
                             null,
                             null);
             return new Settings(
-                    asked,
+                    requestedSettings,
                     IntStream.rangeClosed(1, nodes).mapToObj(i -> "n" + i).toList(),
                     load,
                     new Settings.Faults(FaultChoice.NO_FAULTS, choice, null),
@@ -52,8 +52,8 @@ public final class Runs {
                     seed);
         }
 
-        Parameters.Origin origin() {
-            return new Parameters.Origin(
+        RunParameters.Origin origin() {
+            return new RunParameters.Origin(
                     "t1",
                     cluster,
                     system,
@@ -62,7 +62,7 @@ public final class Runs {
                     null,
                     List.of(),
                     selfTest,
-                    new Parameters.Command(List.of("./raft", "test"), null, List.of()),
+                    new RunParameters.Command(List.of("./raft", "test"), null, List.of()),
                     List.of(),
                     null);
         }
@@ -96,10 +96,10 @@ public final class Runs {
             Consumer<String> progress,
             BooleanSupplier stop)
             throws IOException, InterruptedException {
-        Policy policy =
+        RunPolicy policy =
                 given.cluster().equals("bin")
-                        ? Policy.PROGRAM
-                        : given.system().equals("raft") ? Policy.SIMULATED : Policy.STORE;
+                        ? RunPolicy.PROGRAM
+                        : given.system().equals("raft") ? RunPolicy.SIMULATED : RunPolicy.STORE;
         return TestRun.run(
                 given.settings(choice, plan, false),
                 policy,

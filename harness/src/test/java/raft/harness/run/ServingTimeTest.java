@@ -10,7 +10,7 @@ import raft.harness.explain.report.Results;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.plan.episodes.ClusterCapabilities;
-import raft.harness.plan.episodes.StormPlanner;
+import raft.harness.plan.episodes.EpisodeChainPlanner;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -36,7 +36,7 @@ final class ServingTimeTest {
         cluster.refusal = _ -> cluster.nowNanos() < outageEndNanos ? "no leader" : null;
         Set<FaultKind> kinds = Set.of(FaultKind.PARTITION_LEADER_ALONE, FaultKind.PARTITION_ONE);
         FaultPlan plan =
-                StormPlanner.test(
+                EpisodeChainPlanner.test(
                         1, ClusterCapabilities.inVirtualTime(cluster.nodes(), kinds), RUN_MILLIS);
         var load = Runs.load("register", 20, 6, 1_000);
         return Runs.run(

@@ -13,12 +13,12 @@ import raft.checker.history.HistoryHeader;
 import raft.checker.history.Value;
 import raft.harness.cluster.Exit;
 import raft.harness.cluster.Invocation;
-import raft.harness.explain.report.Parameters;
 import raft.harness.explain.report.Results;
+import raft.harness.explain.report.RunParameters;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.Promise;
-import raft.harness.plan.Policy;
+import raft.harness.plan.RunPolicy;
 import raft.harness.support.files.Secrets;
 
 import java.io.IOException;
@@ -73,16 +73,19 @@ final class SessionResultsTest {
     }
 
     private String verdict(SessionWaivers waivers) {
-        var command = new Parameters.Command(List.of("raft"), null, List.of());
+        var command = new RunParameters.Command(List.of("raft"), null, List.of());
         var origin =
-                new Parameters.Origin(
+                new RunParameters.Origin(
                         "s1", "docker", "raft", null, null, null, List.of(), true, command,
                         List.of(), null);
         var header = new HistoryHeader(HistoryHeader.SCHEMA, "s1", "shell", "store", NODES, 1);
         Results results =
                 new SessionResults(
-                                folder, Parameters.ofSession(origin, 1, 1), new Secrets(), _ -> {})
-                        .save(session, new History(header, events), Policy.SIMULATED, waivers);
+                                folder,
+                                RunParameters.ofSession(origin, 1, 1),
+                                new Secrets(),
+                                _ -> {})
+                        .save(session, new History(header, events), RunPolicy.SIMULATED, waivers);
         return results.verdict();
     }
 

@@ -12,7 +12,7 @@ import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Trigger;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.episodes.ClusterCapabilities;
-import raft.harness.plan.episodes.StormPlanner;
+import raft.harness.plan.episodes.EpisodeChainPlanner;
 
 import tools.jackson.databind.json.JsonMapper;
 
@@ -29,7 +29,7 @@ final class PlanPartsTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3", "n4", "n5");
 
     private static FaultPlan storm(long seed, Set<FaultKind> possible) {
-        return StormPlanner.test(
+        return EpisodeChainPlanner.test(
                 seed, new ClusterCapabilities(NODES, possible, 450, true, true), 18_000);
     }
 

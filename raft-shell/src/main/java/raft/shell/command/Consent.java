@@ -7,7 +7,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 import raft.harness.explain.report.ShortPath;
-import raft.harness.plan.NodeChoice;
+import raft.harness.plan.NodeImplementation;
 import raft.shell.live.Session;
 import raft.shell.live.UsageException;
 
@@ -45,25 +45,27 @@ public final class Consent implements InSession {
      * @param saved the file that names the nodes
      * @throws UsageException without consent
      */
-    public void require(NodeChoice nodes, Path saved) {
+    public void require(NodeImplementation nodes, Path saved) {
         refuseIf(refusal(nodes, saved));
     }
 
-    /** Like {@link #require(NodeChoice, Path)}, for options that the user has never tested. */
+    /**
+     * Like {@link #require(NodeImplementation, Path)}, for options that the user has never tested.
+     */
     public void require(String options, Path saved) {
         refuseIf(isGiven ? "" : ask(saved, options));
     }
 
     /** Returns why the lab may not start the nodes that a file names, or "". */
-    public String refusal(NodeChoice nodes, Path saved) {
+    public String refusal(NodeImplementation nodes, Path saved) {
         return isGiven || OwnPrograms.ofUser().includes(nodes, saved)
                 ? ""
                 : ask(saved, nodes.words().strip());
     }
 
     /**
-     * Like {@link #require(NodeChoice, Path)}, for the options of a cluster that is running on this
-     * machine.
+     * Like {@link #require(NodeImplementation, Path)}, for the options of a cluster that is running
+     * on this machine.
      */
     public void requireToJoin(String options, Path saved) {
         refuseIf(isGiven || Trust.ofUser().problem(saved).isEmpty() ? "" : ask(saved, options));

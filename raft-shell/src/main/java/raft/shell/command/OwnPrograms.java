@@ -1,9 +1,9 @@
 package raft.shell.command;
 
 import raft.harness.clients.program.Program;
-import raft.harness.explain.report.Parameters;
+import raft.harness.explain.report.RunParameters;
 import raft.harness.explain.report.SavedRun;
-import raft.harness.plan.NodeChoice;
+import raft.harness.plan.NodeImplementation;
 import raft.harness.real.docker.engine.ProjectFolder;
 import raft.harness.run.PlantedBug;
 import raft.harness.subject.Choice;
@@ -43,7 +43,7 @@ public record OwnPrograms(Path notes, Path project, Trust trust) {
     }
 
     /** Notes that the user has asked to test these nodes. */
-    public void add(NodeChoice nodes) {
+    public void add(NodeImplementation nodes) {
         commands(nodes).forEach(this::add);
     }
 
@@ -85,7 +85,7 @@ public record OwnPrograms(Path notes, Path project, Trust trust) {
      *
      * @param saved the file that names the nodes
      */
-    boolean includes(NodeChoice nodes, Path saved) {
+    boolean includes(NodeImplementation nodes, Path saved) {
         try {
             for (List<String> command : commands(nodes)) {
                 if (!wasTested(command) && !isOfProject(command, saved.toRealPath())) {
@@ -99,7 +99,7 @@ public record OwnPrograms(Path notes, Path project, Trust trust) {
     }
 
     /** A planted bug in a file is Java code, which the lab compiles and runs. */
-    private static List<List<String>> commands(NodeChoice nodes) {
+    private static List<List<String>> commands(NodeImplementation nodes) {
         List<List<String>> commands = new ArrayList<>();
         if (nodes.bin() != null) {
             try {
@@ -133,7 +133,7 @@ public record OwnPrograms(Path notes, Path project, Trust trust) {
     }
 
     private boolean wasRecordedElsewhere(Path saved) {
-        Parameters.Source source = new SavedRun(saved.resolveSibling("")).parameters().source();
+        RunParameters.Source source = new SavedRun(saved.resolveSibling("")).parameters().source();
         String folder = source == null ? "" : source.folder();
         return !folder.isEmpty() && !Path.of(folder).startsWith(project);
     }

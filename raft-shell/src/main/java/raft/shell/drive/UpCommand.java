@@ -335,7 +335,7 @@ public final class UpCommand extends Verb implements ProjectFile.User {
         Cluster started =
                 subject.start(
                         new Setup(
-                                raft.harness.explain.report.Parameters.newRunId(),
+                                raft.harness.explain.report.RunParameters.newRunId(),
                                 names,
                                 spareCount,
                                 usual.withNetwork(SimOptions.Network.PERFECT),

@@ -6,7 +6,7 @@ import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.HistoryIndex;
 import raft.checker.history.Value;
-import raft.harness.explain.report.Exports;
+import raft.harness.explain.report.PerfettoExport;
 import raft.shell.history.Export;
 import raft.shell.live.UsageException;
 
@@ -60,9 +60,17 @@ final class Diagrams {
             String client = "p" + event.process();
             String node = event.node() == null ? "cluster" : event.node();
             if (event.type() == Type.INVOKE) {
-                tick(out, clocks, client, "#" + event.index() + " " + Exports.words(event, null));
+                tick(
+                        out,
+                        clocks,
+                        client,
+                        "#" + event.index() + " " + PerfettoExport.words(event, null));
                 merge(clocks, node, client);
-                tick(out, clocks, node, "asked by " + client + ": " + Exports.words(event, null));
+                tick(
+                        out,
+                        clocks,
+                        node,
+                        "asked by " + client + ": " + PerfettoExport.words(event, null));
             } else {
                 boolean answered = event.type() == Type.OK;
                 String result = lower(event.type()) + " " + event.value();
@@ -140,7 +148,7 @@ final class Diagrams {
         String client = "p" + event.process();
         String node = id(event.node() == null ? "cluster" : event.node());
         if (event.type() == Type.INVOKE) {
-            return client + "->>" + node + ": " + safe(Exports.words(event, null));
+            return client + "->>" + node + ": " + safe(PerfettoExport.words(event, null));
         }
         int partner = history.partner(number);
         String words =

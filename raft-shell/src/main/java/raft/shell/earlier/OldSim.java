@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 import raft.harness.judge.Rules;
-import raft.harness.search.Score;
+import raft.harness.search.PlantedBugScore;
 import raft.shell.command.SecondsOption;
 import raft.shell.test.SimReplayCommand;
 import raft.shell.test.SimRunCommand;
@@ -65,7 +65,7 @@ final class OldSim {
 
         /** The field "rule" held the whole finding, unless the checker made it. */
         @Override
-        protected ObjectNode json(Score.Line line) {
+        protected ObjectNode json(PlantedBugScore.Line line) {
             boolean told =
                     !line.rule().isEmpty() && !line.rule().equals(Rules.LINEARIZABILITY.name());
             return super.json(line).put("rule", told ? line.words() : "");

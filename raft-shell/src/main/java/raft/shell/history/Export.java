@@ -7,7 +7,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import raft.checker.history.HistoryIndex;
-import raft.harness.explain.report.Exports;
+import raft.harness.explain.report.PerfettoExport;
 
 import tools.jackson.databind.json.JsonMapper;
 
@@ -41,8 +41,8 @@ public abstract class Export implements Callable<Integer> {
     public Integer call() throws IOException {
         try (HistoryIndex history = histories.open(run)) {
             int[] events =
-                    Exports.wholeOperations(
-                            history, Exports.matching(history, filter.filter(histories)));
+                    PerfettoExport.wholeOperations(
+                            history, PerfettoExport.matching(history, filter.filter(histories)));
             if (file == null) {
                 var out = new BufferedWriter(histories.out());
                 write(history, events, out);

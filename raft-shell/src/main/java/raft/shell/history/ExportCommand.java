@@ -7,7 +7,7 @@ import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryFormat;
 import raft.checker.history.HistoryIndex;
-import raft.harness.explain.report.Exports;
+import raft.harness.explain.report.PerfettoExport;
 import raft.shell.live.UsageException;
 
 import java.io.IOException;
@@ -75,7 +75,7 @@ final class ExportCommand extends Export {
             case EDN -> throughFile(HistoryFormat.EDN, history, events, out);
             case JEPSEN_LOG -> throughFile(HistoryFormat.JEPSEN_LOG, history, events, out);
             case PORCUPINE -> throughFile(HistoryFormat.OPERATIONS_JSON, history, events, out);
-            case PERFETTO -> Exports.chromeTrace(history, events, out);
+            case PERFETTO -> PerfettoExport.chromeTrace(history, events, out);
         }
     }
 

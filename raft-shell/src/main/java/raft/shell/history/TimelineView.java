@@ -1,8 +1,8 @@
 package raft.shell.history;
 
 import raft.checker.history.HistoryIndex;
-import raft.harness.explain.report.Exports;
 import raft.harness.explain.report.NodeLogLines;
+import raft.harness.explain.report.PerfettoExport;
 import raft.harness.explain.report.TextTimeline;
 import raft.harness.explain.why.FaultSpan;
 
@@ -35,7 +35,7 @@ final class TimelineView {
         }
         long begin = filter.fromNanos();
         long end = Math.min(filter.toNanos(), history.timeNanos(history.size() - 1) + 1);
-        BitSet matching = Exports.matching(history, filter);
+        BitSet matching = PerfettoExport.matching(history, filter);
         if (histories.json()) {
             Map<String, Object> object = new LinkedHashMap<>();
             object.put("fromNanos", begin);
@@ -47,7 +47,7 @@ final class TimelineView {
         }
         TextTimeline.draw(
                         history,
-                        Exports.wholeOperations(history, matching),
+                        PerfettoExport.wholeOperations(history, matching),
                         begin,
                         end,
                         histories.width())

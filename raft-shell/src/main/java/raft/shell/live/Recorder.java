@@ -6,8 +6,8 @@ import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryWriter;
-import raft.harness.cluster.Chronicle;
 import raft.harness.cluster.Completion;
+import raft.harness.cluster.HistoryEventFactory;
 import raft.harness.cluster.Invocation;
 import raft.harness.explain.report.FaultFile;
 import raft.harness.explain.report.SavedRun;
@@ -43,7 +43,7 @@ final class Recorder {
     private final List<HistoryEvent> events = new ArrayList<>();
     private final Map<String, Long> simulatedTerms = new HashMap<>();
     private SessionRecord record;
-    private Chronicle chronicle = new Chronicle();
+    private HistoryEventFactory historyEventFactory = new HistoryEventFactory();
     private @Nullable HistoryWriter writer;
 
     Recorder(Path file, HistoryHeader header, Consumer<String> complain) {
@@ -60,7 +60,7 @@ final class Recorder {
         events.clear();
         simulatedTerms.clear();
         record = new SessionRecord(header.nodes());
-        chronicle = new Chronicle();
+        historyEventFactory = new HistoryEventFactory();
         try {
             Files.deleteIfExists(file.resolveSibling(SavedRun.FAULTS));
             writer = new HistoryWriter(file, header);
@@ -71,7 +71,7 @@ final class Recorder {
     }
 
     void invoked(Invocation asked, long nowNanos) {
-        record.invoked(asked, write(chronicle.invoked(asked, nowNanos)));
+        record.invoked(asked, write(historyEventFactory.invoked(asked, nowNanos)));
     }
 
     /** Records a completion. Returns null if the operation did not start in this history. */
@@ -79,7 +79,7 @@ final class Recorder {
         if (!record.isOpen(ended.invocation().process())) {
             return null;
         }
-        HistoryEvent event = write(chronicle.ended(ended, nowNanos));
+        HistoryEvent event = write(historyEventFactory.ended(ended, nowNanos));
         record.completed(ended.invocation(), event);
         return event;
     }
@@ -95,17 +95,19 @@ final class Recorder {
                 giveUp(e);
             }
         }
-        write(chronicle.faultAsked(fault, true, nowNanos));
+        write(historyEventFactory.faultAsked(fault, true, nowNanos));
         record.injectionAsked(fault, isTyped, nowNanos);
     }
 
     void healAsked(ActiveFault fault, long nowNanos) {
-        write(chronicle.faultAsked(fault, false, nowNanos));
+        write(historyEventFactory.faultAsked(fault, false, nowNanos));
         record.healAsked(fault, nowNanos);
     }
 
     void faultChanged(ActiveFault fault, Completion.FaultChange change, long nowNanos) {
-        write(chronicle.faultChanged(fault, change.injected(), change.outcome(), nowNanos));
+        write(
+                historyEventFactory.faultChanged(
+                        fault, change.injected(), change.outcome(), nowNanos));
         record.faultChanged(change, nowNanos);
         // The user cannot heal such a fault, so a report would show it as active until the end.
         if (change.injected() && record.isTyped(fault) && LiveFaults.isInstant(fault)) {

@@ -3,11 +3,11 @@ package raft.shell.live;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.History;
-import raft.harness.explain.report.Parameters;
 import raft.harness.explain.report.Results;
+import raft.harness.explain.report.RunParameters;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.judge.Judgment;
-import raft.harness.plan.Policy;
+import raft.harness.plan.RunPolicy;
 import raft.harness.run.RunFolder;
 import raft.harness.run.SessionRecord;
 import raft.harness.run.SessionResults;
@@ -33,7 +33,7 @@ final class SessionFolder {
 
     private final RunFolder folder;
     private final Session.Origin origin;
-    private final Parameters parameters;
+    private final RunParameters parameters;
     private final Secrets secrets;
     private final Consumer<String> warnings;
 
@@ -55,18 +55,18 @@ final class SessionFolder {
         Subject subject = origin.subject();
         this.folder = RunFolder.create(root, "shell", seed, Instant.now());
         this.origin = origin;
-        this.parameters = Parameters.ofSession(described(version, kind), nodeCount, seed);
+        this.parameters = RunParameters.ofSession(described(version, kind), nodeCount, seed);
         this.secrets = subject == null ? new Secrets() : subject.choice().nodes().newSecrets();
         this.warnings = warnings;
         folder.save(SavedRun.TEST, FileFormat.TEST, parameters);
     }
 
-    private Parameters.Origin described(String version, String kind) {
+    private RunParameters.Origin described(String version, String kind) {
         Subject subject = origin.subject();
         String withoutSubject = origin.program() == null ? "raft" : "bin";
         List<String> repeat =
                 List.of(ShellWords.LAB, "shell", "-f", path().resolve(SCRIPT).toString());
-        return new Parameters.Origin(
+        return new RunParameters.Origin(
                 "s" + Long.toString(System.currentTimeMillis(), 36),
                 kind,
                 subject == null ? withoutSubject : subject.system(),
@@ -75,9 +75,9 @@ final class SessionFolder {
                 origin.bug(),
                 List.of(),
                 true,
-                new Parameters.Command(repeat, null, List.of()),
+                new RunParameters.Command(repeat, null, List.of()),
                 List.of(version, "java " + Runtime.version()),
-                subject == null ? null : Parameters.Source.here(subject.arguments()));
+                subject == null ? null : RunParameters.Source.here(subject.arguments()));
     }
 
     Path path() {
@@ -148,7 +148,7 @@ final class SessionFolder {
      */
     Results saveResults(SessionRecord record, @Nullable History history) {
         Subject subject = origin.subject();
-        Policy policy = subject == null ? null : subject.policy();
+        RunPolicy policy = subject == null ? null : subject.policy();
         try {
             return results().save(record, history, policy, origin.waivers());
         } catch (RuntimeException | OutOfMemoryError e) {

@@ -11,7 +11,7 @@ import raft.harness.judge.Overheard;
 import raft.harness.real.mit.MitSolution;
 import raft.harness.support.files.FileFormat;
 import raft.harness.support.files.ShellWords;
-import raft.harness.traffic.messages.Names;
+import raft.harness.traffic.messages.UserFieldNames;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
 import raft.shell.init.Draft;
@@ -265,7 +265,7 @@ public final class InitCommand implements Callable<Integer> {
         if (!Files.exists(draft)) {
             return false;
         }
-        Path names = Path.of(Names.FILE);
+        Path names = Path.of(UserFieldNames.FILE);
         if (Files.exists(names, LinkOption.NOFOLLOW_LINKS)) {
             out.println("kept " + names + "; the latest run drafted more lines in " + draft);
         } else {

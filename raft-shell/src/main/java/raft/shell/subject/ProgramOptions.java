@@ -4,9 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Option;
 
-import raft.harness.explain.report.Parameters;
+import raft.harness.explain.report.RunParameters;
 import raft.harness.explain.report.SavedRun;
-import raft.harness.plan.NodeChoice;
+import raft.harness.plan.NodeImplementation;
 import raft.harness.plan.Scenario;
 import raft.harness.search.CampaignFolder;
 import raft.harness.subject.Programs;
@@ -87,8 +87,8 @@ public final class ProgramOptions {
     }
 
     /** Returns this option together with the value of --bug. */
-    public NodeChoice with(@Nullable String bug) {
-        return new NodeChoice(given(), bug);
+    public NodeImplementation with(@Nullable String bug) {
+        return new NodeImplementation(given(), bug);
     }
 
     /** Describes a scenario. For a user's program, leaves out the settings of our own node. */
@@ -124,8 +124,8 @@ public final class ProgramOptions {
             return bug;
         }
         Path folder = file.resolveSibling("");
-        Parameters test = new SavedRun(folder).parameters();
-        NodeChoice nodes = new NodeChoice(test.bin(), test.plantedBug());
+        RunParameters test = new SavedRun(folder).parameters();
+        NodeImplementation nodes = new NodeImplementation(test.bin(), test.plantedBug());
         consent.require(nodes, folder.resolve(SavedRun.TEST));
         if (nodes.bin() != null) {
             setDefault(nodes.bin());
@@ -140,7 +140,7 @@ public final class ProgramOptions {
 
     /** Returns " --bin PROGRAM", or "" if the program is null. */
     public static String words(@Nullable String program) {
-        return new NodeChoice(program, null).words();
+        return new NodeImplementation(program, null).words();
     }
 
     /**

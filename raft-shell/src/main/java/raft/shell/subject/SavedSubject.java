@@ -5,11 +5,11 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ParameterException;
 
 import raft.harness.cluster.ClusterKind;
-import raft.harness.explain.report.Parameters;
-import raft.harness.explain.report.ProjectLocator;
+import raft.harness.explain.report.RunParameters;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.ShortPath;
-import raft.harness.plan.NodeChoice;
+import raft.harness.explain.report.SourceProjectFinder;
+import raft.harness.plan.NodeImplementation;
 import raft.harness.search.SavedFailure;
 import raft.harness.subject.Choice;
 import raft.harness.subject.ProjectFiles;
@@ -104,8 +104,9 @@ public final class SavedSubject {
     }
 
     private static Choice ofScenario(SavedFailure source, Consent consent) {
-        NodeChoice nodes =
-                Objects.requireNonNullElse(source.showed().nodes(), new NodeChoice(null, null));
+        NodeImplementation nodes =
+                Objects.requireNonNullElse(
+                        source.showed().nodes(), new NodeImplementation(null, null));
         if (source.showed().simulation().equals(Showed.REAL_TIME) && nodes.bin() == null) {
             throw new UsageException(
                     source.path()
@@ -119,12 +120,12 @@ public final class SavedSubject {
 
     private static Choice ofRun(SavedRun run, Consent consent) {
         Path saved = run.folder().resolve(SavedRun.TEST);
-        Parameters.Source source = run.parameters().source();
-        ProjectLocator.Relocated place =
+        RunParameters.Source source = run.parameters().source();
+        SourceProjectFinder.Relocated place =
                 source == null
-                        ? new ProjectLocator.Relocated(
+                        ? new SourceProjectFinder.Relocated(
                                 Path.of(""), olderWords(run.parameters()), List.of(), true)
-                        : ProjectLocator.relocate(source, run.folder(), projectFolder());
+                        : SourceProjectFinder.relocate(source, run.folder(), projectFolder());
         List<String> arguments = place.programArguments();
         Path project = projectOf(run, place.isHere());
         if (project != null && arguments.isEmpty()) {
@@ -148,7 +149,7 @@ public final class SavedSubject {
                                         source.arguments(),
                                         source.programArguments()));
         if (!wasTested) {
-            NodeChoice simulated = choice.simulatedNodes();
+            NodeImplementation simulated = choice.simulatedNodes();
             if (choice.isOwnNode()
                     || (arguments.isEmpty()
                             && options.equals(List.of("--bin", String.valueOf(choice.bin()))))) {
@@ -173,7 +174,7 @@ public final class SavedSubject {
      * project.
      */
     private static @Nullable Path projectOf(SavedRun run, boolean isCopy) {
-        Parameters.Source source = run.parameters().source();
+        RunParameters.Source source = run.parameters().source();
         String recorded =
                 source == null ? "" : Objects.requireNonNullElse(source.optionsFile(), "");
         Path here = Home.trustedProjectFile();
@@ -209,7 +210,7 @@ public final class SavedSubject {
     }
 
     /** The first releases saved scenarios only for these two kinds of nodes. */
-    private static List<String> olderWords(Parameters test) {
+    private static List<String> olderWords(RunParameters test) {
         List<String> words = new ArrayList<>();
         ShellWords.add(words, "--bin", test.bin());
         ShellWords.add(words, "--bug", test.plantedBug());

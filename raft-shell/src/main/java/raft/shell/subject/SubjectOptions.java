@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
-import raft.harness.explain.report.Parameters;
+import raft.harness.explain.report.RunParameters;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Subject;
 import raft.harness.subject.Subjects;
@@ -161,8 +161,8 @@ public class SubjectOptions extends RunOptions {
      * @param consent is shown the options if they name a program, and may throw
      * @throws UsageException if the subject's files are gone
      */
-    public static @Nullable Subject read(Parameters test, Consumer<String> consent) {
-        Parameters.Source source = test.source();
+    public static @Nullable Subject read(RunParameters test, Consumer<String> consent) {
+        RunParameters.Source source = test.source();
         if (source == null) {
             return null;
         }

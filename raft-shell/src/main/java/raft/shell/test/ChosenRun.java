@@ -8,11 +8,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-import raft.harness.plan.NodeChoice;
+import raft.harness.plan.NodeImplementation;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Seed;
 import raft.harness.search.SavedFailure;
-import raft.harness.search.replay.Reproduction;
+import raft.harness.search.replay.CrossVersionReplay;
 import raft.harness.virtual.bin.ProgramRuns;
 import raft.harness.virtual.sim.NodeCode;
 import raft.harness.virtual.sim.ScenarioFile;
@@ -117,7 +117,7 @@ final class ChosenRun implements InSession {
                                 seed,
                                 scenario,
                                 programs.query(scenario, bug, workload, nodes));
-        SimOutput.note(spec.commandLine().getOut(), Reproduction.substitution(original));
+        SimOutput.note(spec.commandLine().getOut(), CrossVersionReplay.substitution(original));
         return original;
     }
 
@@ -144,7 +144,7 @@ final class ChosenRun implements InSession {
         }
     }
 
-    NodeChoice nodeChoice() {
+    NodeImplementation nodeChoice() {
         return programs.with(bug);
     }
 

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Offer;
 import raft.harness.cluster.ScaledClock;
-import raft.harness.explain.report.Parameters;
+import raft.harness.explain.report.RunParameters;
 import raft.harness.faults.Needs;
 import raft.harness.plan.SimOptions;
 import raft.harness.subject.Setup;
@@ -51,7 +51,7 @@ final class ClientSurvey {
             Path folder = Files.createTempDirectory(Files.createDirectories(root), ".survey-");
             var setup =
                     new Setup(
-                            Parameters.newRunId(),
+                            RunParameters.newRunId(),
                             members,
                             0,
                             SimOptions.defaults(1, members.size()),

@@ -4,13 +4,13 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine;
 
-import raft.harness.explain.report.Explained;
+import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.explain.report.Results;
 import raft.harness.explain.why.Diagnosis;
-import raft.harness.explain.why.Inquiry;
+import raft.harness.explain.why.DiagnosisBuilder;
 import raft.harness.plan.Scenario;
 import raft.harness.search.Finding;
-import raft.harness.search.Precondition;
+import raft.harness.search.FindingPrecondition;
 import raft.harness.search.RunResult;
 import raft.harness.search.SavedFinding;
 import raft.shell.view.DiagnosisView;
@@ -37,7 +37,7 @@ final class FindingView {
     static void print(SavedFinding saved, @Nullable Finding recorded, CommandLine command) {
         // An explanation is about the first violation of a run.
         boolean isLater = recorded != null && !recorded.isFirstOfRun();
-        Explained explained =
+        DiagnosedRun diagnosedRun =
                 saved.hasRun() && !isLater
                         ? TestOutput.explained(saved.evidence(), command.getErr())
                         : null;
@@ -45,11 +45,11 @@ final class FindingView {
                 new ArrayList<>(
                         TextLines.wrap("", "Finding: " + saved.title(), SearchReport.columns()));
         List<String> end = new ArrayList<>(recorded == null ? List.of() : plan(recorded));
-        end.addAll(commands(saved, explained));
-        if (explained == null) {
+        end.addAll(commands(saved, diagnosedRun));
+        if (diagnosedRun == null) {
             lines.addAll(withoutDiagnosis(saved, recorded));
         } else {
-            Diagnosis diagnosis = explained.diagnosis();
+            Diagnosis diagnosis = diagnosedRun.diagnosis();
             boolean hasNamedRule =
                     saved.signature().diagnosis() != null && diagnosis.namesRuleOfStep();
             int room = DiagnosisView.SCREEN_LINES - lines.size() - end.size() - 1;
@@ -77,17 +77,17 @@ final class FindingView {
                                     + ". That may be the cause, so fix it first."));
         }
         if (recorded != null && recorded.isOfStart()) {
-            lines.addAll(wrapped(Inquiry.DURING_START));
+            lines.addAll(wrapped(DiagnosisBuilder.DURING_START));
         }
         return lines;
     }
 
-    private static List<String> commands(SavedFinding saved, @Nullable Explained explained) {
+    private static List<String> commands(SavedFinding saved, @Nullable DiagnosedRun diagnosedRun) {
         if (!Files.exists(saved.evidence())) {
             return List.of();
         }
         List<String> lines = new ArrayList<>(List.of("  To explain: " + saved.explain()));
-        if (explained != null && explained.trigger() != null) {
+        if (diagnosedRun != null && diagnosedRun.trigger() != null) {
             TestOutput.debugLine(saved.evidence()).forEach(line -> lines.add("  " + line));
         }
         lines.add("  To repeat: " + saved.repeat());
@@ -128,7 +128,7 @@ final class FindingView {
         if (count <= FAULTS_SHOWN_MAX) {
             begun.stream().limit(count).map(FindingView::line).forEach(lines::add);
         }
-        if (finding.preconditions().contains(Precondition.WRONG_CLOCK)
+        if (finding.preconditions().contains(FindingPrecondition.WRONG_CLOCK)
                 && finding.signature().isOnlyStale()) {
             lines.addAll(
                     wrapped(

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-import raft.harness.plan.Asked;
+import raft.harness.plan.RequestedSettings;
 import raft.harness.plan.Seed;
 import raft.shell.command.Candidates;
 import raft.shell.command.DurationOption;
@@ -85,16 +85,16 @@ final class LoadOptions {
     @Mixin WaiveOption waive = new WaiveOption();
 
     /** Returns what these options and those of Maelstrom ask for. */
-    Asked asked(MaelstromOptions maelstrom, int nodeCount) {
-        return new Asked(
-                new Asked.Clients(
+    RequestedSettings asked(MaelstromOptions maelstrom, int nodeCount) {
+        return new RequestedSettings(
+                new RequestedSettings.Clients(
                         maelstrom.workloadOf(workload),
                         rate,
                         clients == null ? null : clients.of(nodeCount),
                         timeout,
                         Duration.ofMillis(maelstrom.latencyMillis),
                         null),
-                new Asked.Faults(
+                new RequestedSettings.Faults(
                         maelstrom.faultsOr(faults),
                         faultLength,
                         maelstrom.interval(),

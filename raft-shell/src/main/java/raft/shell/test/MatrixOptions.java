@@ -14,8 +14,8 @@ import raft.harness.cluster.Offer;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind.Family;
 import raft.harness.faults.Promise;
-import raft.harness.plan.Asked;
-import raft.harness.plan.Policy;
+import raft.harness.plan.RequestedSettings;
+import raft.harness.plan.RunPolicy;
 import raft.harness.real.docker.engine.EngineException;
 import raft.harness.search.nightly.Cell;
 import raft.harness.search.nightly.NightOptions;
@@ -167,7 +167,7 @@ final class MatrixOptions {
         if (!isGiven("--rate")) {
             leftOut.add("--rate");
         }
-        if (subject.policy().has(Policy.Trait.MEASURES_PACE) && !isGiven("--time-limit")) {
+        if (subject.policy().has(RunPolicy.Trait.MEASURES_PACE) && !isGiven("--time-limit")) {
             leftOut.add("--time-limit");
         }
         return new NightOptions.Tested(
@@ -298,7 +298,7 @@ final class MatrixOptions {
 
     private String whyNot(Subject subject, String name) {
         Workload workload = made(name);
-        String refusal = Asked.whyNotWaived(waive.waived(), workload);
+        String refusal = RequestedSettings.whyNotWaived(waive.waived(), workload);
         if (!refusal.isEmpty()) {
             return refusal;
         }

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.TxnStep;
 import raft.harness.cluster.Cluster;
-import raft.harness.explain.report.Parameters;
 import raft.harness.explain.report.Results;
+import raft.harness.explain.report.RunParameters;
 import raft.harness.judge.Gate;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
@@ -125,7 +125,7 @@ final class OneTest {
         }
     }
 
-    Parameters.Origin origin() {
+    RunParameters.Origin origin() {
         return run.origin();
     }
 }

@@ -4,8 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.clients.program.Abilities;
 import raft.harness.clients.program.ProgramFiles;
-import raft.harness.plan.Asked;
 import raft.harness.plan.Chapter;
+import raft.harness.plan.RequestedSettings;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
 import raft.harness.plan.SimOptions;
@@ -50,21 +50,21 @@ final class ProgramTest {
     }
 
     /** Returns what these options mean for a program. */
-    Asked interpret(Asked asked) {
-        Asked.Clients given = asked.clients();
+    RequestedSettings interpret(RequestedSettings requestedSettings) {
+        RequestedSettings.Clients given = requestedSettings.clients();
         Double rate = given.rate();
-        return new Asked(
-                new Asked.Clients(
-                        options.search == null ? given.workload() : asked.workload(),
+        return new RequestedSettings(
+                new RequestedSettings.Clients(
+                        options.search == null ? given.workload() : requestedSettings.workload(),
                         rate != null && rate == 0 ? Double.valueOf(RATE_MIN) : rate,
                         given.count(),
                         given.timeout(),
                         given.latency(),
                         given.script()),
-                asked.faults(),
-                asked.time(),
-                asked.availability(),
-                asked.waived());
+                requestedSettings.faults(),
+                requestedSettings.time(),
+                requestedSettings.availability(),
+                requestedSettings.waived());
     }
 
     /** Warns if a program in virtual time answers differently in two runs of one seed. */

@@ -12,14 +12,14 @@ import picocli.CommandLine.Spec;
 import raft.harness.explain.report.RepeatCommand;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.ShortPath;
-import raft.harness.plan.NodeChoice;
+import raft.harness.plan.NodeImplementation;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.SavedFailure;
 import raft.harness.search.SavedFinding;
 import raft.harness.search.nightly.SavedNight;
+import raft.harness.search.replay.ReplayLauncher;
 import raft.harness.search.replay.ReplayOptions;
 import raft.harness.search.replay.ReplayResult;
-import raft.harness.search.replay.Replays;
 import raft.harness.subject.Subject;
 import raft.harness.virtual.sim.NodeCode;
 import raft.harness.virtual.sim.ScenarioFile;
@@ -46,7 +46,7 @@ import java.util.concurrent.Callable;
 
 /**
  * {@code ./raft replay}: finds a saved run or file and its nodes, and hands them to {@link
- * Replays}.
+ * ReplayLauncher}.
  */
 @Command(
         name = "replay",
@@ -161,7 +161,7 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
 
             try (var console = new SearchConsole(spec.commandLine(), stop::isRequested, form)) {
                 SavedSubject.notices(subject).forEach(console::tell);
-                result = Replays.run(subject, source, options, console);
+                result = ReplayLauncher.run(subject, source, options, console);
             }
             status = result.outcome().exitStatus();
             new ReplayOutput(new TestOutput(spec.commandLine(), session, form, null), result)
@@ -180,7 +180,7 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
         String bug = programs.useNodesOf(file, null, consent);
         if (bug == null && !programs.isGiven()) {
             bug = saved.plant();
-            consent.require(new NodeChoice(null, bug), file);
+            consent.require(new NodeImplementation(null, bug), file);
         }
         NodeCode code =
                 programs.isGiven() ? programs.runs(null).code() : SimArguments.code(spec, bug);

@@ -1,8 +1,8 @@
 package raft.shell.test;
 
-import raft.harness.explain.report.FirstWords;
+import raft.harness.explain.report.NodeStartupOutput;
 import raft.harness.explain.report.ShortPath;
-import raft.harness.explain.report.Summary;
+import raft.harness.explain.report.TerminalSummary;
 import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.Promise;
 import raft.harness.judge.CoverageTotals;
@@ -10,14 +10,14 @@ import raft.harness.judge.Outcome;
 import raft.harness.plan.coverage.Coverage;
 import raft.harness.plan.coverage.CoverageSummary;
 import raft.harness.plan.episodes.EpisodeCoverage;
-import raft.harness.plan.episodes.SnapshotThreshold;
+import raft.harness.plan.episodes.SnapshotThresholdEstimator;
 import raft.harness.search.CampaignFolder;
-import raft.harness.search.ClusterResults;
 import raft.harness.search.RunResult;
 import raft.harness.search.SavedFinding;
 import raft.harness.search.SearchResult;
 import raft.harness.search.SearchTotals;
 import raft.harness.search.SearchVerdict;
+import raft.harness.search.WarmSearchResults;
 import raft.harness.search.engine.CoverageAdvisor;
 import raft.harness.search.shards.ShardFolders;
 import raft.harness.support.files.ShellWords;
@@ -37,7 +37,7 @@ import java.util.Map;
 final class SearchReport {
     private SearchReport() {}
 
-    private static String words(ClusterResults.Unconfirmed one) {
+    private static String words(WarmSearchResults.Unconfirmed one) {
         return "Not counted: "
                 + one.suspicion().kind().words()
                 + " with fast clocks, "
@@ -92,7 +92,7 @@ final class SearchReport {
         return lines;
     }
 
-    private static List<String> endOfClusters(SearchResult result, ClusterResults clusters) {
+    private static List<String> endOfClusters(SearchResult result, WarmSearchResults clusters) {
         List<String> lines = new ArrayList<>();
 
         clusters.failures().forEach(run -> lines.add(words(run)));
@@ -105,12 +105,12 @@ final class SearchReport {
                         .equals(CoverageAdvisor.FREQUENT_SNAPSHOTS)) {
             lines.add(
                     "A node missed %d writes, and the lab saw no snapshot. If your Raft has snapshots, lower their threshold to about 50 entries."
-                            .formatted(SnapshotThreshold.MAX));
+                            .formatted(SnapshotThresholdEstimator.MAX));
         }
         SearchVerdict verdict = clusters.verdict();
         if (verdict.isInconclusive() && !clusters.runs().isEmpty()) {
             RunResult run = clusters.runs().getFirst();
-            lines.addAll(FirstWords.of(run.folder()).lines(run.results().reasons()));
+            lines.addAll(NodeStartupOutput.of(run.folder()).lines(run.results().reasons()));
         }
         if (!verdict.caveat().isEmpty()) {
             lines.add((verdict.isInconclusive() ? "NOT ENOUGH: " : "Warning: ") + verdict.caveat());
@@ -199,7 +199,7 @@ final class SearchReport {
     }
 
     /** Returns the verdict of a search, in one line. */
-    private static String summary(ClusterResults totals) {
+    private static String summary(WarmSearchResults totals) {
         int count = totals.findings().size();
         String verdict =
                 switch (totals.verdict().outcome()) {
@@ -223,7 +223,7 @@ final class SearchReport {
                 totals.waived().isEmpty()
                         ? ""
                         : " "
-                                + Summary.waived(
+                                + TerminalSummary.waived(
                                         totals.waived().stream()
                                                 .sorted()
                                                 .map(Promise::label)
@@ -231,7 +231,7 @@ final class SearchReport {
                                 + ".");
     }
 
-    private static String suspicions(ClusterResults totals) {
+    private static String suspicions(WarmSearchResults totals) {
         List<String> open =
                 totals.unconfirmed().stream().map(one -> one.suspicion().kind().words()).toList();
         return open.isEmpty()

@@ -2,7 +2,7 @@ package raft.shell.test;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.explain.report.Parameters;
+import raft.harness.explain.report.RunParameters;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.plan.Seed;
 import raft.harness.virtual.sim.ScenarioFile;
@@ -27,7 +27,7 @@ final class SeedOrigin {
      * @return null if the store has no such run
      */
     static @Nullable Path scenario(Path run, Seed seed) throws IOException {
-        Parameters test = new SavedRun(run).parameters();
+        RunParameters test = new SavedRun(run).parameters();
         List<Path> sameSeed;
         try (Stream<Path> all = Files.list(run.resolveSibling(""))) {
             sameSeed =
@@ -37,7 +37,7 @@ final class SeedOrigin {
         }
         for (Path other : sameSeed) {
             Path file = other.resolve(ScenarioFile.NAME);
-            Parameters earlier = new SavedRun(other).parameters();
+            RunParameters earlier = new SavedRun(other).parameters();
             if (ScenarioFile.isOne(file) && options(test).equals(options(earlier))) {
                 var showed = ScenarioFile.showed(file);
                 if (!showed.isRepeatable() && seed.fits(showed.simulation())) {
@@ -52,7 +52,7 @@ final class SeedOrigin {
      * Returns what the command to repeat a run sets. A test without faults does not repeat one that
      * had faults.
      */
-    private static List<@Nullable Object> options(Parameters test) {
+    private static List<@Nullable Object> options(RunParameters test) {
         return Arrays.asList(
                 test.bin(),
                 test.plantedBug(),

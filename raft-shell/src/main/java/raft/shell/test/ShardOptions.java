@@ -10,10 +10,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
+import raft.harness.search.shards.DockerSwarmRunner;
 import raft.harness.search.shards.Parcel;
 import raft.harness.search.shards.Shard;
 import raft.harness.search.shards.ShardFolders;
-import raft.harness.search.shards.Swarm;
 import raft.harness.support.files.ShellWords;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
@@ -206,7 +206,7 @@ final class ShardOptions {
 
     private int onSwarm(Path root, List<String> more, Merger merger)
             throws IOException, InterruptedException {
-        try (Swarm swarm = Swarm.connect()) {
+        try (DockerSwarmRunner swarm = DockerSwarmRunner.connect()) {
             int count = shards == null ? Math.min(swarm.machineCount(), shardsMax) : shards;
             Map<Shard, List<String>> arguments = new LinkedHashMap<>();
             for (Shard one : Shard.split(count)) {

@@ -8,13 +8,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-import raft.harness.explain.report.Explained;
+import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.judge.Outcome;
-import raft.harness.plan.NodeChoice;
+import raft.harness.plan.NodeImplementation;
 import raft.harness.plan.Scenario;
 import raft.harness.search.SavedFailure;
 import raft.harness.search.SelfCheck;
-import raft.harness.search.replay.Reproduction;
+import raft.harness.search.replay.CrossVersionReplay;
 import raft.harness.virtual.sim.NodeCode;
 import raft.harness.virtual.sim.RecordedReplay;
 import raft.harness.virtual.sim.Showed;
@@ -59,7 +59,7 @@ public class SimReplayCommand implements Callable<Integer> {
     private @Nullable Showed asked;
 
     private boolean wasOtherRun;
-    private @Nullable Explained explained;
+    private @Nullable DiagnosedRun diagnosedRun;
 
     /** Makes this command explain only the given run, and no other that the replay gives. */
     public void explainOnly(Showed original) {
@@ -67,13 +67,13 @@ public class SimReplayCommand implements Callable<Integer> {
     }
 
     /** Returns the nodes that the command line names. */
-    public NodeChoice nodes() {
+    public NodeImplementation nodes() {
         return chosen.nodeChoice();
     }
 
     /** Returns the explanation of the replay, or null if it did not fail or was another run. */
-    public @Nullable Explained explained() {
-        return explained;
+    public @Nullable DiagnosedRun explained() {
+        return diagnosedRun;
     }
 
     /** Returns whether the replay was not the run of {@link #explainOnly}. */
@@ -104,7 +104,7 @@ public class SimReplayCommand implements Callable<Integer> {
                 return ExitStatus.VALID;
             }
         }
-        Reproduction found = Reproduction.of(original, code);
+        CrossVersionReplay found = CrossVersionReplay.of(original, code);
         if (events) {
             SimRun.Result result = SimRun.run(found.scenario(), code, told(out));
             SimOutput.note(out, found.note(result, chosen.nodeChoice()));
@@ -118,7 +118,7 @@ public class SimReplayCommand implements Callable<Integer> {
             if (wasOtherRun && result.failed()) {
                 return ExitStatus.VIOLATION;
             }
-            explained = replay.explain(result);
+            diagnosedRun = replay.explain(result);
             return verdict(out, found, result);
         }
     }
@@ -134,7 +134,7 @@ public class SimReplayCommand implements Callable<Integer> {
                         Locale.ROOT, "%7d %11.6f %016x %s%n", number, nanos / 1e9, digest, words);
     }
 
-    private int verdict(PrintWriter out, Reproduction found, SimRun.Result result) {
+    private int verdict(PrintWriter out, CrossVersionReplay found, SimRun.Result result) {
         if (result.messages() != null) {
             SimOutput.printWrapped(out, result.messages().lines());
         }
@@ -153,11 +153,11 @@ public class SimReplayCommand implements Callable<Integer> {
         result.judgment()
                 .words()
                 .lines()
-                .limit(explained == null ? Long.MAX_VALUE : isOfHistory ? 0 : 1)
+                .limit(diagnosedRun == null ? Long.MAX_VALUE : isOfHistory ? 0 : 1)
                 .forEach(line -> SimOutput.print(out, line));
-        if (explained != null) {
+        if (diagnosedRun != null) {
             ExplanationView.lines(
-                            explained,
+                            diagnosedRun,
                             isOfHistory,
                             List.of(),
                             Integer.getInteger("raft.terminal.columns", 80))
@@ -171,7 +171,7 @@ public class SimReplayCommand implements Callable<Integer> {
     private int journey(Journey saved, PrintWriter out) throws IOException, InterruptedException {
         boolean isNamed = chosen.bug != null || chosen.programs.isGiven();
         if (!isNamed) {
-            consent.require(new NodeChoice(null, saved.plant()), Path.of(chosen.what));
+            consent.require(new NodeImplementation(null, saved.plant()), Path.of(chosen.what));
         }
         NodeCode code = isNamed ? chosen.code(spec) : SimArguments.code(spec, saved.plant());
         return new SessionReplay(events, check, chosen.programs.isGiven())

@@ -9,7 +9,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 import raft.harness.run.PlantedBug;
-import raft.harness.search.Score;
+import raft.harness.search.PlantedBugScore;
 import raft.shell.command.Candidates;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
@@ -102,8 +102,8 @@ public class SimScoreCommand implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }
-        List<Score.Line> lines =
-                Score.run(
+        List<PlantedBugScore.Line> lines =
+                PlantedBugScore.run(
                         ids,
                         Home.nodeSources(),
                         count,
@@ -117,12 +117,12 @@ public class SimScoreCommand implements Callable<Integer> {
                                         line.bug() + ": " + found(line)));
         if (output == OutputForm.JSON) {
             lines.forEach(line -> SimOutput.print(out, json(line).toString()));
-            return lines.stream().allMatch(Score.Line::right)
+            return lines.stream().allMatch(PlantedBugScore.Line::right)
                     ? ExitStatus.VALID
                     : ExitStatus.VIOLATION;
         }
         SimOutput.print(out, "bug   seeds  sim s   cpu s  ops faults  what");
-        for (Score.Line line : lines) {
+        for (PlantedBugScore.Line line : lines) {
             SimOutput.print(
                     out,
                     String.format(
@@ -138,7 +138,8 @@ public class SimScoreCommand implements Callable<Integer> {
                             line.title(),
                             found(line)));
         }
-        List<Score.Line> tried = lines.stream().filter(Score.Line::tried).toList();
+        List<PlantedBugScore.Line> tried =
+                lines.stream().filter(PlantedBugScore.Line::tried).toList();
         long planted = tried.stream().filter(line -> !line.benign()).count();
         long caught = tried.stream().filter(l -> !l.benign() && l.right()).count();
         long alarms = tried.stream().filter(l -> l.benign() && !l.right()).count();
@@ -168,11 +169,11 @@ public class SimScoreCommand implements Callable<Integer> {
         return noShrink ? 0 : SHRINK_SECONDS;
     }
 
-    protected ObjectNode json(Score.Line line) {
+    protected ObjectNode json(PlantedBugScore.Line line) {
         return JsonMapper.shared().valueToTree(line);
     }
 
-    private static String found(Score.Line line) {
+    private static String found(PlantedBugScore.Line line) {
         return !line.tried() ? line.words() : line.rule().isEmpty() ? "nothing found" : line.rule();
     }
 }

@@ -11,8 +11,8 @@ import raft.harness.judge.Outcome;
 import raft.harness.plan.Scenario;
 import raft.harness.search.SavedFailure;
 import raft.harness.search.Shrinker;
-import raft.harness.search.Shrunk;
-import raft.harness.search.replay.Reproduction;
+import raft.harness.search.ShrunkScenario;
+import raft.harness.search.replay.CrossVersionReplay;
 import raft.harness.virtual.sim.NodeCode;
 import raft.harness.virtual.sim.SimRun;
 import raft.shell.command.Consent;
@@ -67,7 +67,7 @@ final class SimShrinkCommand implements Callable<Integer> {
         chosen.useNodesOfItsRun(out, consent);
         NodeCode code = chosen.code(spec);
         SavedFailure original = chosen.original(spec, null);
-        Reproduction found = Reproduction.of(original, code);
+        CrossVersionReplay found = CrossVersionReplay.of(original, code);
         Scenario scenario = found.scenario();
         SimRun.Result first = SimRun.run(scenario, code, null);
         SimOutput.note(out, found.note(first, chosen.nodeChoice()));
@@ -80,8 +80,9 @@ final class SimShrinkCommand implements Callable<Integer> {
         SimOutput.print(
                 spec.commandLine().getErr(),
                 "shrinking for up to " + budget + " s; " + file + " holds the smallest run so far");
-        Shrunk small =
-                Shrunk.of(scenario, first, code, chosen.nodeChoice(), budget, () -> false, file);
+        ShrunkScenario small =
+                ShrunkScenario.of(
+                        scenario, first, code, chosen.nodeChoice(), budget, () -> false, file);
 
         SimRun.Result last = small.result();
         SimOutput.print(

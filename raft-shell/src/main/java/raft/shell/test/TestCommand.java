@@ -11,17 +11,17 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 import raft.harness.cluster.ClusterKind;
-import raft.harness.explain.report.Comparison;
 import raft.harness.explain.report.Results;
+import raft.harness.explain.report.RunComparison;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.judge.Gate;
-import raft.harness.plan.Asked;
 import raft.harness.plan.FailureRate;
+import raft.harness.plan.RequestedSettings;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Seed;
 import raft.harness.plan.Settings;
 import raft.harness.real.docker.engine.EngineException;
-import raft.harness.search.Recordings;
+import raft.harness.search.ReplayMetadataSaver;
 import raft.harness.search.SavedFinding;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
@@ -29,8 +29,8 @@ import raft.harness.search.SearchResult;
 import raft.harness.search.SearchTotals;
 import raft.harness.search.course.Course;
 import raft.harness.search.engine.Search;
-import raft.harness.search.engine.SearchTime;
-import raft.harness.search.replay.Reproduction;
+import raft.harness.search.engine.SearchTimeModes;
+import raft.harness.search.replay.CrossVersionReplay;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
@@ -155,7 +155,7 @@ public final class TestCommand
     private boolean isLastTest;
     private @Nullable SearchTotals searched;
 
-    private @Nullable SearchTime searchTime;
+    private @Nullable SearchTimeModes searchTime;
     private List<Gate> searchGates = List.of();
     private volatile int status = ExitStatus.FAILURE;
 
@@ -206,14 +206,17 @@ public final class TestCommand
             ProgramTest program =
                     subject instanceof Programs bin ? new ProgramTest(bin, programs) : null;
             List<String> members = members(subject);
-            Asked asked = load.asked(programs.maelstrom, members.size());
+            RequestedSettings requestedSettings = load.asked(programs.maelstrom, members.size());
             if (program != null) {
-                asked =
+                requestedSettings =
                         program.interpret(
-                                load.looksPrinted(seed) ? asked.inEarlierRelease() : asked);
+                                load.looksPrinted(seed)
+                                        ? requestedSettings.inEarlierRelease()
+                                        : requestedSettings);
             }
             if (file == null || (program == null && !subject.mode().runsInMemory())) {
-                return validate(new TestRequest(subject, program, members, asked, null, null));
+                return validate(
+                        new TestRequest(subject, program, members, requestedSettings, null, null));
             }
             Scenario replayed = ScenarioFile.read(file);
             Showed showed = ScenarioFile.showed(file);
@@ -221,9 +224,9 @@ public final class TestCommand
             require(
                     program != null || showed.nodes() == null || showed.nodes().bin() == null,
                     file + " is the run of a program; name it with --bin");
-            asked = asked.withFinding(showed.finding());
+            requestedSettings = requestedSettings.withFinding(showed.finding());
             return validate(
-                    new TestRequest(subject, program, members, asked, null, file)
+                    new TestRequest(subject, program, members, requestedSettings, null, file)
                             .repeating(replayed));
 
         } catch (IllegalArgumentException | IOException e) {
@@ -320,7 +323,7 @@ public final class TestCommand
             status = ExitStatus.FAILURE;
             OneTest test = plan(request, firstSeed + done);
             Results results = run(test, stop);
-            Recordings.keepOfTest(
+            ReplayMetadataSaver.keepOfTest(
                     test.request.subject(),
                     results,
                     done == 0 ? FailureRate.UNKNOWN : new FailureRate(1, done + 1));
@@ -364,7 +367,7 @@ public final class TestCommand
         SearchResult result;
         try (var console = new SearchConsole(spec.commandLine(), stopped, output)) {
             result = Search.run(subject, options.build(subject), console);
-            searchTime = SearchTime.of(result, console.whyReal());
+            searchTime = SearchTimeModes.of(result, console.whyReal());
         }
         searched = result.totals();
         List<SavedFinding> findings =
@@ -448,7 +451,7 @@ public final class TestCommand
                         .with(inChosenTime(SubjectOptions.subject(choice.against(other))))
                         .withPlanFile(Path.of(first.run()).resolve(SavedRun.PLAN));
         Results second = run(plan(again, test.settings.seed()), stop);
-        status = ExitStatus.of(Comparison.worse(first, second).verdict());
+        status = ExitStatus.of(RunComparison.worse(first, second).verdict());
         printer()
                 .compare(
                         String.valueOf(choice.image() == null ? choice.system() : choice.image()),
@@ -492,7 +495,7 @@ public final class TestCommand
         String note = "";
         boolean isDoubtful = false;
         if (saved != null) {
-            Reproduction found = Reproduction.ofTest(saved, test.request.subject());
+            CrossVersionReplay found = CrossVersionReplay.ofTest(saved, test.request.subject());
             note = found.note();
             isDoubtful = found.isDoubtful();
         } else if (named != null) {

@@ -4,12 +4,12 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine;
 
-import raft.harness.explain.report.Comparison;
-import raft.harness.explain.report.Explained;
+import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.explain.report.RepeatCommand;
 import raft.harness.explain.report.Results;
+import raft.harness.explain.report.RunComparison;
 import raft.harness.explain.report.SavedRun;
-import raft.harness.explain.report.Summary;
+import raft.harness.explain.report.TerminalSummary;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.GoalCounts;
 import raft.harness.faults.Promise;
@@ -17,14 +17,14 @@ import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Overheard;
-import raft.harness.plan.Asked;
+import raft.harness.plan.RequestedSettings;
 import raft.harness.plan.Settings;
 import raft.harness.plan.coverage.Coverage;
 import raft.harness.plan.coverage.CoverageSummary;
 import raft.harness.search.SavedFinding;
 import raft.harness.search.SearchTotals;
 import raft.harness.search.engine.CoverageAdvisor;
-import raft.harness.search.engine.SearchTime;
+import raft.harness.search.engine.SearchTimeModes;
 import raft.harness.subject.Subject;
 import raft.harness.support.files.FileFormat;
 import raft.harness.support.files.ShellWords;
@@ -56,7 +56,7 @@ record TestOutput(
         CommandLine command,
         @Nullable Session session,
         OutputForm form,
-        @Nullable SearchTime searchTime) {
+        @Nullable SearchTimeModes searchTime) {
     /** What follows the explanation: the report, the next commands, and the prompt. */
     private static final int COMMAND_LINES = 8;
 
@@ -77,7 +77,7 @@ record TestOutput(
     /**
      * Prints what a run of a saved plan has shown instead of its finding, or has left unchecked.
      */
-    void printAboutPlan(Asked.Faults faults, Results results) {
+    void printAboutPlan(RequestedSettings.Faults faults, Results results) {
         FindingSignature finding = faults.finding();
         Overheard.Reading messages = results.messages();
         boolean hasPassed = Outcome.of(results.verdict()) == Outcome.VALID;
@@ -200,21 +200,24 @@ record TestOutput(
 
     /** Prints the verdict of a run, with a short explanation of its violation. */
     void printSummary(Results results) {
-        Explained explained = explained(results, command.getErr());
+        DiagnosedRun diagnosedRun = diagnosedRun(results, command.getErr());
         int width = columns();
         int room =
                 DiagnosisView.SCREEN_LINES
                         - COMMAND_LINES
-                        - Math.ceilDiv(Summary.verdictLine(results).length(), width);
-        Summary.lines(
+                        - Math.ceilDiv(TerminalSummary.verdictLine(results).length(), width);
+        TerminalSummary.lines(
                         results,
-                        explained == null
+                        diagnosedRun == null
                                 ? List.of()
                                 : ExplanationView.brief(
-                                        explained, !Summary.tells(results, explained), width, room),
+                                        diagnosedRun,
+                                        !TerminalSummary.tells(results, diagnosedRun),
+                                        width,
+                                        room),
                         lines -> TextLines.wrapEach(lines, width))
                 .forEach(line -> say(command.getOut(), line));
-        if (explained != null && explained.trigger() != null) {
+        if (diagnosedRun != null && diagnosedRun.trigger() != null) {
             debugLine(Path.of(results.run())).forEach(command.getOut()::println);
         }
     }
@@ -230,7 +233,7 @@ record TestOutput(
         return json(results, null, CoverageTotals.of(results.messages()));
     }
 
-    private static @Nullable Explained explained(Results results, PrintWriter err) {
+    private static @Nullable DiagnosedRun diagnosedRun(Results results, PrintWriter err) {
         return results.verdict().equals(Outcome.VIOLATION.label())
                 ? explained(Path.of(results.run()), err)
                 : null;
@@ -240,9 +243,9 @@ record TestOutput(
      * Explains a run with a violation, or returns null. A bug in the explanation must not hide
      * that.
      */
-    static @Nullable Explained explained(Path run, PrintWriter err) {
+    static @Nullable DiagnosedRun explained(Path run, PrintWriter err) {
         try {
-            return Explained.of(run);
+            return DiagnosedRun.of(run);
         } catch (RuntimeException e) {
             err.println("raft: the explanation crashed, please report it: " + e);
             return null;
@@ -276,14 +279,14 @@ record TestOutput(
     private ObjectNode json(
             Results results, @Nullable SearchTotals searched, CoverageTotals ofTest) {
         ObjectNode json = JsonMapper.shared().valueToTree(results);
-        addDiagnosis(json, explained(results, command.getErr()));
+        addDiagnosis(json, diagnosedRun(results, command.getErr()));
         addTotals(json, searched, ofTest);
         return json;
     }
 
-    private static void addDiagnosis(ObjectNode json, @Nullable Explained explained) {
-        if (explained != null) {
-            json.set("diagnosis", JsonMapper.shared().valueToTree(explained.diagnosis()));
+    private static void addDiagnosis(ObjectNode json, @Nullable DiagnosedRun diagnosedRun) {
+        if (diagnosedRun != null) {
+            json.set("diagnosis", JsonMapper.shared().valueToTree(diagnosedRun.diagnosis()));
         }
     }
 
@@ -342,7 +345,7 @@ record TestOutput(
     /** Prints the results of two systems or images in one table. */
     void compare(String one, Results first, String other, Results second) {
         if (form == OutputForm.TEXT) {
-            Comparison.lines(one, first, other, second).forEach(command.getOut()::println);
+            RunComparison.lines(one, first, other, second).forEach(command.getOut()::println);
             command.getOut().flush();
         }
     }

@@ -2,7 +2,7 @@ package raft.shell.test;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.plan.Asked;
+import raft.harness.plan.RequestedSettings;
 import raft.harness.plan.Scenario;
 import raft.harness.subject.Subject;
 
@@ -21,7 +21,7 @@ record TestRequest(
         Subject subject,
         @Nullable ProgramTest program,
         List<String> members,
-        Asked asked,
+        RequestedSettings asked,
         @Nullable Scenario repeated,
         @Nullable Path replayed) {
 
@@ -49,7 +49,7 @@ record TestRequest(
      *
      * @throws IOException with one sentence for the user
      */
-    Asked askedWithPlan() throws IOException {
+    RequestedSettings askedWithPlan() throws IOException {
         Path file = asked.faults().planFile();
         return file == null || repeated != null ? asked : subject.withPlan(asked, file, members);
     }

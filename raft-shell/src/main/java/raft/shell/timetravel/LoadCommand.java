@@ -14,18 +14,18 @@ import raft.checker.model.Isolation;
 import raft.harness.cluster.ClusterKind;
 import raft.harness.explain.report.RunList;
 import raft.harness.explain.report.SavedRun;
-import raft.harness.explain.why.Failure;
+import raft.harness.explain.why.DetectedFailure;
 import raft.harness.faults.Promise;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Outcome;
-import raft.harness.plan.NodeChoice;
+import raft.harness.plan.NodeImplementation;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Seed;
 import raft.harness.plan.SimOptions;
 import raft.harness.run.PlantedBug;
 import raft.harness.run.SessionWaivers;
 import raft.harness.search.SavedFailure;
-import raft.harness.search.replay.Reproduction;
+import raft.harness.search.replay.CrossVersionReplay;
 import raft.harness.subject.Simulated;
 import raft.harness.subject.follow.EventCursor;
 import raft.harness.subject.follow.FollowedCluster;
@@ -216,7 +216,7 @@ public final class LoadCommand extends Verb {
                         + run.parameters().seed()
                         + ": "
                         + count(cursor.size(), "event"));
-        Failure failure = cursor.failure();
+        DetectedFailure failure = cursor.failure();
         if (failure != null) {
             say(paint().bad("violation:"));
             say(TextLines.wrap("  ", failure.claim(), width()));
@@ -278,7 +278,7 @@ public final class LoadCommand extends Verb {
                     Session.canCheck(scenario.workload()) ? Recorded.of(scenario, code) : null;
             if (recorded != null && recorded.isSeenToFail()) {
                 SavedFailure original = original(Seed.here(seed), scenario);
-                Reproduction found = Reproduction.of(original, code);
+                CrossVersionReplay found = CrossVersionReplay.of(original, code);
                 return begin(found, recorded, code, Seed.here(seed).toString());
             }
         }
@@ -298,7 +298,7 @@ public final class LoadCommand extends Verb {
             throws IOException, InterruptedException {
         var _ = checkable(original.scenario());
         NodeCode code = code(bug);
-        Reproduction found = Reproduction.of(original, code);
+        CrossVersionReplay found = CrossVersionReplay.of(original, code);
         Recorded run = Recorded.of(found.scenario(), code);
         return begin(found, run, code, lastingName(original, run, words));
     }
@@ -314,7 +314,7 @@ public final class LoadCommand extends Verb {
                 : given;
     }
 
-    private int begin(Reproduction found, Recorded run, NodeCode code, String words)
+    private int begin(CrossVersionReplay found, Recorded run, NodeCode code, String words)
             throws IOException {
         LiveCluster up =
                 take(
@@ -338,7 +338,7 @@ public final class LoadCommand extends Verb {
         Judgment judgment = run.result().judgment();
         String note =
                 Stream.of(
-                                Reproduction.substitution(found.saved()),
+                                CrossVersionReplay.substitution(found.saved()),
                                 found.note(run.result(), programs.with(bug)),
                                 judgment.outcome() == Outcome.VALID ? found.seedCaveat() : "")
                         .filter(sentence -> !sentence.isEmpty())
@@ -439,7 +439,7 @@ public final class LoadCommand extends Verb {
      */
     private int journey(Journey saved, Path file) throws IOException, InterruptedException {
         if (bug == null) {
-            consent.require(new NodeChoice(null, saved.plant()), file);
+            consent.require(new NodeImplementation(null, saved.plant()), file);
         }
         String bugId = bug != null ? bug : saved.plant();
         NodeCode code = code(bugId);

@@ -8,7 +8,7 @@ import picocli.CommandLine.Parameters;
 import raft.checker.Verdict;
 import raft.checker.history.HistoryEvent;
 import raft.checker.model.Isolation;
-import raft.harness.explain.why.Failure;
+import raft.harness.explain.why.DetectedFailure;
 import raft.harness.subject.follow.EventCursor;
 import raft.harness.virtual.sim.travel.Moment;
 import raft.harness.virtual.sim.travel.Travel;
@@ -169,7 +169,7 @@ public final class TravelCommands {
         }
 
         private int recordedViolation(EventCursor cursor) {
-            Failure failure = cursor.failure();
+            DetectedFailure failure = cursor.failure();
             if (failure == null) {
                 here(cursor);
                 sayInText("this run has recorded no violation");

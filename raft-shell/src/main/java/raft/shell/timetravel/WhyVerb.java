@@ -8,7 +8,7 @@ import picocli.CommandLine.Parameters;
 
 import raft.checker.Verdict;
 import raft.harness.cluster.RoleStory;
-import raft.harness.explain.report.Explained;
+import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
 import raft.harness.subject.follow.EventCursor;
@@ -76,13 +76,13 @@ public final class WhyVerb extends TravelCommand {
         if (field != null) {
             return go();
         }
-        Explained explained = Explained.of(cursor.folder());
+        DiagnosedRun diagnosedRun = DiagnosedRun.of(cursor.folder());
         if (isJson()) {
-            json(explained == null ? Map.of("violation", false) : explained.diagnosis());
-        } else if (explained == null) {
+            json(diagnosedRun == null ? Map.of("violation", false) : diagnosedRun.diagnosis());
+        } else if (diagnosedRun == null) {
             say("this run has recorded no violation");
         } else {
-            say(ExplanationView.lines(explained, true, List.of(), width()));
+            say(ExplanationView.lines(diagnosedRun, true, List.of(), width()));
         }
         return 0;
     }

@@ -5,9 +5,9 @@ import raft.checker.history.EtcdTxn;
 import raft.checker.history.HistoryEvent;
 import raft.checker.txn.Anomaly;
 import raft.harness.explain.report.Counterexample;
-import raft.harness.explain.report.Explained;
+import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.explain.report.OperationsPicture;
-import raft.harness.explain.report.RawAnswers;
+import raft.harness.explain.report.RawStoreAnswers;
 import raft.harness.explain.why.Diagnosis;
 
 import java.util.ArrayList;
@@ -25,21 +25,21 @@ public final class ExplanationView {
      * @param hasHeadline false if the caller has already said what went wrong, and named its rule
      */
     public static List<String> brief(
-            Explained explained, boolean hasHeadline, int width, int linesMax) {
-        Diagnosis diagnosis = explained.diagnosis();
+            DiagnosedRun diagnosedRun, boolean hasHeadline, int width, int linesMax) {
+        Diagnosis diagnosis = diagnosedRun.diagnosis();
         Diagnosis.WrongStep step = diagnosis.step();
         boolean mayBeClient =
                 step == null
                         || diagnosis.kind() == Diagnosis.Kind.FAILED_WRITE
                         || diagnosis.kind() == Diagnosis.Kind.INVENTED_VALUE;
         List<String> answers =
-                mayBeClient && explained.example() != null
-                        ? RawAnswers.lines(explained.example().answers())
+                mayBeClient && diagnosedRun.example() != null
+                        ? RawStoreAnswers.lines(diagnosedRun.example().answers())
                         : List.of();
         boolean namesRule =
                 hasHeadline
                         || step == null
-                        || !step.rule().equals(explained.failures().getFirst().rule().name());
+                        || !step.rule().equals(diagnosedRun.failures().getFirst().rule().name());
         List<String> lines =
                 new ArrayList<>(
                         new DiagnosisView(diagnosis, width)
@@ -53,18 +53,18 @@ public final class ExplanationView {
      * @param warnings those of the run that may be a clue
      */
     public static List<String> lines(
-            Explained explained, boolean hasHeadline, List<String> warnings, int width) {
-        DiagnosisView view = new DiagnosisView(explained.diagnosis(), width);
+            DiagnosedRun diagnosedRun, boolean hasHeadline, List<String> warnings, int width) {
+        DiagnosisView view = new DiagnosisView(diagnosedRun.diagnosis(), width);
         List<String> lines = new ArrayList<>(view.firstScreen(hasHeadline));
         warnings.forEach(warning -> lines.addAll(TextLines.wrap("", "WARNING: " + warning, width)));
         lines.addAll(view.proof());
-        Counterexample example = explained.example();
+        Counterexample example = diagnosedRun.example();
         if (example != null && !example.events().isEmpty()) {
             addOperations(example, width, lines);
         }
-        if (!explained.proof().isEmpty()) {
+        if (!diagnosedRun.proof().isEmpty()) {
             lines.add("");
-            lines.addAll(TextLines.wrap("", explained.proof(), width));
+            lines.addAll(TextLines.wrap("", diagnosedRun.proof(), width));
         }
         lines.addAll(view.details());
         lines.addAll(view.missing());
@@ -97,6 +97,6 @@ public final class ExplanationView {
         if (events.size() > EVENTS_SHOWN) {
             lines.add("  … and " + (events.size() - EVENTS_SHOWN) + " more events");
         }
-        lines.addAll(RawAnswers.lines(example.answers()));
+        lines.addAll(RawStoreAnswers.lines(example.answers()));
     }
 }

@@ -5,9 +5,9 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.history.HistoryIndex;
 import raft.checker.history.Reading;
 import raft.harness.explain.report.Counterexample;
-import raft.harness.explain.report.Explained;
+import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.explain.report.SavedRun;
-import raft.harness.explain.why.Failure;
+import raft.harness.explain.why.DetectedFailure;
 import raft.harness.subject.follow.FollowedCluster;
 import raft.harness.subject.follow.Playhead;
 import raft.shell.live.LiveCluster;
@@ -86,8 +86,8 @@ final class Playback {
             SavedRun run = new SavedRun(folder);
             HistoryIndex history =
                     HistoryIndex.open(folder.resolve(SavedRun.HISTORY), Reading.PLAIN);
-            List<Failure> failures =
-                    Explained.failures(run, history, Counterexample.of(run, history));
+            List<DetectedFailure> failures =
+                    DiagnosedRun.failures(run, history, Counterexample.of(run, history));
             if (failures.isEmpty()) {
                 answer = List.of("this run has recorded no violation");
             } else if (goesThere) {

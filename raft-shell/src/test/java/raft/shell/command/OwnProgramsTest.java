@@ -6,7 +6,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import raft.harness.plan.NodeChoice;
+import raft.harness.plan.NodeImplementation;
 import raft.harness.support.files.Git;
 import raft.harness.support.os.User;
 import raft.testing.NeedsPrograms;
@@ -43,16 +43,16 @@ final class OwnProgramsTest {
         return file;
     }
 
-    private static NodeChoice bin(Object command) {
-        return new NodeChoice(command.toString(), null);
+    private static NodeImplementation bin(Object command) {
+        return new NodeImplementation(command.toString(), null);
     }
 
     @Test
     void labsOwnNodesAndPlainFilesOfTheProjectNeedNoConsent() {
-        for (NodeChoice nodes :
+        for (NodeImplementation nodes :
                 List.of(
-                        new NodeChoice(null, null),
-                        new NodeChoice(null, "L1"),
+                        new NodeImplementation(null, null),
+                        new NodeImplementation(null, "L1"),
                         bin(node),
                         bin("python3 " + node))) {
             assertThat(own.includes(nodes, saved)).as("%s", nodes).isTrue();
@@ -63,7 +63,7 @@ final class OwnProgramsTest {
     @NeedsPrograms("python3")
     void everyOtherCommandNeedsIt() throws IOException {
         Path delivered = file("project/regressions/python3", "");
-        for (NodeChoice nodes :
+        for (NodeImplementation nodes :
                 List.of(
                         bin("sh -c 'echo hello'"),
                         bin("rm " + node),
@@ -72,7 +72,7 @@ final class OwnProgramsTest {
                         bin(file("outside.py", "")),
                         bin(delivered),
                         bin(delivered + " " + node),
-                        new NodeChoice(
+                        new NodeImplementation(
                                 null, file("project/regressions/bug.json", "").toString()))) {
             assertThat(own.includes(nodes, saved)).as("%s", nodes).isFalse();
         }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
-import raft.harness.explain.report.Parameters;
+import raft.harness.explain.report.RunParameters;
 import raft.harness.support.files.ShellWords;
 import raft.shell.GoldenFile;
 import raft.shell.live.UsageException;
@@ -105,7 +105,7 @@ final class CommandLinesTest {
             OneTest test = command.plan(command.request(), SEED);
             ObjectNode json =
                     JsonMapper.shared()
-                            .valueToTree(Parameters.ofTest(test.origin(), test.settings));
+                            .valueToTree(RunParameters.ofTest(test.origin(), test.settings));
             String repeat = json.path("repeat").asString();
             json.remove(List.of("run", "versions", "source", "repeat"));
             return json + "\n" + repeat;

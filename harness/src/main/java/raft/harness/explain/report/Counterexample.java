@@ -11,7 +11,7 @@ import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
 import raft.checker.model.Invariant;
 import raft.checker.txn.Anomaly;
-import raft.harness.explain.why.Failure;
+import raft.harness.explain.why.DetectedFailure;
 
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -48,7 +48,7 @@ public record Counterexample(
         String node,
         @Nullable HistoryEvent wrongAnswer,
         Results.@Nullable AnomalyResult anomaly,
-        List<RawAnswers.Answer> answers) {
+        List<RawStoreAnswers.Answer> answers) {
     /** A workload may write the same value many times. */
     private static final int SOURCES_MAX = 20;
 
@@ -75,7 +75,7 @@ public record Counterexample(
                 history,
                 position < 0 ? null : history.event(position),
                 run.results().anomaly(),
-                RawAnswers.kept(run.folder()));
+                RawStoreAnswers.kept(run.folder()));
     }
 
     /** Returns the counterexample of a violation that was just found in the history. */
@@ -99,7 +99,8 @@ public record Counterexample(
     }
 
     /** Returns the example of another wrong answer of the same history. */
-    Counterexample instead(Failure failure, List<HistoryEvent> proof, HistoryIndex history) {
+    Counterexample instead(
+            DetectedFailure failure, List<HistoryEvent> proof, HistoryIndex history) {
         BitSet numbers = new BitSet();
         proof.forEach(event -> add(numbers, history, event.index()));
         HistoryEvent wrong =
@@ -107,7 +108,7 @@ public record Counterexample(
                         .filter(event -> event.timeNanos() == failure.toNanos())
                         .reduce((_, last) -> last)
                         .orElse(null);
-        List<RawAnswers.Answer> kept =
+        List<RawStoreAnswers.Answer> kept =
                 answers.stream()
                         .filter(
                                 answer ->
@@ -131,11 +132,11 @@ public record Counterexample(
             HistoryIndex history,
             @Nullable HistoryEvent wrongAnswer,
             Results.@Nullable AnomalyResult anomaly,
-            List<RawAnswers.Answer> answers) {
+            List<RawStoreAnswers.Answer> answers) {
         long provenNanos = numbers.isEmpty() ? 0 : history.timeNanos(numbers.length() - 1);
         return new Counterexample(
                 summary,
-                IntStream.of(Exports.wholeOperations(history, numbers))
+                IntStream.of(PerfettoExport.wholeOperations(history, numbers))
                         .mapToObj(history::event)
                         .toList(),
                 wrongAnswer == null ? provenNanos : wrongAnswer.timeNanos(),

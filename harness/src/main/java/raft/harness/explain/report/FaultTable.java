@@ -34,12 +34,12 @@ final class FaultTable {
                     String.format(
                             FAULT,
                             fault.kind(),
-                            Summary.seconds(fault.askedMillis()),
-                            Summary.seconds(fault.healAskedMillis()),
+                            TerminalSummary.seconds(fault.askedMillis()),
+                            TerminalSummary.seconds(fault.healAskedMillis()),
                             proven(fault.injected()),
                             proven(fault.healed()),
-                            Summary.seconds(fault.worst().longestUnavailableMillis()),
-                            Summary.seconds(fault.worst().recoveryMillis())));
+                            TerminalSummary.seconds(fault.worst().longestUnavailableMillis()),
+                            TerminalSummary.seconds(fault.worst().recoveryMillis())));
             lines.addAll(firstDoubt(List.of(fault)));
         }
         return lines;
@@ -67,7 +67,7 @@ final class FaultTable {
                                     all.size(),
                                     provenCount(all, FaultResult::injected),
                                     provenCount(all, FaultResult::healed),
-                                    Summary.seconds(outage)));
+                                    TerminalSummary.seconds(outage)));
                     lines.addAll(firstDoubt(all));
                 });
         return lines;

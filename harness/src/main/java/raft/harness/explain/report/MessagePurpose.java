@@ -1,7 +1,7 @@
 package raft.harness.explain.report;
 
-import raft.harness.cluster.Gist;
-import raft.harness.explain.why.Sent;
+import raft.harness.cluster.RaftFields;
+import raft.harness.explain.why.SentMessage;
 
 import java.util.Locale;
 
@@ -13,15 +13,17 @@ enum MessagePurpose {
     OTHER;
 
     /** If the lab has not read the message, guesses the purpose from the name of its type. */
-    static MessagePurpose of(Sent sent) {
-        Gist gist = sent.gist();
+    static MessagePurpose of(SentMessage sent) {
+        RaftFields raftFields = sent.gist();
         String name =
-                (gist == null || gist.kind() == Gist.Kind.OTHER ? sent.type() : gist.kind().name())
+                (raftFields == null || raftFields.kind() == RaftFields.Kind.OTHER
+                                ? sent.type()
+                                : raftFields.kind().name())
                         .toLowerCase(Locale.ROOT);
         // Most programs send AppendEntries without entries as a heartbeat.
         boolean isEmpty =
-                (gist != null && gist.kind() == Gist.Kind.APPEND)
-                        ? gist.terms().isEmpty()
+                (raftFields != null && raftFields.kind() == RaftFields.Kind.APPEND)
+                        ? raftFields.terms().isEmpty()
                         : sent.content().contains("entries: []");
         if (name.contains("vote")) {
             return VOTE;

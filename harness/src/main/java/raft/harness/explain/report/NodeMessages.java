@@ -1,8 +1,8 @@
 package raft.harness.explain.report;
 
 import raft.checker.history.HistoryIndex;
-import raft.harness.cluster.Gist;
-import raft.harness.explain.why.Sent;
+import raft.harness.cluster.RaftFields;
+import raft.harness.explain.why.SentMessage;
 import raft.harness.support.files.FileFormat;
 import raft.harness.support.files.JsonQuote;
 import raft.harness.support.files.NewerFormatException;
@@ -40,11 +40,11 @@ final class NodeMessages {
      * @param history the run's history. If the times in the file count from the start of the
      *     cluster, the first request aligns them with the times in the history
      */
-    static NearFailure<Sent> read(
+    static NearFailure<SentMessage> read(
             Path runFolder,
             List<String> nodes,
             HistoryIndex history,
-            NearFailure<Sent> kept,
+            NearFailure<SentMessage> kept,
             Consumer<String> problems) {
         Path file = runFolder.resolve(FILE);
         if (!Files.exists(file)) {
@@ -64,13 +64,13 @@ final class NodeMessages {
                         && from.matches("c\\d+")
                         && !nodes.contains(from)) {
                     // In virtual time, the messages are on the clock of the nodes' status.
-                    long begin = NodeLane.beginUtcMicros(runFolder);
+                    long begin = NodeTimeline.beginUtcMicros(runFolder);
                     boolean isSimulatedClock = begin != Long.MIN_VALUE && begin < UTC_MICROS_MIN;
                     aheadMicros = isSimulatedClock ? begin : sent - firstRequestMicros(history);
                 } else if (aheadMicros == Long.MIN_VALUE
                         && sent > UTC_MICROS_MIN
                         && nodes.contains(from)) {
-                    aheadMicros = NodeLane.beginUtcMicros(runFolder);
+                    aheadMicros = NodeTimeline.beginUtcMicros(runFolder);
                     if (aheadMicros == Long.MIN_VALUE) {
                         break;
                     }
@@ -96,9 +96,9 @@ final class NodeMessages {
      * Returns the captured messages of a run that has never begun. Their times count from {@code
      * beginMicros}.
      */
-    static NearFailure<Sent> ofStart(Path runFolder, long beginMicros) {
-        var kept = new NearFailure<Sent>(Long.MAX_VALUE, WAITING_MAX);
-        NodeLane.lines(
+    static NearFailure<SentMessage> ofStart(Path runFolder, long beginMicros) {
+        var kept = new NearFailure<SentMessage>(Long.MAX_VALUE, WAITING_MAX);
+        NodeTimeline.lines(
                 runFolder,
                 FILE,
                 FileFormat.MESSAGE_LINES,
@@ -107,23 +107,26 @@ final class NodeMessages {
         return kept;
     }
 
-    private static void add(JsonNode entry, long aheadMicros, NearFailure<Sent> kept) {
+    private static void add(JsonNode entry, long aheadMicros, NearFailure<SentMessage> kept) {
         add(entry, entry.path("raft"), aheadMicros, kept);
         entry.path("moreRaft").forEach(part -> add(entry, part, aheadMicros, kept));
     }
 
     private static void add(
-            JsonNode entry, JsonNode read, long aheadMicros, NearFailure<Sent> kept) {
+            JsonNode entry, JsonNode read, long aheadMicros, NearFailure<SentMessage> kept) {
         JsonNode message = entry.path("message");
         JsonNode body = message.path("body");
-        Gist gist = read.isMissingNode() ? null : JsonMapper.shared().treeToValue(read, Gist.class);
+        RaftFields raftFields =
+                read.isMissingNode()
+                        ? null
+                        : JsonMapper.shared().treeToValue(read, RaftFields.class);
         long sent = micros(entry.path("sent"));
         long micros = sent - aheadMicros;
         for (long took : tookMicros(entry.path("arrives"), sent)) {
             kept.add(
-                    new Sent(
+                    new SentMessage(
                             micros * 1000,
-                            took < 0 ? Sent.LOST : (micros + took) * 1000,
+                            took < 0 ? SentMessage.LOST : (micros + took) * 1000,
                             message.path("src").asString("").intern(),
                             message.path("dest").asString("").intern(),
                             (body.path("type").isString() ? body : message)
@@ -131,7 +134,7 @@ final class NodeMessages {
                                     .asString("")
                                     .intern(),
                             content(body, entry.has("moreRaft")),
-                            gist),
+                            raftFields),
                     micros);
         }
     }

@@ -1,7 +1,7 @@
 package raft.harness.explain.report;
 
-import raft.harness.explain.report.NodeLane.LogLine;
-import raft.harness.explain.why.Facts.Thrown;
+import raft.harness.explain.report.NodeTimeline.LogLine;
+import raft.harness.explain.why.RecordedFacts.Thrown;
 import raft.harness.judge.DeliveryRules;
 import raft.harness.judge.Traces;
 import raft.harness.support.files.FileFormat;
@@ -85,7 +85,7 @@ final class NodeOutput {
             return;
         }
         if (beginMicros != UNKNOWN) {
-            NodeLane.lines(
+            NodeTimeline.lines(
                     runFolder,
                     "nodes/" + node + "/" + OutputTimes.FILE,
                     FileFormat.OUTPUT_LINES,

@@ -6,9 +6,9 @@ import raft.checker.history.EtcdTxn;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryIndex;
 import raft.checker.history.Value;
-import raft.harness.explain.why.Failure;
+import raft.harness.explain.why.DetectedFailure;
 import raft.harness.explain.why.FaultSpan;
-import raft.harness.explain.why.Sent;
+import raft.harness.explain.why.SentMessage;
 
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.json.JsonMapper;
@@ -62,10 +62,10 @@ final class PageData {
      */
     String packed(
             List<FaultSpan> faults,
-            List<NodeLane> nodes,
-            NearFailure<Sent> messages,
+            List<NodeTimeline> nodes,
+            NearFailure<SentMessage> messages,
             @Nullable Counterexample why,
-            List<Failure> failures,
+            List<DetectedFailure> failures,
             int concurrency)
             throws IOException {
         var bytes = new ByteArrayOutputStream();
@@ -75,7 +75,9 @@ final class PageData {
             long startNanos = first == 0 || first >= history.size() ? 0 : history.timeNanos(first);
             json.writeNumberProperty("start", startNanos / 1000);
             long endNanos =
-                    failures.stream().mapToLong(Failure::toNanos).reduce(endNanos(), Math::max);
+                    failures.stream()
+                            .mapToLong(DetectedFailure::toNanos)
+                            .reduce(endNanos(), Math::max);
             json.writeNumberProperty("end", endNanos / 1000);
             json.writeBooleanProperty("hasTimes", history.hasTimes());
             json.writeNumberProperty("concurrency", concurrency);
@@ -88,7 +90,7 @@ final class PageData {
             operations(json);
             faults(json, faults);
             nodes(json, nodes);
-            messages(json, messages, nodes.stream().map(NodeLane::id).toList());
+            messages(json, messages, nodes.stream().map(NodeTimeline::id).toList());
             counterexample(json, why);
             failures(json, failures);
             json.writeEndObject();
@@ -256,9 +258,9 @@ final class PageData {
         json.writeEndArray();
     }
 
-    private static void nodes(JsonGenerator json, List<NodeLane> nodes) {
+    private static void nodes(JsonGenerator json, List<NodeTimeline> nodes) {
         json.writeArrayPropertyStart("nodes");
-        for (NodeLane node : nodes) {
+        for (NodeTimeline node : nodes) {
             json.writeStartObject();
             json.writeStringProperty("id", node.id());
             json.writeArrayPropertyStart("roles");
@@ -308,7 +310,7 @@ final class PageData {
     }
 
     private static void messages(
-            JsonGenerator json, NearFailure<Sent> messages, List<String> nodes) {
+            JsonGenerator json, NearFailure<SentMessage> messages, List<String> nodes) {
         json.writeBooleanProperty(
                 "messagesIncomplete", messages.startsLate() || messages.endsEarly());
         List<List<String>> types =
@@ -322,7 +324,7 @@ final class PageData {
                 sent -> {
                     json.writeNumber(sent.nanos() / 1000);
                     json.writeNumber(
-                            sent.arrivedNanos() == Sent.LOST
+                            sent.arrivedNanos() == SentMessage.LOST
                                     ? -1
                                     : (sent.arrivedNanos() - sent.nanos()) / 1000);
                     json.writeNumber(nodes.indexOf(sent.from()));
@@ -332,11 +334,11 @@ final class PageData {
                 });
     }
 
-    private static List<String> type(Sent sent) {
+    private static List<String> type(SentMessage sent) {
         return List.of(sent.type(), MessagePurpose.of(sent).name().toLowerCase(Locale.ROOT));
     }
 
-    private static void failures(JsonGenerator json, List<Failure> failures) {
+    private static void failures(JsonGenerator json, List<DetectedFailure> failures) {
         json.writeArrayPropertyStart("failures");
         each(
                 json,

@@ -42,7 +42,7 @@ public final class RepeatCommand {
 
     /** Returns "" unless a debugger can reach the run's nodes. */
     public static String debugging(SavedRun run) {
-        Parameters.Source source = run.parameters().source();
+        RunParameters.Source source = run.parameters().source();
         boolean isLocal =
                 source != null
                         && source.variableLengths() != null

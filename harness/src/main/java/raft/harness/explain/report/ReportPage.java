@@ -12,10 +12,10 @@ import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryIndex;
 import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
+import raft.harness.explain.why.DetectedFailure;
 import raft.harness.explain.why.Diagnosis;
-import raft.harness.explain.why.Failure;
 import raft.harness.explain.why.FaultSpan;
-import raft.harness.explain.why.Sent;
+import raft.harness.explain.why.SentMessage;
 import raft.harness.judge.Overheard;
 import raft.harness.support.files.FileTools;
 import raft.harness.support.files.ShellWords;
@@ -68,22 +68,22 @@ public final class ReportPage {
     private final @Nullable Counterexample why;
     private final Statistics statistics;
     private final List<FaultSpan> faults;
-    private final @Nullable Explained explained;
-    private final List<Failure> failures;
-    private final List<NodeLane> nodes;
+    private final @Nullable DiagnosedRun diagnosedRun;
+    private final List<DetectedFailure> failures;
+    private final List<NodeTimeline> nodes;
 
     private ReportPage(SavedRun run, HistoryIndex history) {
         this.run = run;
         this.history = history;
         problems.addAll(run.problems());
         problems.addAll(history.warnings());
-        this.explained =
-                Explained.of(run, history, history.header(), Counterexample.of(run, history));
-        this.why = explained == null ? null : explained.example();
+        this.diagnosedRun =
+                DiagnosedRun.of(run, history, history.header(), Counterexample.of(run, history));
+        this.why = diagnosedRun == null ? null : diagnosedRun.example();
         this.statistics = Statistics.of(history);
         this.faults = FaultSpan.of(history);
-        this.failures = explained == null ? List.of() : explained.failures();
-        this.nodes = NodeLane.read(run.folder(), failureMicros(), problems::add);
+        this.failures = diagnosedRun == null ? List.of() : diagnosedRun.failures();
+        this.nodes = NodeTimeline.read(run.folder(), failureMicros(), problems::add);
     }
 
     /**
@@ -169,10 +169,10 @@ public final class ReportPage {
                             from / 1e9,
                             to / 1e9));
         }
-        NearFailure<Sent> messages =
+        NearFailure<SentMessage> messages =
                 NodeMessages.read(
                         run.folder(),
-                        nodes.stream().map(NodeLane::id).toList(),
+                        nodes.stream().map(NodeTimeline::id).toList(),
                         history,
                         new NearFailure<>(failureMicros(), MESSAGES_MAX),
                         problems::add);
@@ -247,7 +247,7 @@ public final class ReportPage {
     // ---- Parts of the page ----
 
     private String head() {
-        Parameters test = run.parameters();
+        RunParameters test = run.parameters();
         StringBuilder out = new StringBuilder();
         out.append("<h1>").append(Html.text(name())).append("</h1><ul class=\"facts\">");
         fact(out, "", SavedRun.started(run.folder()) + " UTC");
@@ -270,7 +270,7 @@ public final class ReportPage {
                         : "not recorded");
         fact(out, "seed", run.hasSeed() ? Long.toString(test.seed()) : "");
         fact(out, "planted bug", Strings.nullToEmpty(test.plantedBug()));
-        Parameters.Source source = run.parameters().source();
+        RunParameters.Source source = run.parameters().source();
         fact(out, "commit", source == null ? "" : source.commit());
         fact(out, "image", Strings.nullToEmpty(test.image()));
         fact(out, "system", Objects.requireNonNullElse(run.results().system(), ""));
@@ -316,24 +316,24 @@ public final class ReportPage {
                     .append("</p>");
         }
         out.append("<h2>").append(Html.text(headline())).append("</h2>");
-        if (explained != null) {
-            failure(out, explained);
+        if (diagnosedRun != null) {
+            failure(out, diagnosedRun);
         }
         List<String> more =
-                new ArrayList<>(explained == null ? List.of() : explained.otherFindings());
+                new ArrayList<>(diagnosedRun == null ? List.of() : diagnosedRun.otherFindings());
         more.addAll(run.results().otherReasons());
         more.addAll(run.results().stuckNodes());
         more.addAll(run.results().selfTest());
         run.results().warnings().forEach(warning -> more.add("Warning: " + warning));
-        if (explained != null && !more.isEmpty()) {
+        if (diagnosedRun != null && !more.isEmpty()) {
             out.append("<h3 class=\"part\">Other findings</h3>");
         }
         list(out, more);
         Overheard.Reading messages = run.results().messages();
         if (messages != null && run.results().operations() > 0) {
-            out.append(MessagesPart.of(messages.lines()));
+            out.append(MessagesSection.of(messages.lines()));
         }
-        out.append(MessagesPart.ofGoals(run.results().situations()));
+        out.append(MessagesSection.ofGoals(run.results().situations()));
         return out.toString();
     }
 
@@ -345,19 +345,19 @@ public final class ReportPage {
         }
     }
 
-    private void failure(StringBuilder out, Explained explained) {
-        Diagnosis diagnosis = explained.diagnosis();
-        out.append(DiagnosisPart.answer(diagnosis));
+    private void failure(StringBuilder out, DiagnosedRun diagnosedRun) {
+        Diagnosis diagnosis = diagnosedRun.diagnosis();
+        out.append(DiagnosisSection.answer(diagnosis));
         if (why != null && !why.events().isEmpty()) {
             out.append(CyclePicture.of(why));
             counterexample(out, why);
         }
-        if (!explained.proof().isEmpty()) {
-            out.append("<p>").append(Html.text(explained.proof())).append("</p>");
+        if (!diagnosedRun.proof().isEmpty()) {
+            out.append("<p>").append(Html.text(diagnosedRun.proof())).append("</p>");
         }
         out.append("<p class=\"noprint\"><button type=\"button\" data-failing>");
         out.append("Show it in the timeline</button></p>");
-        out.append(DiagnosisPart.surroundings(diagnosis));
+        out.append(DiagnosisSection.surroundings(diagnosis));
     }
 
     private String headline() {
@@ -373,13 +373,15 @@ public final class ReportPage {
                             "All %,d operations are %s%s%s",
                             Math.max(0, results.operations()),
                             results.promise(),
-                            Summary.scope(results.untested()),
+                            TerminalSummary.scope(results.untested()),
                             (results.untestedFaults().isEmpty()
                                             ? ""
-                                            : ". " + Summary.neverTested(results.untestedFaults()))
+                                            : ". "
+                                                    + TerminalSummary.neverTested(
+                                                            results.untestedFaults()))
                                     + (results.waived().isEmpty()
                                             ? ""
-                                            : ". " + Summary.waived(results.waived())));
+                                            : ". " + TerminalSummary.waived(results.waived())));
             case "violation" ->
                     failures.isEmpty()
                             ? "The system under test is wrong"
@@ -432,17 +434,17 @@ public final class ReportPage {
         rawAnswers(out, example.answers());
     }
 
-    private static void rawAnswers(StringBuilder out, List<RawAnswers.Answer> answers) {
+    private static void rawAnswers(StringBuilder out, List<RawStoreAnswers.Answer> answers) {
         if (answers.isEmpty()) {
             return;
         }
         out.append("<details open><summary>What the store answered</summary>");
         out.append("<div class=\"scroll\"><table><thead><tr><th class=\"num\">event</th>");
         out.append("<th>operation</th><th>answer</th></tr></thead><tbody>");
-        for (RawAnswers.Answer answer : answers) {
+        for (RawStoreAnswers.Answer answer : answers) {
             out.append("<tr><td class=\"num\">").append(answer.index());
             cell(out, answer.operation());
-            cell(out, RawAnswers.shown(answer.text()));
+            cell(out, RawStoreAnswers.shown(answer.text()));
             out.append("</td></tr>");
         }
         out.append("</tbody></table></div></details>");
@@ -636,7 +638,7 @@ public final class ReportPage {
         if (outage != null) {
             out.append("<p class=\"small muted\">");
             out.append(
-                    Summary.outage(
+                    TerminalSummary.outage(
                             kind,
                             outage.longestUnavailableMillis(),
                             outage.recoveryMillis(),

@@ -52,7 +52,7 @@ public final class RunsPage {
             body.append(" runs without a planted bug, by the kind of cluster.</p>");
             body.append("<div id=\"plots\"></div></section>");
         }
-        return Page.of(
+        return HtmlPageFrame.of(
                 "Runs",
                 "<a href=\"#runs\">Runs</a><a href=\"#matrix\">Verdicts</a>"
                         + "<a href=\"#trends\">Trends</a>"
@@ -153,7 +153,7 @@ public final class RunsPage {
         body.append(runs.size()).append("</a>");
     }
 
-    private static List<Page.Chart> trends(List<RunSummary> runs) {
+    private static List<HtmlPageFrame.Chart> trends(List<RunSummary> runs) {
         List<RunSummary> oldestFirst =
                 runs.stream()
                         .filter(run -> run.plantedBug() == null && run.succeeded() > 0)
@@ -168,7 +168,7 @@ public final class RunsPage {
         Map<String, List<Double>> gaps = new LinkedHashMap<>();
         for (RunSummary run : oldestFirst) {
             String folder = run.name().substring(run.name().lastIndexOf('/') + 1);
-            long seconds = Page.utcSeconds(folder);
+            long seconds = HtmlPageFrame.utcSeconds(folder);
             // The chart needs strictly rising times.
             times.add(times.isEmpty() ? seconds : Math.max(seconds, times.getLast() + 1));
             for (String cluster : clusters) {
@@ -184,7 +184,7 @@ public final class RunsPage {
             }
         }
         return List.of(
-                new Page.Chart("Successes per second", times, throughput),
-                new Page.Chart("Longest time without a success (in s)", times, gaps));
+                new HtmlPageFrame.Chart("Successes per second", times, throughput),
+                new HtmlPageFrame.Chart("Longest time without a success (in s)", times, gaps));
     }
 }

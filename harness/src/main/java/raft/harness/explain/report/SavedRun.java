@@ -11,7 +11,7 @@ import raft.harness.judge.FaultTotals;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Overheard;
-import raft.harness.plan.RecordedTest;
+import raft.harness.plan.SavedTestSettings;
 import raft.harness.support.files.FileFormat;
 import raft.harness.support.files.LenientRecords;
 import raft.harness.support.files.NewerFormatException;
@@ -75,7 +75,7 @@ public final class SavedRun {
     private @Nullable NewerFormatException newer;
     private final ObjectNode test;
     private final ObjectNode resultsJson;
-    private final Parameters parameters;
+    private final RunParameters parameters;
     private final Results results;
 
     /**
@@ -90,7 +90,7 @@ public final class SavedRun {
                         FileFormat.RESULTS,
                         "the run has not ended, or the harness was killed during it");
         OlderResults.upgrade(resultsJson, history());
-        this.parameters = PARAMETER_READER.read(test, Parameters.class);
+        this.parameters = PARAMETER_READER.read(test, RunParameters.class);
         this.results = results(resultsJson);
         if (!Files.exists(history())) {
             problems.add("there is no history.jsonl: " + whyNoHistory(folder));
@@ -164,7 +164,7 @@ public final class SavedRun {
     }
 
     /** Returns the settings that repeat this test with its plan. */
-    public RecordedTest settings(FaultPlan plan) {
+    public SavedTestSettings settings(FaultPlan plan) {
         boolean isScheduled = parameters.kind() == ClusterKind.SCHEDULED;
         // The second try of a fault comes after the time limit that the run began with.
         boolean mayHaveGrown =
@@ -173,7 +173,7 @@ public final class SavedRun {
                         && !plan.isStorm()
                         && !plan.isPaced()
                         && !plan.faults().isEmpty();
-        return new RecordedTest(
+        return new SavedTestSettings(
                 isScheduled,
                 parameters.selfTest(),
                 parameters.seed(),
@@ -213,7 +213,7 @@ public final class SavedRun {
     }
 
     /** What the file does not say is null, empty or 0. */
-    public Parameters parameters() {
+    public RunParameters parameters() {
         return parameters;
     }
 
@@ -252,7 +252,7 @@ public final class SavedRun {
      * yet.
      */
     public OptionalLong beginMillis() {
-        long micros = NodeLane.beginUtcMicros(folder);
+        long micros = NodeTimeline.beginUtcMicros(folder);
         return micros == Long.MIN_VALUE ? OptionalLong.empty() : OptionalLong.of(micros / 1000);
     }
 
@@ -362,6 +362,6 @@ public final class SavedRun {
 
     /** Returns the moment from which its times count, since 1970. */
     public long beginUtcNanos() {
-        return NodeLane.beginUtcMicros(folder()) * 1000;
+        return NodeTimeline.beginUtcMicros(folder()) * 1000;
     }
 }

@@ -55,7 +55,7 @@ public record Claim(
         }
     }
 
-    static Claim restartedWithout(String node, Entry entry, long hadNanos, long lackedNanos) {
+    static Claim restartedWithout(String node, LogEntryId entry, long hadNanos, long lackedNanos) {
         return Kind.RESTARTED_WITHOUT
                 .of(node, "", hadNanos, lackedNanos)
                 .about(entry.index() + "/" + entry.term());

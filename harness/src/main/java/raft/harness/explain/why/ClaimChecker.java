@@ -1,7 +1,7 @@
 package raft.harness.explain.why;
 
-import raft.harness.cluster.Gist.Kind;
 import raft.harness.cluster.LinkTraffic;
+import raft.harness.cluster.RaftFields.Kind;
 
 import java.util.List;
 import java.util.Objects;
@@ -12,8 +12,8 @@ import java.util.stream.Stream;
  * Tests a {@link Claim} against the raw records: the bytes on each link, all messages, and the
  * history. What the lab did not record or decode is unknown, and confirms nothing.
  */
-record ClaimChecker(Facts facts, Exchanges messages, Baseline healthy) {
-    boolean confirms(Step step) {
+record ClaimChecker(RecordedFacts facts, MessageIndex messages, HealthyBaseline healthy) {
+    boolean confirms(SuspectStep step) {
         return step.claims().stream().allMatch(this::confirms);
     }
 
@@ -63,7 +63,7 @@ record ClaimChecker(Facts facts, Exchanges messages, Baseline healthy) {
      * A message that the lab does not know may be anything, unless the healthy cluster sends it
      * too.
      */
-    private boolean isStrange(Sent sent) {
+    private boolean isStrange(SentMessage sent) {
         return sent.isUnknown() && (sent.gist() == null || !healthy.hasType(sent.label()));
     }
 
@@ -72,7 +72,7 @@ record ClaimChecker(Facts facts, Exchanges messages, Baseline healthy) {
         return lacks(Claim.Kind.NO_MESSAGE.of(node, "", fromNanos, toNanos), _ -> false);
     }
 
-    private boolean lacks(Claim claim, Predicate<Sent> refutes) {
+    private boolean lacks(Claim claim, Predicate<SentMessage> refutes) {
         return claim.fromNanos() >= facts.links().keptFromNanos()
                 && claim.toNanos() <= facts.links().keptUntilNanos()
                 && traffic(claim).allMatch(LinkTraffic::isDecoded)
@@ -82,11 +82,11 @@ record ClaimChecker(Facts facts, Exchanges messages, Baseline healthy) {
     private boolean lacksSuccess(Claim claim, boolean ofReads) {
         return !facts.events().isEmpty()
                 && facts.successes(claim.fromNanos(), claim.toNanos())
-                        .noneMatch(event -> Facts.isRead(event) == ofReads);
+                        .noneMatch(event -> RecordedFacts.isRead(event) == ofReads);
     }
 
     private boolean showsShorterLog(Claim claim) {
-        Entry entry = Objects.requireNonNull(Logs.entry(claim.subject()));
+        LogEntryId entry = Objects.requireNonNull(ReconstructedRaftLogs.entry(claim.subject()));
         if (facts.coverage().reportsLog()) {
             long startNanos =
                     facts.starts().getOrDefault(claim.node(), List.of()).stream()
@@ -114,7 +114,7 @@ record ClaimChecker(Facts facts, Exchanges messages, Baseline healthy) {
                                         one.lastMicros() * 1000));
     }
 
-    private Stream<Sent> sent(Claim claim) {
+    private Stream<SentMessage> sent(Claim claim) {
         return messages.stream()
                 .filter(sent -> claim.covers(sent.from(), sent.to(), sent.nanos(), sent.nanos()));
     }

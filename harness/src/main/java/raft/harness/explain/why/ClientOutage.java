@@ -26,7 +26,7 @@ final class ClientOutage {
     /** The operations that have ended since the last change of a fault. */
     private final List<HistoryEvent> ended;
 
-    ClientOutage(Facts facts, long calmNanos, long endNanos) {
+    ClientOutage(RecordedFacts facts, long calmNanos, long endNanos) {
         this.endNanos = endNanos;
         this.ended =
                 facts.events().stream()
@@ -46,12 +46,16 @@ final class ClientOutage {
         this.isOfReads = waitedNanos(true, readNanos) > 2 * waitedNanos(false, writeNanos);
         long lastNanos = isOfReads ? readNanos : writeNanos;
         // A follower can be stuck although the clients are served.
-        this.sinceNanos = lastNanos > endNanos - Inquiry.JUDGES_LAG_NANOS ? calmNanos : lastNanos;
+        this.sinceNanos =
+                lastNanos > endNanos - DiagnosisBuilder.JUDGES_LAG_NANOS ? calmNanos : lastNanos;
     }
 
     private Stream<HistoryEvent> after(boolean ofReads, long nanos) {
         return ended.stream()
-                .filter(event -> event.timeNanos() > nanos && Facts.isRead(event) == ofReads);
+                .filter(
+                        event ->
+                                event.timeNanos() > nanos
+                                        && RecordedFacts.isRead(event) == ofReads);
     }
 
     private Stream<HistoryEvent> successes(boolean ofReads) {
@@ -64,7 +68,7 @@ final class ClientOutage {
 
     /** Returns whether the clients kept trying what they waited for. */
     boolean hasTried() {
-        return after(isOfReads, sinceNanos).count() >= Standstill.REPEATS_MIN;
+        return after(isOfReads, sinceNanos).count() >= StallPeriod.REPEATS_MIN;
     }
 
     /** Returns the successes of the other kind of operation, during the outage. */
@@ -91,7 +95,7 @@ final class ClientOutage {
         String error = usualError(node);
         return "After %s, 0 of %d %s succeeded%s.%s"
                 .formatted(
-                        Words.time(sinceNanos),
+                        SentenceFormat.time(sinceNanos),
                         after(isOfReads, sinceNanos).count(),
                         isOfReads ? "reads" : "writes",
                         others,
@@ -117,7 +121,8 @@ final class ClientOutage {
                 .map(HistoryEvent::error)
                 .filter(Objects::nonNull)
                 .collect(
-                        Collectors.groupingBy(Words::harmless, TreeMap::new, Collectors.counting()))
+                        Collectors.groupingBy(
+                                SentenceFormat::harmless, TreeMap::new, Collectors.counting()))
                 .entrySet()
                 .stream()
                 .max(Map.Entry.comparingByValue())

@@ -291,6 +291,6 @@ public record Diagnosis(
 
     /** Returns a moment as text. */
     public static String time(double seconds) {
-        return Words.time(Math.round(seconds * 1e9));
+        return SentenceFormat.time(Math.round(seconds * 1e9));
     }
 }

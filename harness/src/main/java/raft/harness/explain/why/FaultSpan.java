@@ -116,10 +116,10 @@ public record FaultSpan(
                 };
         return "By %s, %s had %s %s"
                 .formatted(
-                        Words.time(installedNanos),
+                        SentenceFormat.time(installedNanos),
                         kind(),
                         verb,
-                        Words.list(new TreeSet<>(effect.nodes())));
+                        SentenceFormat.list(new TreeSet<>(effect.nodes())));
     }
 
     /** Returns whether the fault was proven to be active. */

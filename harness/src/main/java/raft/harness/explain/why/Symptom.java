@@ -26,7 +26,7 @@ record Symptom(
         Kind kind,
         String words,
         String others,
-        Failure failure,
+        DetectedFailure failure,
         @Nullable Call answer,
         @Nullable WrongAnswer wrong) {
     /** Each of them needs a look at all logs. */
@@ -34,11 +34,11 @@ record Symptom(
 
     private static final int RANK_OF_STALLS = 3;
 
-    static Symptom of(Evidence evidence) {
-        Facts facts = evidence.facts();
+    static Symptom of(IndexedEvidence evidence) {
+        RecordedFacts facts = evidence.facts();
         if (!facts.wrongAnswers().isEmpty() && facts.failures().getFirst().isOfHistory()) {
             Symptom ofAnswers = ofRegisters(evidence);
-            List<Failure> worse =
+            List<DetectedFailure> worse =
                     facts.failures().stream()
                             .filter(one -> !one.isOfHistory() && !one.rule().equals(Rules.READS))
                             .toList();
@@ -49,24 +49,25 @@ record Symptom(
         return worstOf(facts, facts.failures().stream(), "");
     }
 
-    private static Symptom worstOf(Facts facts, Stream<Failure> failures, String others) {
-        Failure first =
+    private static Symptom worstOf(
+            RecordedFacts facts, Stream<DetectedFailure> failures, String others) {
+        DetectedFailure first =
                 failures.min(
                                 Comparator.comparingInt(Symptom::rank)
-                                        .thenComparingLong(Failure::toNanos))
+                                        .thenComparingLong(DetectedFailure::toNanos))
                         .orElseThrow();
         Call answer = first.isOfHistory() ? call(facts) : null;
         return new Symptom(kind(first, answer), first.claim(), others, first, answer, null);
     }
 
-    private static int rank(Failure failure) {
+    private static int rank(DetectedFailure failure) {
         if (failure.rule().isLiveness() || !failure.hasMoment()) {
             return RANK_OF_STALLS;
         }
         return failure.isOfHistory() ? 0 : failure.isOfDelivery() ? 2 : 1;
     }
 
-    private static Kind kind(Failure failure, @Nullable Call answer) {
+    private static Kind kind(DetectedFailure failure, @Nullable Call answer) {
         if (failure.isOfHistory()) {
             boolean hasTwice =
                     answer != null
@@ -86,12 +87,12 @@ record Symptom(
                 : rank(failure) == RANK_OF_STALLS ? Kind.STALL : Kind.BROKEN_RULE;
     }
 
-    private static @Nullable Call call(Facts facts) {
+    private static @Nullable Call call(RecordedFacts facts) {
         HistoryEvent end = facts.wrongAnswer();
         return end == null ? null : facts.callOf(end);
     }
 
-    private static Symptom ofRegisters(Evidence evidence) {
+    private static Symptom ofRegisters(IndexedEvidence evidence) {
         List<WrongAnswer> found = evidence.facts().wrongAnswers();
         List<WrongAnswer> all =
                 IntStream.range(0, found.size())
@@ -125,8 +126,8 @@ record Symptom(
                 worst.write() == null
                         ? first.invocation().timeNanos()
                         : worst.write().invocation().timeNanos();
-        Failure failure =
-                new Failure(
+        DetectedFailure failure =
+                new DetectedFailure(
                         Rules.NONE,
                         words,
                         first.node(),
@@ -137,14 +138,14 @@ record Symptom(
     }
 
     /** The history alone often leaves open whether a write was lost. Logs and faults can tell. */
-    private static WrongAnswer refined(Evidence evidence, WrongAnswer wrong) {
-        Facts facts = evidence.facts();
+    private static WrongAnswer refined(IndexedEvidence evidence, WrongAnswer wrong) {
+        RecordedFacts facts = evidence.facts();
         Call write = wrong.write();
         if (write == null || wrong.kind() == WrongAnswer.Kind.FAILED_WRITE) {
             return wrong;
         }
         Call answer = wrong.first();
-        Logs logs = evidence.logs();
+        ReconstructedRaftLogs logs = evidence.logs();
         boolean isReplaced =
                 wrong.seenAgain() == null
                         && evidence.writes().entriesOf(write.invocation()).stream()
@@ -168,7 +169,7 @@ record Symptom(
                     : wrong;
         }
         HistoryEvent seenAgain = wrong.seenAgain();
-        Role role = facts.role(answer.node(), answer.end().timeNanos());
+        ObservedRole role = facts.role(answer.node(), answer.end().timeNanos());
         boolean staysIsolated =
                 seenAgain == null
                         || (role != null

@@ -1,7 +1,7 @@
 /**
- * Explains a violation. {@link raft.harness.explain.why.Inquiry} turns the recorded {@link
- * raft.harness.explain.why.Facts} of any run into one {@link raft.harness.explain.why.Diagnosis}.
- * It decides no verdict, and says less if less was recorded.
+ * Explains a violation. {@link raft.harness.explain.why.DiagnosisBuilder} turns the recorded {@link
+ * raft.harness.explain.why.RecordedFacts} of any run into one {@link
+ * raft.harness.explain.why.Diagnosis}. It decides no verdict, and says less if less was recorded.
  */
 @NullMarked
 package raft.harness.explain.why;

@@ -77,7 +77,8 @@ public final class Coverage {
     private final Map<String, Boolean> operations = new TreeMap<>();
 
     private final long[] sometimes = new long[Sometimes.values().length];
-    private final Multiset<Exemption> exemptions = EnumMultiset.create(Exemption.class);
+    private final Multiset<KnownLimitExemption> exemptions =
+            EnumMultiset.create(KnownLimitExemption.class);
 
     /** Creates the coverage of a user's nodes, which has no cells. */
     public Coverage() {
@@ -102,7 +103,7 @@ public final class Coverage {
             coverage.sometimes[situation.ordinal()] =
                     document.path("sometimes").path(situation.words()).asLong(0);
         }
-        for (Exemption exemption : Exemption.values()) {
+        for (KnownLimitExemption exemption : KnownLimitExemption.values()) {
             coverage.exemptions.add(
                     exemption, document.path("exemptions").path(exemption.label()).asInt(0));
         }
@@ -145,14 +146,14 @@ public final class Coverage {
         constellations.addAll(states);
     }
 
-    public void used(Exemption exemption) {
+    public void used(KnownLimitExemption exemption) {
         exemptions.add(exemption);
     }
 
     /** Returns how often each exemption was used, by its label. */
     public Map<String, Integer> exemptions() {
         Map<String, Integer> counts = new LinkedHashMap<>();
-        for (Exemption exemption : Exemption.values()) {
+        for (KnownLimitExemption exemption : KnownLimitExemption.values()) {
             counts.put(exemption.label(), exemptions.count(exemption));
         }
         return counts;

@@ -10,11 +10,11 @@ final class BareMajority extends Episode {
     BareMajority() {
         super(
                 CoverageGoal.BARE_MAJORITY,
-                Requirements.LEADER.with(FaultKind.PARTITION_BARE_MAJORITY));
+                EpisodeRequirements.LEADER.with(FaultKind.PARTITION_BARE_MAJORITY));
     }
 
     @Override
     void write(PlanBuilder plan) {
-        Moves.bareMajority(plan, plan.oneOf(Target.LEADER, Target.ANY));
+        SharedFaultSequences.bareMajority(plan, plan.oneOf(Target.LEADER, Target.ANY));
     }
 }

@@ -10,7 +10,7 @@ import java.util.List;
  * The victim loses power or is killed. It returns to the straggler, which cannot remind it of
  * anything.
  */
-final class CrashInterruption extends Interruption {
+final class CrashInterruption extends OperationInterruption {
     CrashInterruption() {
         super(1, FaultKind.KILL_ONE, Effect.RESTARTS, Effect.LOSES_MEMORY, Effect.DISTURBS_PEER);
     }
@@ -27,19 +27,19 @@ final class CrashInterruption extends Interruption {
 
     /** A restart comes late, when most is promised. */
     @Override
-    List<Phase> byPromise(List<Phase> phases) {
+    List<OperationPhase> byPromise(List<OperationPhase> phases) {
         return phases.reversed();
     }
 
     @Override
     FaultKind kind(ClusterCapabilities cluster) {
-        return Moves.worstCrash(cluster);
+        return SharedFaultSequences.worstCrash(cluster);
     }
 
     @Override
-    void interrupt(OutlineFaults faults) {
+    void interrupt(InterruptedOperationFaults faults) {
         PlanBuilder plan = faults.plan;
-        boolean hitsLeader = faults.outline.hitsLeader();
+        boolean hitsLeader = faults.interruptedOperation.hitsLeader();
         int halves =
                 faults.straggler == 0
                         ? 0
@@ -54,7 +54,7 @@ final class CrashInterruption extends Interruption {
         if (halves == 0) {
             plan.awaitAll(plan.lapse(1), PlanBuilder.WRITTEN);
         } else {
-            Moves.awaitSuccessor(plan);
+            SharedFaultSequences.awaitSuccessor(plan);
             plan.end(halves);
         }
     }

@@ -13,9 +13,13 @@ import java.util.stream.IntStream;
  * The peer crashes while it saves what a message has brought, just before a certain step of its
  * disk.
  */
-final class CrashPointInterruption extends Interruption {
-    private static final Set<Phase> BEFORE_SAVING =
-            Set.of(Phase.CANDIDACY, Phase.ENTRIES_SENT, Phase.REJECTED, Phase.SNAPSHOT_SENT);
+final class CrashPointInterruption extends OperationInterruption {
+    private static final Set<OperationPhase> BEFORE_SAVING =
+            Set.of(
+                    OperationPhase.CANDIDACY,
+                    OperationPhase.ENTRIES_SENT,
+                    OperationPhase.REJECTED,
+                    OperationPhase.SNAPSHOT_SENT);
 
     private final int step;
 
@@ -26,36 +30,37 @@ final class CrashPointInterruption extends Interruption {
 
     /** Returns an outline for each of the first steps of an operation. */
     static List<Episode> in(RaftOperation operation, int stepCount) {
-        return Outline.allOf(
+        return InterruptedOperation.allOf(
                 operation,
                 IntStream.rangeClosed(1, stepCount)
-                        .<Interruption>mapToObj(CrashPointInterruption::new)
+                        .<OperationInterruption>mapToObj(CrashPointInterruption::new)
                         .toList());
     }
 
     @Override
     FaultKind kind(ClusterCapabilities cluster) {
         return cluster.faults().contains(FaultKind.DISK_HANG)
-                ? Moves.worstCrash(cluster)
+                ? SharedFaultSequences.worstCrash(cluster)
                 : FaultKind.DISK_HANG;
     }
 
     @Override
-    boolean fits(Outline outline) {
-        return !outline.hitsLeader() && BEFORE_SAVING.contains(outline.phase);
+    boolean fits(InterruptedOperation interruptedOperation) {
+        return !interruptedOperation.hitsLeader()
+                && BEFORE_SAVING.contains(interruptedOperation.phase);
     }
 
     @Override
-    void interrupt(OutlineFaults faults) {
+    void interrupt(InterruptedOperationFaults faults) {
         PlanBuilder plan = faults.plan;
         faults.aimAtVictim(plan.begin(FaultKind.DISK_HANG, faults.role(false), step));
-        int crash = plan.begin(Moves.worstCrash(plan.cluster), Target.ANY);
+        int crash = plan.begin(SharedFaultSequences.worstCrash(plan.cluster), Target.ANY);
         plan.like(crash, faults.hit);
         plan.setClients(crash, ClientPattern.PROBE);
         faults.speedUp();
         plan.end(faults.hit);
         plan.end(crash);
-        Moves.settle(plan);
+        SharedFaultSequences.settle(plan);
         plan.end(faults.straggler);
     }
 

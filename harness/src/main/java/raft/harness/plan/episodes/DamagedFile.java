@@ -25,7 +25,7 @@ final class DamagedFile extends Episode {
                     FaultKind.DISK_FILE_OLD);
 
     DamagedFile() {
-        super(CoverageGoal.RESTART, Requirements.NONE.nodes(3).paced());
+        super(CoverageGoal.RESTART, EpisodeRequirements.NONE.nodes(3).paced());
     }
 
     @Override
@@ -39,8 +39,8 @@ final class DamagedFile extends Episode {
                 plan.add(plan.pick(KINDS.toArray(FaultKind[]::new)), Target.ANY, 0, Trigger.TIME);
         plan.setClients(damage, ClientPattern.PROBE);
         plan.join(damage);
-        if (Requirements.LEADER.with(FaultKind.PARTITION_ONE).areMetBy(plan.cluster)) {
-            Moves.audit(plan, damage);
+        if (EpisodeRequirements.LEADER.with(FaultKind.PARTITION_ONE).areMetBy(plan.cluster)) {
+            SharedFaultSequences.audit(plan, damage);
         }
     }
 }

@@ -10,14 +10,14 @@ final class DeafLeader extends Episode {
     DeafLeader() {
         super(
                 CoverageGoal.LONG_BACKLOG,
-                Requirements.LEADER
+                EpisodeRequirements.LEADER
                         .with(FaultKind.PARTITION_LEADER_DEAF)
-                        .busy(Requirements.FEW_WRITES_PER_KEY));
+                        .busy(EpisodeRequirements.FEW_WRITES_PER_KEY));
     }
 
     @Override
     void write(PlanBuilder plan) {
         plan.fault(FaultKind.PARTITION_LEADER_DEAF, Target.LEADER, plan.between(0.7, 5.5));
-        Moves.chase(plan, plan.oneOf(0, 0, 1));
+        SharedFaultSequences.chase(plan, plan.oneOf(0, 0, 1));
     }
 }

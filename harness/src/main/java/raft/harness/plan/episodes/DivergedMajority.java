@@ -1,8 +1,8 @@
 package raft.harness.plan.episodes;
 
 import raft.harness.faults.CoverageGoal;
-import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
+import raft.harness.faults.MessageTrigger;
 import raft.harness.faults.Target;
 import raft.harness.faults.Trigger;
 
@@ -10,16 +10,18 @@ import raft.harness.faults.Trigger;
 final class DivergedMajority extends Episode {
 
     DivergedMajority() {
-        super(CoverageGoal.LONGER_OLD_LOG, Requirements.MESSAGES);
+        super(CoverageGoal.LONGER_OLD_LOG, EpisodeRequirements.MESSAGES);
     }
 
     @Override
     void write(PlanBuilder plan) {
         int cut = plan.begin(FaultKind.PARTITION_ONE, Target.LEADER);
-        Moves.fillTail(plan, cut);
-        Moves.hurry(plan);
-        plan.await(new Trigger.After(new Trigger.Heard(Cue.ACKNOWLEDGEMENT), PlanBuilder.ELECTED));
+        SharedFaultSequences.fillTail(plan, cut);
+        SharedFaultSequences.hurry(plan);
+        plan.await(
+                new Trigger.After(
+                        new Trigger.Heard(MessageTrigger.ACKNOWLEDGEMENT), PlanBuilder.ELECTED));
         plan.end(cut);
-        Moves.bareMajority(plan, Target.LEADER);
+        SharedFaultSequences.bareMajority(plan, Target.LEADER);
     }
 }

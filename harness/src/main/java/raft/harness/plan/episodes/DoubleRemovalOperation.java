@@ -6,14 +6,14 @@ import raft.harness.faults.Target;
 /** A second removal is asked for while the first is open. */
 final class DoubleRemovalOperation extends RemovalOperation {
     DoubleRemovalOperation() {
-        super(3, Phase.UNSENT, Phase.FIRST_ROUND);
+        super(3, OperationPhase.UNSENT, OperationPhase.FIRST_ROUND);
     }
 
     @Override
-    void begin(OutlineFaults faults) {
+    void begin(InterruptedOperationFaults faults) {
         remove(faults, Target.NOT_LEADER);
         faults.changingFollower = faults.peer;
-        faults.plan.idle(Moves.MOMENT / 3);
+        faults.plan.idle(SharedFaultSequences.MOMENT / 3);
         int second = faults.ask(FaultKind.MEMBERSHIP_ASK_REMOVE, Target.NOT_LEADER);
         faults.plan.unlike(second, faults.peer);
     }

@@ -9,14 +9,14 @@ final class ElectionOperation extends RaftOperation {
     ElectionOperation() {
         super(
                 CoverageGoal.NEW_LEADER,
-                Requirements.LEADER.with(FaultKind.PARTITION_ONE),
-                Phase.CANDIDACY,
-                Phase.VOTED,
-                Phase.ELECTED);
+                EpisodeRequirements.LEADER.with(FaultKind.PARTITION_ONE),
+                OperationPhase.CANDIDACY,
+                OperationPhase.VOTED,
+                OperationPhase.ELECTED);
     }
 
     @Override
-    void begin(OutlineFaults faults) {
+    void begin(InterruptedOperationFaults faults) {
         FaultKind cut = faults.plan.pick(FaultKind.PARTITION_ONE, FaultKind.PARTITION_LEADER_MUTE);
         faults.straggler = faults.plan.begin(cut, Target.LEADER);
     }

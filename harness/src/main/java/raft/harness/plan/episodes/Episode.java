@@ -4,13 +4,13 @@ import raft.harness.faults.CoverageGoal;
 
 /**
  * A short fault sequence that aims at one class of bug. It runs in virtual and in real time. {@link
- * Episodes} lists them all.
+ * EpisodeCatalogue} lists them all.
  */
 public abstract class Episode {
     private final CoverageGoal goal;
-    private final Requirements needs;
+    private final EpisodeRequirements needs;
 
-    Episode(CoverageGoal goal, Requirements needs) {
+    Episode(CoverageGoal goal, EpisodeRequirements needs) {
         this.goal = goal;
         this.needs = needs;
     }
@@ -20,7 +20,7 @@ public abstract class Episode {
         return goal;
     }
 
-    public final Requirements needs() {
+    public final EpisodeRequirements needs() {
         return needs;
     }
 

@@ -22,10 +22,10 @@ public final class EpisodeCoverage {
     }
 
     public long playedOutlines() {
-        return played.stream().filter(Outline.class::isInstance).count();
+        return played.stream().filter(InterruptedOperation.class::isInstance).count();
     }
 
     public long possibleOutlines() {
-        return possible.stream().filter(Outline.class::isInstance).count();
+        return possible.stream().filter(InterruptedOperation.class::isInstance).count();
     }
 }

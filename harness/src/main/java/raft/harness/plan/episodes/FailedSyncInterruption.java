@@ -7,7 +7,7 @@ import raft.harness.faults.FaultKind;
 import java.util.List;
 
 /** One sync fails, or all writes for a moment, and the node is restarted soon after. */
-final class FailedSyncInterruption extends Interruption {
+final class FailedSyncInterruption extends OperationInterruption {
     FailedSyncInterruption(FaultKind failure) {
         super(1, failure, Effect.RESTARTS, Effect.FAILS_SYNC, Effect.DISTURBS_PEER);
     }
@@ -19,19 +19,19 @@ final class FailedSyncInterruption extends Interruption {
 
     /** A restart comes late, when most is promised. */
     @Override
-    List<Phase> byPromise(List<Phase> phases) {
+    List<OperationPhase> byPromise(List<OperationPhase> phases) {
         return phases.reversed();
     }
 
     @Override
-    void interrupt(OutlineFaults faults) {
+    void interrupt(InterruptedOperationFaults faults) {
         PlanBuilder plan = faults.plan;
         faults.hitVictim(kind(plan.cluster));
         plan.setClients(faults.hit, ClientPattern.BURST);
         plan.release(faults.straggler);
-        plan.idle(2 * Moves.MOMENT);
+        plan.idle(2 * SharedFaultSequences.MOMENT);
         plan.end(faults.hit);
         faults.speedUp();
-        Moves.restart(plan, faults.hit);
+        SharedFaultSequences.restart(plan, faults.hit);
     }
 }

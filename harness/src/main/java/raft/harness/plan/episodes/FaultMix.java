@@ -5,8 +5,8 @@ import com.google.common.collect.Sets;
 
 import raft.harness.faults.ClientPattern;
 import raft.harness.faults.CoverageGoal;
-import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
+import raft.harness.faults.MessageTrigger;
 import raft.harness.faults.Target;
 
 import java.util.ArrayList;
@@ -72,7 +72,7 @@ final class FaultMix extends Episode {
             Sets.immutableEnumSet(Iterables.concat(WEATHER, CUTS, EVENTS));
 
     FaultMix() {
-        super(CoverageGoal.NEW_LEADER, Requirements.NONE.paced());
+        super(CoverageGoal.NEW_LEADER, EpisodeRequirements.NONE.paced());
     }
 
     @Override
@@ -120,12 +120,12 @@ final class FaultMix extends Episode {
         switch (plan.random.nextInt(4)) {
             case 0 ->
                     plan.hear(
-                            Cue.VOTE_REQUEST,
-                            Cue.VOTE,
-                            Cue.NEW_LEADER,
-                            Cue.ENTRIES,
-                            Cue.ACKNOWLEDGEMENT,
-                            Cue.COMMIT);
+                            MessageTrigger.VOTE_REQUEST,
+                            MessageTrigger.VOTE,
+                            MessageTrigger.NEW_LEADER,
+                            MessageTrigger.ENTRIES,
+                            MessageTrigger.ACKNOWLEDGEMENT,
+                            MessageTrigger.COMMIT);
             case 1 -> plan.await(PlanBuilder.WRITTEN);
             default -> plan.idle(plan.between(0, 1.5));
         }
@@ -159,7 +159,7 @@ final class FaultMix extends Episode {
         plan.end(fault);
         if (fault != 0
                 && (kind == FaultKind.DISK_WRITES_FAIL || kind == FaultKind.DISK_SYNC_FAILS_ONCE)) {
-            Moves.restart(plan, fault);
+            SharedFaultSequences.restart(plan, fault);
         }
     }
 }

@@ -5,11 +5,16 @@ import raft.harness.faults.Target;
 /** The leader removes a follower. */
 final class FollowerRemovalOperation extends RemovalOperation {
     FollowerRemovalOperation() {
-        super(2, Phase.UNSENT, Phase.FIRST_ROUND, Phase.SECOND_ROUND, Phase.DONE);
+        super(
+                2,
+                OperationPhase.UNSENT,
+                OperationPhase.FIRST_ROUND,
+                OperationPhase.SECOND_ROUND,
+                OperationPhase.DONE);
     }
 
     @Override
-    void begin(OutlineFaults faults) {
+    void begin(InterruptedOperationFaults faults) {
         remove(faults, Target.NOT_LEADER);
         faults.changingFollower = faults.peer;
     }

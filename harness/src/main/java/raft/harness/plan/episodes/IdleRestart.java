@@ -18,7 +18,7 @@ final class IdleRestart extends Episode {
     IdleRestart() {
         super(
                 CoverageGoal.MAJORITY_RESTART,
-                Requirements.NONE
+                EpisodeRequirements.NONE
                         .with(FaultKind.DISK_SLOW, FaultKind.RAFT_MAINTENANCE, FaultKind.KILL_ALL)
                         .paced());
     }
@@ -30,8 +30,8 @@ final class IdleRestart extends Episode {
 
     @Override
     void write(PlanBuilder plan) {
-        int rest = Moves.setLoad(plan, ClientPattern.REST);
-        plan.idle(Moves.MOMENT);
+        int rest = SharedFaultSequences.setLoad(plan, ClientPattern.REST);
+        plan.idle(SharedFaultSequences.MOMENT);
         List<Integer> done = new ArrayList<>();
         while (done.size() < plan.cluster.members().size()) {
             int maintenance = plan.begin(FaultKind.RAFT_MAINTENANCE, Target.ANY);
@@ -41,8 +41,11 @@ final class IdleRestart extends Episode {
         }
         // A store may confirm its maintenance before that has ended.
         plan.idle(plan.between(0, 1));
-        plan.fault(plan.onceIn(3) ? Moves.crash(plan) : FaultKind.KILL_ALL, Target.ANY, 0);
+        plan.fault(
+                plan.onceIn(3) ? SharedFaultSequences.crash(plan) : FaultKind.KILL_ALL,
+                Target.ANY,
+                0);
         plan.end(rest);
-        Moves.settle(plan);
+        SharedFaultSequences.settle(plan);
     }
 }

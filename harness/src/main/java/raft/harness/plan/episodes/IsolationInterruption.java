@@ -23,7 +23,7 @@ final class IsolationInterruption extends SeparatingInterruption {
 
     /** A leader alone keeps most to itself if it is hit early. */
     @Override
-    List<Phase> byPromise(List<Phase> phases) {
+    List<OperationPhase> byPromise(List<OperationPhase> phases) {
         return phases;
     }
 }

@@ -10,14 +10,14 @@ final class LateAnswers extends Episode {
     LateAnswers() {
         super(
                 CoverageGoal.OLD_ACKNOWLEDGEMENT,
-                Requirements.LEADER.with(FaultKind.PACKETS_LATE_IN));
+                EpisodeRequirements.LEADER.with(FaultKind.PACKETS_LATE_IN));
     }
 
     @Override
     void write(PlanBuilder plan) {
         int late = plan.begin(FaultKind.PACKETS_LATE_IN, Target.LEADER);
         plan.idle(plan.between(0, 0.5));
-        Moves.chase(plan, plan.oneOf(2, 3));
+        SharedFaultSequences.chase(plan, plan.oneOf(2, 3));
         if (plan.onceIn(2)) {
             int cut = plan.begin(FaultKind.PARTITION_LEADER_MUTE, Target.LEADER);
             plan.idle(plan.between(0.1, 0.6));

@@ -8,7 +8,9 @@ import raft.harness.faults.Target;
 final class LateRequests extends Episode {
 
     LateRequests() {
-        super(CoverageGoal.OLD_MESSAGE, Requirements.LEADER.with(FaultKind.PACKETS_LATE_OUT));
+        super(
+                CoverageGoal.OLD_MESSAGE,
+                EpisodeRequirements.LEADER.with(FaultKind.PACKETS_LATE_OUT));
     }
 
     @Override
@@ -19,9 +21,9 @@ final class LateRequests extends Episode {
                         : FaultKind.PACKETS_LATE_OUT;
         int late = plan.begin(kind, Target.LEADER);
         plan.idle(plan.between(0.5, 1.5));
-        Moves.chase(plan, plan.oneOf(0, 1));
+        SharedFaultSequences.chase(plan, plan.oneOf(0, 1));
         plan.end(late);
         plan.idle(plan.between(0, 0.2));
-        Moves.chase(plan, plan.oneOf(0, 1));
+        SharedFaultSequences.chase(plan, plan.oneOf(0, 1));
     }
 }

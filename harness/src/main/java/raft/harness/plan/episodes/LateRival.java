@@ -1,8 +1,8 @@
 package raft.harness.plan.episodes;
 
 import raft.harness.faults.CoverageGoal;
-import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
+import raft.harness.faults.MessageTrigger;
 import raft.harness.faults.Target;
 
 /**
@@ -13,7 +13,7 @@ final class LateRival extends Episode {
     LateRival() {
         super(
                 CoverageGoal.OLD_MESSAGE,
-                Requirements.MESSAGES.with(FaultKind.PACKETS_LATE_OUT, FaultKind.KILL_ONE));
+                EpisodeRequirements.MESSAGES.with(FaultKind.PACKETS_LATE_OUT, FaultKind.KILL_ONE));
     }
 
     @Override
@@ -22,11 +22,11 @@ final class LateRival extends Episode {
         int absence = plan.begin(FaultKind.KILL_ONE, Target.NOT_LEADER);
         plan.idle(plan.between(0.2, 0.5));
         // A small cluster cannot elect the rival without its old leader.
-        plan.fault(Moves.crash(plan), Target.LEADER, 0);
-        plan.hear(Cue.VOTE_REQUEST);
+        plan.fault(SharedFaultSequences.crash(plan), Target.LEADER, 0);
+        plan.hear(MessageTrigger.VOTE_REQUEST);
         int late = plan.begin(FaultKind.PACKETS_LATE_OUT, Target.SENDER);
         plan.end(absence);
-        plan.hear(Cue.REJECTION);
+        plan.hear(MessageTrigger.REJECTION);
         plan.end(late);
     }
 }

@@ -5,18 +5,24 @@ import raft.harness.faults.Target;
 /** The leader removes itself. */
 final class LeaderRemovalOperation extends RemovalOperation {
     LeaderRemovalOperation() {
-        super(2, Phase.UNSENT, Phase.FIRST_ROUND, Phase.SECOND_ROUND, Phase.DONE);
+        super(
+                2,
+                OperationPhase.UNSENT,
+                OperationPhase.FIRST_ROUND,
+                OperationPhase.SECOND_ROUND,
+                OperationPhase.DONE);
     }
 
     @Override
-    void begin(OutlineFaults faults) {
+    void begin(InterruptedOperationFaults faults) {
         remove(faults, Target.LEADER);
-        faults.leavingLeader = faults.outline.phase.isRound() ? faults.peer : 0;
+        faults.leavingLeader = faults.interruptedOperation.phase.isRound() ? faults.peer : 0;
     }
 
     /** The leader is also the peer, so each interruption needs only one of the two victims. */
     @Override
-    boolean isDistinct(Outline outline) {
-        return outline.hitsLeader() != outline.has(Interruption.Effect.RESTARTS);
+    boolean isDistinct(InterruptedOperation interruptedOperation) {
+        return interruptedOperation.hitsLeader()
+                != interruptedOperation.has(OperationInterruption.Effect.RESTARTS);
     }
 }

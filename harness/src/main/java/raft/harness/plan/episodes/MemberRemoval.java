@@ -11,7 +11,9 @@ import raft.harness.faults.Target;
 final class MemberRemoval extends Episode {
 
     MemberRemoval() {
-        super(CoverageGoal.MEMBER_REMOVED, Requirements.LEADER.with(FaultKind.MEMBERSHIP_SHRINK));
+        super(
+                CoverageGoal.MEMBER_REMOVED,
+                EpisodeRequirements.LEADER.with(FaultKind.MEMBERSHIP_SHRINK));
     }
 
     @Override
@@ -21,6 +23,6 @@ final class MemberRemoval extends Episode {
                 plan.oneOf(Target.LEADER, Target.NOT_LEADER),
                 plan.between(2, 4));
         plan.await(PlanBuilder.WRITTEN);
-        Moves.promoteRejoined(plan);
+        SharedFaultSequences.promoteRejoined(plan);
     }
 }

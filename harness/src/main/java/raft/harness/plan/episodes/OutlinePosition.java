@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Where a search stands in the lists of a {@link SeriesRotation}. A night keeps this in the folder
- * of its runs, so that each search continues the one before it.
+ * Where a search stands in the lists of an {@link EpisodeRotation}. A night keeps this in the
+ * folder of its runs, so that each search continues the one before it.
  *
  * @param seed orders the lists; all shards have the same
  * @param shard counts from 1

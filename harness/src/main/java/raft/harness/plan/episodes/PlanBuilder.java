@@ -5,9 +5,9 @@ import com.google.common.collect.Sets;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.ClientPattern;
-import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
+import raft.harness.faults.MessageTrigger;
 import raft.harness.faults.NodeReferences;
 import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Target;
@@ -47,7 +47,7 @@ final class PlanBuilder {
     boolean hurries;
 
     /** What a node must miss to need a snapshot. */
-    Absence snapshotAbsence = SnapshotThreshold.FIRST_GUESS;
+    NodeAbsence snapshotAbsence = SnapshotThresholdEstimator.FIRST_GUESS;
 
     /** Whether a node that is cut off loses its messages, if the cluster can have that. */
     boolean resets;
@@ -123,7 +123,7 @@ final class PlanBuilder {
     }
 
     /** Lets the next step wait for one of these messages, if the lab can read them. */
-    void hear(Cue... cues) {
+    void hear(MessageTrigger... cues) {
         if (cluster.hearsRaft()) {
             await(new Trigger.Heard(oneOf(cues)));
         }

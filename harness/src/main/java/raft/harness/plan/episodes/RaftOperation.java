@@ -8,38 +8,42 @@ import java.util.Objects;
 
 /**
  * What a Raft does in several phases. Most operations have a peer: the node that they are about. An
- * operation knows only the {@link Interruption.Effect}s of what breaks it off.
+ * operation knows only the {@link OperationInterruption.Effect}s of what breaks it off.
  */
 abstract class RaftOperation {
     final CoverageGoal goal;
-    final Requirements needs;
+    final EpisodeRequirements needs;
 
     /** In the order in which they happen. */
-    final List<Phase> phases;
+    final List<OperationPhase> phases;
 
-    RaftOperation(CoverageGoal goal, Requirements needs, Phase... phases) {
+    RaftOperation(CoverageGoal goal, EpisodeRequirements needs, OperationPhase... phases) {
         this.goal = goal;
         this.needs = needs;
         this.phases = List.of(phases);
     }
 
-    abstract void begin(OutlineFaults faults);
+    abstract void begin(InterruptedOperationFaults faults);
 
     /** Lets the next fault wait for the outline's phase. */
-    final void awaitPhase(OutlineFaults faults) {
+    final void awaitPhase(InterruptedOperationFaults faults) {
         PlanBuilder plan = faults.plan;
-        switch (faults.outline.phase) {
-            case ANSWERS_HELD -> plan.idle(Moves.MOMENT / 2);
+        switch (faults.interruptedOperation.phase) {
+            case ANSWERS_HELD -> plan.idle(SharedFaultSequences.MOMENT / 2);
             case ELECTED -> plan.await(PlanBuilder.ELECTED);
-            case FIRST_ROUND -> plan.idle(OutlineFaults.SLOWNESS * plan.between(0.4, 1));
+            case FIRST_ROUND ->
+                    plan.idle(InterruptedOperationFaults.SLOWNESS * plan.between(0.4, 1));
             case SECOND_ROUND -> awaitSecondRound(faults);
             case DONE -> awaitEnd(plan);
-            default -> plan.hear(Objects.requireNonNull(faults.outline.phase.cue));
+            default ->
+                    plan.hear(
+                            Objects.requireNonNull(
+                                    faults.interruptedOperation.phase.messageTrigger));
         }
     }
 
     /** A write right behind the operation shows when its first round is over. */
-    void awaitSecondRound(OutlineFaults faults) {
+    void awaitSecondRound(InterruptedOperationFaults faults) {
         PlanBuilder plan = faults.plan;
         plan.awaitAll(
                 plan.lapse(plan.between(0.1, 0.3)),
@@ -51,13 +55,14 @@ abstract class RaftOperation {
         if (needs.changesMembers()) {
             plan.awaitAll(plan.lapse(1), PlanBuilder.WRITTEN);
         } else {
-            Moves.settle(plan);
+            SharedFaultSequences.settle(plan);
         }
     }
 
     /** Returns false if an outline can have no effect, or only that of another one. */
-    boolean isDistinct(Outline outline) {
-        return outline.hitsLeader() || outline.has(Interruption.Effect.DISTURBS_PEER);
+    boolean isDistinct(InterruptedOperation interruptedOperation) {
+        return interruptedOperation.hitsLeader()
+                || interruptedOperation.has(OperationInterruption.Effect.DISTURBS_PEER);
     }
 
     /** Whether the peer's next sync is sure to belong to this operation. */

@@ -8,16 +8,16 @@ import raft.harness.faults.Target;
 final class RandomFaults extends Episode {
 
     RandomFaults() {
-        super(CoverageGoal.NEW_LEADER, Requirements.NONE);
+        super(CoverageGoal.NEW_LEADER, EpisodeRequirements.NONE);
     }
 
     @Override
     void write(PlanBuilder plan) {
         for (int left = plan.oneOf(1, 2, 3); left > 0; left--) {
             if (plan.onceIn(2)) {
-                Moves.weather(plan);
+                SharedFaultSequences.weather(plan);
             }
-            FaultKind kind = Moves.anyOutage(plan);
+            FaultKind kind = SharedFaultSequences.anyOutage(plan);
             boolean isPossible = plan.cluster.faults().contains(kind);
             if (!isPossible || (!plan.cluster.isPaced() && plan.onceIn(2))) {
                 kind = plan.oneOf(plan.cluster.faults().toArray(FaultKind[]::new));

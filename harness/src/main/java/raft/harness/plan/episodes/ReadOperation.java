@@ -10,15 +10,15 @@ final class ReadOperation extends RaftOperation {
     ReadOperation() {
         super(
                 CoverageGoal.READ_AT_OLD_LEADER,
-                Requirements.LEADER.with(FaultKind.PACKETS_LATE_IN),
-                Phase.ANSWERS_HELD,
-                Phase.DONE);
+                EpisodeRequirements.LEADER.with(FaultKind.PACKETS_LATE_IN),
+                OperationPhase.ANSWERS_HELD,
+                OperationPhase.DONE);
     }
 
     @Override
-    void begin(OutlineFaults faults) {
+    void begin(InterruptedOperationFaults faults) {
         faults.slowClockOf(Target.LEADER);
-        if (faults.outline.phase == Phase.ANSWERS_HELD) {
+        if (faults.interruptedOperation.phase == OperationPhase.ANSWERS_HELD) {
             faults.heldAnswers = faults.holdMessagesTo(Target.LEADER);
         }
         faults.plan.setClients(
@@ -35,10 +35,10 @@ final class ReadOperation extends RaftOperation {
      * Only a leader that does not know of its successor reads stale. Held answers must reach it.
      */
     @Override
-    boolean isDistinct(Outline outline) {
-        return outline.hitsLeader()
-                && outline.has(Interruption.Effect.HIDES_SUCCESSOR)
-                && (outline.phase == Phase.ANSWERS_HELD)
-                        == outline.has(Interruption.Effect.LETS_ANSWERS_IN);
+    boolean isDistinct(InterruptedOperation interruptedOperation) {
+        return interruptedOperation.hitsLeader()
+                && interruptedOperation.has(OperationInterruption.Effect.HIDES_SUCCESSOR)
+                && (interruptedOperation.phase == OperationPhase.ANSWERS_HELD)
+                        == interruptedOperation.has(OperationInterruption.Effect.LETS_ANSWERS_IN);
     }
 }

@@ -21,12 +21,12 @@ final class RelayedCatchUp extends Episode {
     RelayedCatchUp(boolean crashes) {
         super(
                 CoverageGoal.BARE_MAJORITY,
-                Requirements.LEADER.nodes(5).with(FaultKind.PARTITION_ONE));
+                EpisodeRequirements.LEADER.nodes(5).with(FaultKind.PARTITION_ONE));
         this.crashes = crashes;
     }
 
     private FaultKind deposing(ClusterCapabilities cluster) {
-        return crashes ? Moves.worstCrash(cluster) : FaultKind.PARTITION_ONE;
+        return crashes ? SharedFaultSequences.worstCrash(cluster) : FaultKind.PARTITION_ONE;
     }
 
     @Override
@@ -46,20 +46,20 @@ final class RelayedCatchUp extends Episode {
 
     @Override
     void write(PlanBuilder plan) {
-        int late = Moves.missWrites(plan, crashes);
-        int early = Moves.missWrites(plan, crashes);
+        int late = SharedFaultSequences.missWrites(plan, crashes);
+        int early = SharedFaultSequences.missWrites(plan, crashes);
         plan.unlike(early, late);
         plan.end(early);
-        plan.awaitAll(plan.lapse(1), new Trigger.Writes(Moves.MISSED_WRITES / 2));
+        plan.awaitAll(plan.lapse(1), new Trigger.Writes(SharedFaultSequences.MISSED_WRITES / 2));
         int rival = plan.begin(FaultKind.PARTITION_ONE, Target.NOT_LEADER);
         plan.unlike(rival, late, early);
-        Moves.settle(plan);
+        SharedFaultSequences.settle(plan);
 
         int leader = plan.begin(deposing(plan.cluster), Target.LEADER);
         plan.unlike(leader, rival);
         plan.setClients(leader, ClientPattern.PROBE);
         plan.end(rival);
-        Moves.awaitSuccessor(plan);
+        SharedFaultSequences.awaitSuccessor(plan);
         plan.end(leader);
         if (crashes) {
             plan.awaitAll(plan.lapse(1), PlanBuilder.WRITTEN);
@@ -67,6 +67,6 @@ final class RelayedCatchUp extends Episode {
 
         plan.end(late);
         plan.idle(1);
-        Moves.relyOn(plan, late);
+        SharedFaultSequences.relyOn(plan, late);
     }
 }

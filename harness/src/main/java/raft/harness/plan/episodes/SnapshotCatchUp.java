@@ -14,19 +14,19 @@ final class SnapshotCatchUp extends Episode {
     SnapshotCatchUp() {
         super(
                 CoverageGoal.LEADS_AFTER_SNAPSHOT,
-                Requirements.MESSAGES.busy(Requirements.FEW_WRITES_PER_KEY));
+                EpisodeRequirements.MESSAGES.busy(EpisodeRequirements.FEW_WRITES_PER_KEY));
     }
 
     @Override
     void write(PlanBuilder plan) {
         int copies = plan.begin(FaultKind.PACKETS_DUPLICATE, Target.ANY, COPIED_PERCENT);
-        plan.fault(Moves.absence(plan), Target.NOT_LEADER, plan.between(0.7, 2));
+        plan.fault(SharedFaultSequences.absence(plan), Target.NOT_LEADER, plan.between(0.7, 2));
         plan.idle(plan.between(0.2, 0.9));
         if (plan.onceIn(2)) {
-            plan.fault(Moves.crash(plan), Target.REJOINED_LAST, 0);
+            plan.fault(SharedFaultSequences.crash(plan), Target.REJOINED_LAST, 0);
         }
         plan.end(copies);
         plan.idle(plan.between(0.2, 1.3));
-        Moves.promoteRejoined(plan);
+        SharedFaultSequences.promoteRejoined(plan);
     }
 }

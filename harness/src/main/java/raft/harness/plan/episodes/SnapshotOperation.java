@@ -1,8 +1,8 @@
 package raft.harness.plan.episodes;
 
 import raft.harness.faults.CoverageGoal;
-import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
+import raft.harness.faults.MessageTrigger;
 import raft.harness.faults.Target;
 import raft.harness.faults.Trigger;
 
@@ -11,16 +11,16 @@ final class SnapshotOperation extends RaftOperation {
     SnapshotOperation() {
         super(
                 CoverageGoal.SNAPSHOT,
-                Requirements.LEADER.with(FaultKind.PARTITION_ONE),
-                Phase.SNAPSHOT_SENT,
-                Phase.SNAPSHOT_ANSWERED,
-                Phase.DONE);
+                EpisodeRequirements.LEADER.with(FaultKind.PARTITION_ONE),
+                OperationPhase.SNAPSHOT_SENT,
+                OperationPhase.SNAPSHOT_ANSWERED,
+                OperationPhase.DONE);
     }
 
     @Override
-    void begin(OutlineFaults faults) {
+    void begin(InterruptedOperationFaults faults) {
         PlanBuilder plan = faults.plan;
-        faults.peer = Moves.needSnapshot(plan, Target.NOT_LEADER, plan.lapse(2));
+        faults.peer = SharedFaultSequences.needSnapshot(plan, Target.NOT_LEADER, plan.lapse(2));
     }
 
     @Override
@@ -29,6 +29,6 @@ final class SnapshotOperation extends RaftOperation {
     }
 
     static void awaitInstallation(PlanBuilder plan) {
-        plan.awaitAll(new Trigger.Heard(Cue.SNAPSHOT), plan.lapse(plan.between(0.3, 1)));
+        plan.awaitAll(new Trigger.Heard(MessageTrigger.SNAPSHOT), plan.lapse(plan.between(0.3, 1)));
     }
 }

@@ -8,14 +8,14 @@ import raft.harness.faults.Target;
 final class SplitVote extends Episode {
 
     SplitVote() {
-        super(CoverageGoal.FAILED_ELECTION, Requirements.NONE);
+        super(CoverageGoal.FAILED_ELECTION, EpisodeRequirements.NONE);
     }
 
     @Override
     void write(PlanBuilder plan) {
-        Moves.weather(plan);
+        SharedFaultSequences.weather(plan);
         plan.fault(FaultKind.PARTITION_MAJORITY, Target.ANY, plan.between(0.7, 2));
-        Moves.weather(plan);
+        SharedFaultSequences.weather(plan);
         plan.fault(FaultKind.PARTITION_LINK, Target.ANY, plan.between(0.5, 2));
     }
 }

@@ -9,16 +9,17 @@ final class WriteOperation extends RaftOperation {
     WriteOperation() {
         super(
                 CoverageGoal.NEW_LEADER,
-                Requirements.NONE,
-                Phase.ENTRIES_SENT,
-                Phase.ACKNOWLEDGED,
-                Phase.DONE);
+                EpisodeRequirements.NONE,
+                OperationPhase.ENTRIES_SENT,
+                OperationPhase.ACKNOWLEDGED,
+                OperationPhase.DONE);
     }
 
     @Override
-    void begin(OutlineFaults faults) {
+    void begin(InterruptedOperationFaults faults) {
         faults.slowDisks();
-        if (faults.outline.has(Interruption.Effect.LOSES_MEMORY) && faults.size >= 3) {
+        if (faults.interruptedOperation.has(OperationInterruption.Effect.LOSES_MEMORY)
+                && faults.size >= 3) {
             faults.leaveOneBehind();
         }
     }

@@ -56,14 +56,16 @@ public final class HeldMessages<M> {
             if (!hold.action.links().contains(link)) {
                 continue;
             }
-            Fate fate = Fate.of(hold.action, nowNanos - hold.sinceNanos, type, link.from());
-            if (fate == Fate.HELD || (fate == Fate.COPIED && mayCopy.test(type))) {
+            HeldMessageFate fate =
+                    HeldMessageFate.of(hold.action, nowNanos - hold.sinceNanos, type, link.from());
+            if (fate == HeldMessageFate.HELD
+                    || (fate == HeldMessageFate.COPIED && mayCopy.test(type))) {
                 hold.held.add(delivery);
             }
-            if (fate != Fate.PASSED) {
+            if (fate != HeldMessageFate.PASSED) {
                 links.countAffected(hold.fault);
             }
-            if (fate == Fate.HELD || fate == Fate.LOST) {
+            if (fate == HeldMessageFate.HELD || fate == HeldMessageFate.LOST) {
                 return false;
             }
         }

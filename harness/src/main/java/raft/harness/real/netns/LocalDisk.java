@@ -120,7 +120,7 @@ chmod -R a+rX $RAFT_SCRATCH/{tools,hosts} && chmod a+rx $RAFT_SCRATCH\
         return mounts.readOnly();
     }
 
-    String reasonFor(Hindrances.Limit limit) {
+    String reasonFor(DiskLimits.Limit limit) {
         return switch (limit) {
             case FULL ->
                     "it has no room for more files: each node may write "
@@ -140,7 +140,7 @@ chmod -R a+rX $RAFT_SCRATCH/{tools,hosts} && chmod a+rx $RAFT_SCRATCH\
                 .map(folder -> outside(folder).toFile())
                 .anyMatch(
                         disk ->
-                                disk.getUsableSpace() < Hindrances.FULL_BYTES
+                                disk.getUsableSpace() < DiskLimits.FULL_BYTES
                                         && disk.getTotalSpace() > 0);
     }
 

@@ -32,7 +32,7 @@ public final class LocalHost implements NodeHost {
     private final LocalShell shell;
     private final LocalProcess process;
     private final LocalDisk disk;
-    private final Hindrances hindrances;
+    private final DiskLimits diskLimits;
     private final Instruments instruments;
 
     /**
@@ -65,7 +65,7 @@ public final class LocalHost implements NodeHost {
                                 .toList(),
                         variables);
         this.disk = new LocalDisk(shell, layout, tools, needs.power());
-        this.hindrances = new Hindrances(node.name(), disk::isFull, disk::reasonFor, log);
+        this.diskLimits = new DiskLimits(node.name(), disk::isFull, disk::reasonFor, log);
         shell.check(
                 LocalHosts.settings()
                         + " && echo 0 >/proc/sys/net/ipv4/ip_unprivileged_port_start && ip -batch -"
@@ -208,8 +208,8 @@ public final class LocalHost implements NodeHost {
         return ports;
     }
 
-    Hindrances hindrances() {
-        return hindrances;
+    DiskLimits hindrances() {
+        return diskLimits;
     }
 
     LocalDisk disk() {

@@ -123,7 +123,7 @@ public final class LocalHosts implements Hosts {
 
     /** Adds the limits of the lab that nodes have met. */
     public ClusterReport withHindrances(ClusterReport report, List<Exit> exits) {
-        return Hindrances.addTo(report, hindrances().toList(), exits);
+        return DiskLimits.addTo(report, hindrances().toList(), exits);
     }
 
     private Path log(LocalNode node) {
@@ -251,12 +251,12 @@ public final class LocalHosts implements Hosts {
 
     private void watchDisks() {
         while (!Thread.currentThread().isInterrupted()) {
-            hindrances().forEach(Hindrances::lookAtDisk);
+            hindrances().forEach(DiskLimits::lookAtDisk);
             LockSupport.parkNanos(WATCH_NANOS);
         }
     }
 
-    private Stream<Hindrances> hindrances() {
+    private Stream<DiskLimits> hindrances() {
         return all.stream().map(LocalHost::hindrances);
     }
 

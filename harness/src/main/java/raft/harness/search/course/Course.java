@@ -146,7 +146,7 @@ public final class Course {
             Program program, Chapter chapter, String file, Rule rule) throws IOException {
         Path folder = ProcessGuard.LAB.temporaryFolder();
         try {
-            Judgment first = Conversations.firstMistake(program, file, rule, folder);
+            Judgment first = ScriptedRpcCheck.firstMistake(program, file, rule, folder);
             return first.isViolation() ? new Failure(chapter, first, null) : null;
         } finally {
             FileTools.deleteTree(folder);

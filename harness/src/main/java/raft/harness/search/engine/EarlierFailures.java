@@ -9,7 +9,7 @@ import raft.harness.search.SavedFailure;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.replay.ReplayResult;
-import raft.harness.search.replay.ReplayWords;
+import raft.harness.search.replay.ReplaySummary;
 import raft.harness.subject.Subject;
 
 import java.io.IOException;
@@ -115,7 +115,7 @@ final class EarlierFailures {
 
     private void print(SavedFailure saved, @Nullable ReplayResult result, boolean hasEvidence)
             throws IOException {
-        String evidence = result != null && hasEvidence ? new ReplayWords(result).evidence() : "";
+        String evidence = result != null && hasEvidence ? new ReplaySummary(result).evidence() : "";
         listener.print(
                 "Saved failure %d (%s) %s%s"
                         .formatted(
@@ -123,7 +123,7 @@ final class EarlierFailures {
                                 Objects.requireNonNull(saved.finding()).words(),
                                 result == null
                                         ? "got no time; raise --budget"
-                                        : new ReplayWords(result).inSearch(),
+                                        : new ReplaySummary(result).inSearch(),
                                 evidence.isEmpty() ? "" : ". " + evidence));
     }
 }

@@ -6,9 +6,9 @@ import raft.harness.judge.FindingKind;
 import raft.harness.plan.SimOptions;
 import raft.harness.run.RunFolder;
 import raft.harness.search.CampaignFolder;
-import raft.harness.search.ClusterResults;
 import raft.harness.search.Finding;
 import raft.harness.search.SearchOptions;
+import raft.harness.search.WarmSearchResults;
 import raft.harness.search.triage.Triage;
 import raft.harness.virtual.sim.ScenarioFile;
 import raft.harness.virtual.sim.Showed;
@@ -21,7 +21,7 @@ import java.nio.file.Files;
  * first.
  */
 record FailureSaver(SearchOptions options, CampaignFolder folder, Triage triage) {
-    void save(ClusterResults result) throws IOException {
+    void save(WarmSearchResults result) throws IOException {
 
         for (Finding finding : result.findings()) {
             SimOptions cluster = finding.run().scenario().options();
@@ -49,7 +49,7 @@ record FailureSaver(SearchOptions options, CampaignFolder folder, Triage triage)
         pointLatest(result);
     }
 
-    private void pointLatest(ClusterResults result) throws IOException {
+    private void pointLatest(WarmSearchResults result) throws IOException {
         if (!result.runs().isEmpty()) {
             RunFolder.pointLatest(
                     options.root().toAbsolutePath(),

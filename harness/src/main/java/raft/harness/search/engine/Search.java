@@ -6,16 +6,16 @@ import raft.harness.cluster.ExecutionMode;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Promise;
-import raft.harness.plan.Asked;
+import raft.harness.plan.RequestedSettings;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.coverage.Coverage;
 import raft.harness.search.CampaignFolder;
-import raft.harness.search.ClusterResults;
 import raft.harness.search.Deadline;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.SearchResult;
 import raft.harness.search.SearchTotals;
+import raft.harness.search.WarmSearchResults;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Subject;
 import raft.harness.workload.Workloads;
@@ -75,7 +75,8 @@ public final class Search {
         String workload = Objects.requireNonNullElse(options.workload(), Scenario.REGISTER);
         String refusal = options.workload() == null ? "" : subject.whyNot(workload);
         return refusal.isEmpty()
-                ? Asked.whyNotWaived(options.waived(), Workloads.parse(workload).make(1, 1, 1))
+                ? RequestedSettings.whyNotWaived(
+                        options.waived(), Workloads.parse(workload).make(1, 1, 1))
                 : refusal;
     }
 
@@ -111,7 +112,7 @@ public final class Search {
 
             SearchTotals totals = loop.generate(budget);
 
-            ClusterResults clusters = loop.clusters();
+            WarmSearchResults clusters = loop.clusters();
             Coverage coverage = totals.coverage();
             if (coverage != null) {
                 Set<Promise> waived = clusters == null ? options.waived() : clusters.waived();

@@ -3,10 +3,10 @@ package raft.harness.search.engine;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.plan.episodes.EpisodeCoverage;
-import raft.harness.search.ClusterResults;
 import raft.harness.search.Deadline;
 import raft.harness.search.SavedFailure;
 import raft.harness.search.SearchTotals;
+import raft.harness.search.WarmSearchResults;
 import raft.harness.search.replay.ReplayResult;
 
 import java.io.IOException;
@@ -34,7 +34,7 @@ interface SearchLoop extends AutoCloseable {
 
     EpisodeCoverage episodes();
 
-    default @Nullable ClusterResults clusters() {
+    default @Nullable WarmSearchResults clusters() {
         return null;
     }
 

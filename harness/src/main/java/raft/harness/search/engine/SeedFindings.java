@@ -5,21 +5,21 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.explain.report.Results;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Rules;
-import raft.harness.plan.Asked;
 import raft.harness.plan.FailureRate;
-import raft.harness.plan.NodeChoice;
+import raft.harness.plan.NodeImplementation;
+import raft.harness.plan.RequestedSettings;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
 import raft.harness.run.RunFolder;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.Finding;
-import raft.harness.search.Recordings;
+import raft.harness.search.ReplayMetadataSaver;
 import raft.harness.search.RunResult;
 import raft.harness.search.SavedFinding;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.Shrinker;
-import raft.harness.search.Shrunk;
+import raft.harness.search.ShrunkScenario;
 import raft.harness.search.SubjectRun;
 import raft.harness.subject.Subject;
 import raft.harness.support.files.FileTools;
@@ -63,7 +63,7 @@ final class SeedFindings {
 
     private final Subject subject;
     private final NodeCode code;
-    private final NodeChoice nodes;
+    private final NodeImplementation nodes;
     private final SearchOptions options;
     private final CampaignFolder folder;
     private final SearchListener listener;
@@ -154,8 +154,8 @@ final class SeedFindings {
             return folder.wholeScenario(seed);
         }
         listener.tell("shrinking seed " + seed + " for up to " + seconds + " s");
-        Shrunk small =
-                Shrunk.of(
+        ShrunkScenario small =
+                ShrunkScenario.of(
                         example.scenario,
                         failure,
                         code,
@@ -177,7 +177,7 @@ final class SeedFindings {
         List<String> members = Scenario.members(scenario.options());
         Settings settings =
                 Settings.of(
-                        Asked.NOTHING.repeating(scenario),
+                        RequestedSettings.NOTHING.repeating(scenario),
                         subject.policy(),
                         members,
                         scenario.options().seed());
@@ -195,7 +195,8 @@ final class SeedFindings {
                         new SubjectRun.Supervision(options.root()));
         RunResult result = RunResult.ofTest(scenario, Set.of(), results, subject.mode());
         if (signature.isAmong(results.signatures())) {
-            Recordings.keep(subject, result.folder(), signature, FailureRate.UNKNOWN, null);
+            ReplayMetadataSaver.keep(
+                    subject, result.folder(), signature, FailureRate.UNKNOWN, null);
             return Finding.withoutPreconditions(result);
         }
         FileTools.deleteTree(result.folder());

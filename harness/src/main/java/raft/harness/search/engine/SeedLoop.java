@@ -12,9 +12,9 @@ import raft.harness.plan.Scenario;
 import raft.harness.plan.ScenarioGenerator;
 import raft.harness.plan.Seed;
 import raft.harness.plan.Simulation;
+import raft.harness.plan.episodes.EpisodeCatalogue;
 import raft.harness.plan.episodes.EpisodeCoverage;
-import raft.harness.plan.episodes.EpisodeTour;
-import raft.harness.plan.episodes.Episodes;
+import raft.harness.plan.episodes.RoundRobinEpisodeRun;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.Deadline;
 import raft.harness.search.RunHandle;
@@ -28,7 +28,7 @@ import raft.harness.search.replay.ReplayBaseline;
 import raft.harness.search.replay.ReplayQuota;
 import raft.harness.search.replay.ReplayResult;
 import raft.harness.search.replay.ReplayRun;
-import raft.harness.search.replay.Variation;
+import raft.harness.search.replay.RunVariation;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
 import raft.harness.support.files.ShellWords;
@@ -106,7 +106,7 @@ final class SeedLoop implements SearchLoop {
                                 options.nodes(),
                                 parameters.workSeconds() * 1_000L,
                                 Objects.requireNonNullElse(options.workload(), Scenario.REGISTER));
-        episodes.addPossible(Episodes.possibleOn(storms.largest()));
+        episodes.addPossible(EpisodeCatalogue.possibleOn(storms.largest()));
         this.findings = new SeedFindings(subject, code, options, folder, listener);
         String difference =
                 subject instanceof Programs bin
@@ -153,7 +153,7 @@ final class SeedLoop implements SearchLoop {
         }
 
         @Override
-        public ReplayRun play(Variation variation, RunHandle handle) {
+        public ReplayRun play(RunVariation variation, RunHandle handle) {
             Scenario scenario = saved.scenarios().get(variation.number());
             SimRun.Result result = run(scenario);
             hasFailed = result.failed() && !result.judgment().rule().equals(Rules.SIMULATOR);
@@ -219,7 +219,7 @@ final class SeedLoop implements SearchLoop {
         }
     }
 
-    private void noteEpisodes(@Nullable EpisodeTour tour, SimRun.Result result) {
+    private void noteEpisodes(@Nullable RoundRobinEpisodeRun tour, SimRun.Result result) {
         if (tour != null) {
             result.faults().stream()
                     .flatMap(fault -> Stream.ofNullable(tour.episodes().get(fault.planned.id())))

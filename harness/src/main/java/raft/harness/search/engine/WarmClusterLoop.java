@@ -2,14 +2,13 @@ package raft.harness.search.engine;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.explain.report.FirstWords;
+import raft.harness.explain.report.NodeStartupOutput;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
-import raft.harness.plan.episodes.EpisodeAgenda;
 import raft.harness.plan.episodes.EpisodeCoverage;
+import raft.harness.plan.episodes.EpisodeSelector;
 import raft.harness.plan.episodes.OutlinePosition;
 import raft.harness.search.CampaignFolder;
-import raft.harness.search.ClusterResults;
 import raft.harness.search.Deadline;
 import raft.harness.search.Finding;
 import raft.harness.search.RunPool;
@@ -19,12 +18,13 @@ import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.SearchStatistics;
 import raft.harness.search.SearchTotals;
+import raft.harness.search.WarmSearchResults;
 import raft.harness.search.replay.ReplayResult;
 import raft.harness.search.triage.Triage;
 import raft.harness.search.warm.ClusterPool;
+import raft.harness.search.warm.ClusterRunner;
 import raft.harness.search.warm.ProcessRunner;
-import raft.harness.search.warm.Runner;
-import raft.harness.search.warm.ScheduledRunner;
+import raft.harness.search.warm.VirtualTimeRunner;
 import raft.harness.subject.Subject;
 
 import java.io.IOException;
@@ -39,11 +39,12 @@ import java.util.stream.Stream;
 /**
  * Tries storms on real processes until its budget ends (docs/search.md).
  *
- * <p>The {@link TimeChoice} gives this loop the {@link StartPolicy} of one kind of time. Each
- * cluster takes its episodes from a {@link StormFeed} until it retires or fails. Its violation, if
- * it has one, goes to the {@link Triage}. When the budget ends, the clusters do their final reads.
+ * <p>The {@link TimeModeSelector} gives this loop the {@link ClusterStartPolicy} of one kind of
+ * time. Each cluster takes its episodes from an {@link EpisodeFeeder} until it retires or fails.
+ * Its violation, if it has one, goes to the {@link Triage}. When the budget ends, the clusters do
+ * their final reads.
  */
-final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
+final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
 
     private static final Duration STALL_GRACE = Duration.ofSeconds(45);
     private static final Duration OVERTIME = Duration.ofMinutes(10);
@@ -59,18 +60,18 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
     private final ClusterPool pool;
     private final SearchListener listener;
 
-    private final ClusterRota rota;
-    private final EpisodeAgenda agenda;
+    private final ClusterShapeRotation rota;
+    private final EpisodeSelector agenda;
 
     private final Triage triage;
     private final SearchStatistics statistics;
     private final List<RunPool.Job> clusters = new ArrayList<>();
 
     private final List<RunResult> failures = new ArrayList<>();
-    private final Retries retries;
-    private final TimeChoice time;
-    private final Ingredients ingredients;
-    private final Recurrences recurrences = new Recurrences();
+    private final SavedFailureReplays savedFailureReplays;
+    private final TimeModeSelector time;
+    private final SupportedStoreFeatures supportedStoreFeatures;
+    private final KnownBugAvoidance knownBugAvoidance = new KnownBugAvoidance();
     private @Nullable RunResult sample;
     private SearchBudget budget = SearchBudget.fixed(Deadline.after(Duration.ZERO));
 
@@ -82,7 +83,7 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
         ProcessRunner runner =
                 new ProcessRunner(
                         subject, options.root(), options.context().inSearch(), listener::tell);
-        Subject scheduled = TimeChoice.scheduled(subject, options, listener);
+        Subject scheduled = TimeModeSelector.scheduled(subject, options, listener);
         runner.buildImages();
         int size = options.nodes() > 0 || subject.takesAnySize() ? options.nodes() : FIXED_SIZE;
         return new WarmClusterLoop(
@@ -105,8 +106,8 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
      * @param size 0 if the sizes take turns
      */
     WarmClusterLoop(
-            Runner runner,
-            @Nullable ScheduledRunner scheduled,
+            ClusterRunner runner,
+            @Nullable VirtualTimeRunner scheduled,
             int size,
             SearchOptions options,
             CampaignFolder folder,
@@ -117,7 +118,7 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
         this.listener = listener;
         this.pool = new ClusterPool(runner, scheduled, listener);
         long count = options.count() > 0 ? options.share(options.count()) : Integer.MAX_VALUE;
-        this.rota = new ClusterRota(size);
+        this.rota = new ClusterShapeRotation(size);
         OutlinePosition start =
                 Objects.requireNonNullElse(
                         options.isOfNight() ? OutlinePosition.read(options.root()) : null,
@@ -127,7 +128,7 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
                                 options.shard().of(),
                                 Map.of()));
         this.agenda =
-                new EpisodeAgenda(
+                new EpisodeSelector(
                         options.seed(0),
                         LongStream.range(0, count).map(options::seed).iterator(),
                         start,
@@ -135,15 +136,15 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
         this.statistics = new SearchStatistics(agenda);
 
         this.triage = new Triage(options, pool, listener);
-        this.retries = new Retries(options, pool, statistics, listener);
-        this.ingredients = new Ingredients(options, listener::tell);
-        this.time = new TimeChoice(options, pool, rota, ingredients, listener);
+        this.savedFailureReplays = new SavedFailureReplays(options, pool, statistics, listener);
+        this.supportedStoreFeatures = new SupportedStoreFeatures(options, listener::tell);
+        this.time = new TimeModeSelector(options, pool, rota, supportedStoreFeatures, listener);
     }
 
     @Override
     public @Nullable ReplayResult retry(SavedFailure saved, Deadline share, Deadline end)
             throws IOException, InterruptedException {
-        return retries.retry(saved, share, end);
+        return savedFailureReplays.retry(saved, share, end);
     }
 
     @Override
@@ -151,10 +152,10 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
         budget =
                 options.hasLimit() || options.plan() != null
                         ? SearchBudget.fixed(end)
-                        : SearchBudget.elastic(end, EpisodeAgenda.SIMPLE_CASE_COUNT);
-        retries.errors().stream().limit(FAILURES_MAX).forEach(failures::add);
+                        : SearchBudget.elastic(end, EpisodeSelector.SIMPLE_CASE_COUNT);
+        savedFailureReplays.errors().stream().limit(FAILURES_MAX).forEach(failures::add);
         failuresInARow = statistics.hasCompleteStorm() ? 0 : failures.size();
-        for (Finding one : retries.returned()) {
+        for (Finding one : savedFailureReplays.returned()) {
             triage.saw(one, confirmationEnd());
         }
         reportFindings();
@@ -173,7 +174,7 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
         }
         pool.abortAll();
         reportFindings();
-        ClusterResults result = clusters();
+        WarmSearchResults result = clusters();
         if (result.findings().isEmpty()
                 && failuresInARow > 0
                 && (hasGivenUp() || pool.startSeconds() == 0)) {
@@ -182,7 +183,7 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
             // A later start may only have run out of time.
             List<String> reasons =
                     pool.stalledStart().isEmpty() ? last.results().reasons() : pool.stalledStart();
-            FirstWords.of(last.folder()).lines(reasons).forEach(listener::tell);
+            NodeStartupOutput.of(last.folder()).lines(reasons).forEach(listener::tell);
             throw new IOException(String.join("; ", reasons));
         }
         pool.keepOnly(result.runs());
@@ -286,17 +287,17 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
     }
 
     @Override
-    public RunPool.Job start(ClusterRota.Shape shape) {
-        StormFeed feed =
-                new StormFeed(
+    public RunPool.Job start(ClusterShapeRotation.Shape shape) {
+        EpisodeFeeder feed =
+                new EpisodeFeeder(
                         shape,
                         options,
                         agenda,
                         rota,
                         triage.waived(),
-                        kind -> recurrences.rulesOut(kind, shape),
+                        kind -> knownBugAvoidance.rulesOut(kind, shape),
                         budget,
-                        ingredients,
+                        supportedStoreFeatures,
                         pool.mode());
         RunPool.Job job =
                 pool.start(
@@ -305,24 +306,24 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
                         feed.conditions(
                                 triage.endsRunsAtWrongAnswers(),
                                 time.policy().playsPastViolations()
-                                        && recurrences.areUnavoidable()),
+                                        && knownBugAvoidance.areUnavoidable()),
                         run -> ended(feed, run));
         job.mayFail = shape.isExtra();
         clusters.add(job);
         return job;
     }
 
-    private void ended(StormFeed feed, RunResult run) throws IOException {
+    private void ended(EpisodeFeeder feed, RunResult run) throws IOException {
         budget.clusterEnded(feed.shape.number());
-        IngredientTrial trial = feed.trial;
+        StoreFeatureTrial trial = feed.trial;
         // Nobody has promised that the store takes this, so what its trial shows is no finding.
         if (trial != null && feed.isOnTrial() && !run.wasAborted() && !budget().hasPassed()) {
-            ingredients.leaveOut(trial);
+            supportedStoreFeatures.leaveOut(trial);
             return;
         }
         if (trial != null) {
-            ingredients.repeat(trial);
-            if (feed.isOnTrial() || trial.ingredient.isOfWorkload()) {
+            supportedStoreFeatures.repeat(trial);
+            if (feed.isOnTrial() || trial.optionalStoreFeature.isOfWorkload()) {
                 return;
             }
         }
@@ -371,10 +372,10 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
         }
     }
 
-    private void noteRecurrence(StormFeed feed, RunResult run, @Nullable Finding known)
+    private void noteRecurrence(EpisodeFeeder feed, RunResult run, @Nullable Finding known)
             throws IOException {
-        recurrences.clusterEnded(known);
-        if (time.policy(run.mode()).playsPastViolations() && recurrences.areUnavoidable()) {
+        knownBugAvoidance.clusterEnded(known);
+        if (time.policy(run.mode()).playsPastViolations() && knownBugAvoidance.areUnavoidable()) {
             for (FindingSignature later : run.results().signatures()) {
                 triage.saw(Finding.of(run, later), budget());
             }
@@ -432,9 +433,9 @@ final class WarmClusterLoop implements SearchLoop, StartPolicy.Clusters {
     }
 
     @Override
-    public ClusterResults clusters() {
+    public WarmSearchResults clusters() {
         List<Finding> findings = triage.findings();
-        return new ClusterResults(
+        return new WarmSearchResults(
                 options,
                 findings,
                 triage.unconfirmed(),

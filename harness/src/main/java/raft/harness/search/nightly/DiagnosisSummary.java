@@ -2,7 +2,7 @@ package raft.harness.search.nightly;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.explain.report.Explained;
+import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.explain.why.Diagnosis;
 
 import tools.jackson.databind.JsonNode;
@@ -21,10 +21,10 @@ public record DiagnosisSummary(String words, String step, String place) {
     /** Returns null if the run is gone or cannot be explained. */
     static @Nullable DiagnosisSummary of(Path run) {
         try {
-            Explained explained = Explained.of(run);
-            return explained == null
+            DiagnosedRun diagnosedRun = DiagnosedRun.of(run);
+            return diagnosedRun == null
                     ? null
-                    : of(NightFolder.JSON.<JsonNode>valueToTree(explained.diagnosis()));
+                    : of(NightFolder.JSON.<JsonNode>valueToTree(diagnosedRun.diagnosis()));
         } catch (RuntimeException e) {
             // A bug in the explanation must not hide the violation.
             return null;

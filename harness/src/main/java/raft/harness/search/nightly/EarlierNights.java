@@ -17,7 +17,7 @@ import java.util.Set;
  * still exist count.
  */
 final class EarlierNights {
-    private final Map<Finding, Sighting.Span> failures = new LinkedHashMap<>();
+    private final Map<FailureKey, FailureSighting.Span> failures = new LinkedHashMap<>();
 
     // The name of the last night that has done this for each cell.
     private final Map<String, String> lastTest = new HashMap<>();
@@ -36,14 +36,14 @@ final class EarlierNights {
     }
 
     private void add(String night, List<NightRun> runs) {
-        Finding.byFailure(runs)
+        FailureKey.byFailure(runs)
                 .forEach(
                         (failure, same) ->
                                 failures.merge(
                                         failure,
-                                        Sighting.span(night, failure, same),
+                                        FailureSighting.span(night, failure, same),
                                         (old, now) ->
-                                                new Sighting.Span(
+                                                new FailureSighting.Span(
                                                         now.finding(),
                                                         old.firstSeen(),
                                                         now.lastSeen())));
@@ -56,12 +56,12 @@ final class EarlierNights {
     }
 
     /** Returns when an earlier night first had the failure of this test, or null. */
-    @Nullable Sighting firstSighting(NightRun run) {
-        Finding failure = run.failure();
+    @Nullable FailureSighting firstSighting(NightRun run) {
+        FailureKey failure = run.failure();
         if (failure == null) {
             return null;
         }
-        Finding older = OlderNight.named(failure);
+        FailureKey older = OlderNight.named(failure);
         return failures.entrySet().stream()
                 .filter(one -> one.getKey().equals(older) || failure.repeats(one.getKey()))
                 .map(one -> one.getValue().firstSeen())
@@ -70,12 +70,12 @@ final class EarlierNights {
     }
 
     /** Returns the earlier violations that these tests have not shown. */
-    List<Sighting.Span> notSeenIn(List<NightRun> runs) {
-        Set<Finding> seen = Finding.byFailure(runs).keySet();
+    List<FailureSighting.Span> notSeenIn(List<NightRun> runs) {
+        Set<FailureKey> seen = FailureKey.byFailure(runs).keySet();
         return failures.entrySet().stream()
                 .filter(
                         one ->
-                                one.getKey() instanceof Finding.Violation
+                                one.getKey() instanceof FailureKey.Violation
                                         && seen.stream()
                                                 .noneMatch(now -> now.repeats(one.getKey())))
                 .map(Map.Entry::getValue)

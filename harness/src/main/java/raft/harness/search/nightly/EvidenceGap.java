@@ -23,7 +23,7 @@ public record EvidenceGap(List<String> unproven, boolean isAll, boolean sawViola
             new EvidenceGap(List.of(), /* isAll= */ false, /* sawViolation= */ false);
 
     /** Returns null unless the test has too little evidence, or the checker has given up. */
-    static @Nullable EvidenceGap of(Results results, SearchFields search) {
+    static @Nullable EvidenceGap of(Results results, SearchJsonFields search) {
         Outcome verdict = Outcome.of(results.verdict());
         if (!verdict.isInconclusive()) {
             return null;

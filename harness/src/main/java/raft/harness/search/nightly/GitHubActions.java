@@ -35,7 +35,8 @@ public final class GitHubActions {
             return;
         }
         Path night = root.resolve("nightly").resolve(summary.night());
-        Map<Finding, List<NightRun>> failures = Finding.byFailure(NightFolder.at(night).done());
+        Map<FailureKey, List<NightRun>> failures =
+                FailureKey.byFailure(NightFolder.at(night).done());
         summary.problems()
                 .forEach(problem -> annotate(out, "Problem in the nightly tests", problem));
         failures.forEach(
@@ -69,7 +70,7 @@ public final class GitHubActions {
         return text.replace("%", "%25").replace("\r", "%0D").replace("\n", "%0A");
     }
 
-    private static String markdown(NightSummary summary, Map<Finding, List<NightRun>> failures) {
+    private static String markdown(NightSummary summary, Map<FailureKey, List<NightRun>> failures) {
         StringBuilder text = new StringBuilder();
         text.append("### ").append(plain(summary.line())).append("\n\n");
         if (!summary.advice().isEmpty()) {

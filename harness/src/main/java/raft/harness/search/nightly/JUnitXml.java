@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  *
  * <p>Each combination of workload, faults and cluster ({@link Cell}) is one test case. It has the
  * same name every night, so that CI can compare its results over time. The test case reports the
- * combination's verdict (see {@link NightEvidence}): a JUnit failure for a violation, or a JUnit
+ * combination's verdict (see {@link NightVerdict}): a JUnit failure for a violation, or a JUnit
  * error for a harness error. A combination counts as skipped if it was not tested, its verdict is
  * unknown, or it has too little evidence.
  *
@@ -29,7 +29,7 @@ final class JUnitXml {
 
     static String of(NightSummary summary, NightOptions options, List<NightRun> runs) {
         List<String> cases = new ArrayList<>();
-        NightEvidence evidence = new NightEvidence(runs);
+        NightVerdict evidence = new NightVerdict(runs);
         Stream.concat(
                         runs.stream().filter(NightRun::isCanary).map(NightRun::cell),
                         options.cells().stream().map(Cell::id))
@@ -66,7 +66,7 @@ final class JUnitXml {
     }
 
     private static String testCase(
-            String name, List<NightRun> all, NightEvidence evidence, String night) {
+            String name, List<NightRun> all, NightVerdict evidence, String night) {
         List<NightRun> runs = all.stream().filter(run -> run.cell().equals(name)).toList();
         String start =
                 String.format(
@@ -102,9 +102,9 @@ final class JUnitXml {
         List<String> lines =
                 new ArrayList<>(List.of(run.label() + ", seed " + run.seed(), run.why()));
         lines.addAll(run.details());
-        Finding failure = run.failure();
+        FailureKey failure = run.failure();
         if (failure != null) {
-            lines.add(Sighting.span(night, failure, List.of(run)).words());
+            lines.add(FailureSighting.span(night, failure, List.of(run)).words());
         }
         lines.add("To repeat: " + run.repeat());
         lines.add("To explain: " + run.explain());
@@ -112,7 +112,7 @@ final class JUnitXml {
     }
 
     private static String problem(NightRun worst, String body) {
-        Finding failure = worst.failure();
+        FailureKey failure = worst.failure();
         String element =
                 worst.isCanary() || worst.isViolation()
                         ? "failure"

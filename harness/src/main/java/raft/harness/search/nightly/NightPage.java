@@ -3,10 +3,10 @@ package raft.harness.search.nightly;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.explain.report.Durations;
-import raft.harness.explain.report.FaultsPart;
+import raft.harness.explain.report.FaultsSection;
 import raft.harness.explain.report.Html;
-import raft.harness.explain.report.MessagesPart;
-import raft.harness.explain.report.Page;
+import raft.harness.explain.report.HtmlPageFrame;
+import raft.harness.explain.report.MessagesSection;
 import raft.harness.judge.Outcome;
 
 import tools.jackson.core.JacksonException;
@@ -37,7 +37,7 @@ public final class NightPage {
     private final Path night;
     private final NightSummary summary;
     private final List<NightRun> runs;
-    private final NightEvidence evidence;
+    private final NightVerdict evidence;
 
     /** The folder from which its links start. */
     private final Path pageFolder;
@@ -45,7 +45,7 @@ public final class NightPage {
     private final StringBuilder body = new StringBuilder();
 
     private NightPage(Path night, Path pageFolder, NightSummary summary, List<NightRun> runs) {
-        this.evidence = new NightEvidence(runs);
+        this.evidence = new NightVerdict(runs);
         this.pageFolder = pageFolder.toAbsolutePath().normalize();
         this.night = night.toAbsolutePath().normalize();
         this.summary = summary;
@@ -146,22 +146,22 @@ public final class NightPage {
         }
         if (summary.provenFaults().values().stream()
                 .anyMatch(faults -> !faults.byFamily().isEmpty())) {
-            body.append(FaultsPart.of(summary.provenFaults()));
+            body.append(FaultsSection.of(summary.provenFaults()));
         }
         matrix(options.cells());
         if (!options.subject().unserved().isEmpty()) {
             notice(options.subject().unservedWords());
         }
-        body.append(MessagesPart.of(summary.messageLines()));
+        body.append(MessagesSection.of(summary.messageLines()));
 
-        body.append(SituationsPart.of(summary, nights));
+        body.append(CoverageSection.of(summary, nights));
         cards();
         if (nights.size() > 1) {
             body.append("<section id=\"trends\"><h2>Compared with earlier nights</h2>");
             body.append("<div id=\"plots\"></div></section>");
         }
         everything();
-        return Page.of(
+        return HtmlPageFrame.of(
                 "Night " + summary.night(),
                 "<a href=\"../index.html\" data-parent=\"nightly\">← All nights</a><a"
                         + " href=\"#matrix\">Matrix</a><a href=\"#all\">All tests</a>",
@@ -195,11 +195,11 @@ public final class NightPage {
         }
         body.append("</tbody></table></div></section><section id=\"trends\"><h2>Trends</h2>");
         body.append("<div id=\"plots\"></div></section>");
-        return Page.of("Nights", "", body.toString(), Map.of("trends", trends(nights)));
+        return HtmlPageFrame.of("Nights", "", body.toString(), Map.of("trends", trends(nights)));
     }
 
     private void failures() {
-        Map<Finding, List<NightRun>> failures = Finding.byFailure(runs);
+        Map<FailureKey, List<NightRun>> failures = FailureKey.byFailure(runs);
         if (failures.isEmpty()) {
             return;
         }
@@ -214,7 +214,7 @@ public final class NightPage {
         body.append("</section>");
     }
 
-    private void findings(Map<Finding, List<NightRun>> failures, boolean known) {
+    private void findings(Map<FailureKey, List<NightRun>> failures, boolean known) {
         failures.forEach(
                 (failure, same) -> {
                     if (same.getFirst().known() == known) {
@@ -256,7 +256,7 @@ public final class NightPage {
             return;
         }
         body.append("<section id=\"earlier\"><h2>Not seen in this night</h2><ul>");
-        for (Sighting.Span span : summary.earlierFindings()) {
+        for (FailureSighting.Span span : summary.earlierFindings()) {
             body.append("<li><b>")
                     .append(Html.text(span.finding()))
                     .append("</b>. ")
@@ -282,12 +282,14 @@ public final class NightPage {
         body.append(' ').append(Html.text(title)).append("</h3>");
         paragraph(first.why());
         first.details().forEach(this::paragraph);
-        Finding failure = first.failure();
+        FailureKey failure = first.failure();
         paragraph(
                 frequency(same)
                         + (failure == null
                                 ? ""
-                                : " " + Sighting.span(summary.night(), failure, same).words()));
+                                : " "
+                                        + FailureSighting.span(summary.night(), failure, same)
+                                                .words()));
         for (NightRun run : same) {
             String href = page(run);
             String name = Html.text("seed " + run.seed() + ": " + run.label());
@@ -496,7 +498,7 @@ public final class NightPage {
     }
 
     /** Returns the charts that compare nights. */
-    private static List<Page.Chart> trends(List<NightSummary> nights) {
+    private static List<HtmlPageFrame.Chart> trends(List<NightSummary> nights) {
         List<Long> times = new ArrayList<>();
         Map<String, List<Double>> throughput = new LinkedHashMap<>();
         Map<String, List<Double>> unavailable = new LinkedHashMap<>();
@@ -504,7 +506,7 @@ public final class NightPage {
         Set<String> clusters = new LinkedHashSet<>();
         nights.forEach(night -> clusters.addAll(night.throughput().keySet()));
         for (NightSummary night : nights) {
-            times.add(Page.utcSeconds(night.night()));
+            times.add(HtmlPageFrame.utcSeconds(night.night()));
             for (String cluster : clusters) {
                 throughput
                         .computeIfAbsent(cluster, c -> new ArrayList<>())
@@ -521,8 +523,10 @@ public final class NightPage {
             detection.computeIfAbsent("flaky", c -> new ArrayList<>()).add(100 * night.flakeRate());
         }
         return List.of(
-                new Page.Chart("Successes per second, median", times, throughput),
-                new Page.Chart("Longest time without a success (median, in s)", times, unavailable),
-                new Page.Chart("Planted bugs caught (%) and flaky tests (%)", times, detection));
+                new HtmlPageFrame.Chart("Successes per second, median", times, throughput),
+                new HtmlPageFrame.Chart(
+                        "Longest time without a success (median, in s)", times, unavailable),
+                new HtmlPageFrame.Chart(
+                        "Planted bugs caught (%) and flaky tests (%)", times, detection));
     }
 }

@@ -11,7 +11,7 @@ import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.FaultTotals;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
-import raft.harness.search.engine.SearchTime;
+import raft.harness.search.engine.SearchTimeModes;
 
 import java.nio.file.Path;
 import java.util.Collections;
@@ -89,10 +89,10 @@ public record NightRun(
         FaultTotals provenFaults,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) int repetition,
         @Nullable EvidenceGap gap,
-        @Nullable SearchTime searchedTime,
+        @Nullable SearchTimeModes searchedTime,
         @Nullable DiagnosisSummary diagnosis,
         ProgramVersion program,
-        @Nullable Sighting firstSeen) {
+        @Nullable FailureSighting firstSeen) {
     private static final int FAMILIES_NAMED_MAX = 3;
 
     public NightRun {
@@ -148,7 +148,7 @@ public record NightRun(
     /**
      * @param first in an earlier night, or null
      */
-    NightRun seenBefore(@Nullable Sighting first) {
+    NightRun seenBefore(@Nullable FailureSighting first) {
         return first == null ? this : with(run, repeat, explain, first, diagnosis);
     }
 
@@ -180,7 +180,7 @@ public record NightRun(
             String folder,
             String newRepeat,
             String newExplain,
-            @Nullable Sighting first,
+            @Nullable FailureSighting first,
             @Nullable DiagnosisSummary newDiagnosis) {
         return new NightRun(
                 verdict,
@@ -230,19 +230,19 @@ public record NightRun(
     }
 
     /** Returns the failure that this test found, or null. For a canary, it is always null. */
-    @Nullable Finding failure() {
+    @Nullable FailureKey failure() {
         if (isCanary() || !(isViolation() || verdict.equals(Outcome.ERROR.label()))) {
             return null;
         }
         if (!isViolation()) {
-            return new Finding.Named(cell, "test could not run");
+            return new FailureKey.Named(cell, "test could not run");
         }
         if (signature != null) {
-            return new Finding.Violation(signature, preconditions);
+            return new FailureKey.Violation(signature, preconditions);
         }
         return finding != null
-                ? new Finding.Named("", finding)
-                : new Finding.Named(
+                ? new FailureKey.Named("", finding)
+                : new FailureKey.Named(
                         cell, explanation == null ? "broken invariant" : "contradicting answers");
     }
 
@@ -272,7 +272,7 @@ public record NightRun(
      * verdict.
      */
     boolean endedLike(NightRun other) {
-        Finding failure = failure();
+        FailureKey failure = failure();
         return failure != null
                 ? failure.equals(other.failure())
                 : cell.equals(other.cell) && verdict.equals(other.verdict);

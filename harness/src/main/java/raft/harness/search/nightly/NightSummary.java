@@ -31,15 +31,15 @@ import java.util.stream.Collectors;
  * <p>A night tests a matrix: all combinations of workload, faults and cluster ({@link Cell}). It
  * also tests canaries: planted bugs that the lab must find.
  *
- * @param verdict that of the {@link NightEvidence}. An entry in {@code problems} counts as an
- *     error, and an incomplete night as too little evidence
+ * @param verdict that of the {@link NightVerdict}. An entry in {@code problems} counts as an error,
+ *     and an incomplete night as too little evidence
  * @param night the name of the night's folder
  * @param source what was tested, for example "commit 1a2b3c4", or "" if unknown
  * @param finished false if the night still runs or was interrupted
  * @param combinations number of combinations in the matrix
  * @param tested number of combinations that were tested at least once
  * @param secondsForAll estimated time to test each combination once
- * @param newFailures number of failures that no earlier night had; see {@link Finding}
+ * @param newFailures number of failures that no earlier night had; see {@link FailureKey}
  * @param knownFailures number of failures that an earlier night had too
  * @param runs number of tests. Canaries do not count as tests in any of these numbers
  * @param counts number of tests with each verdict
@@ -63,7 +63,7 @@ import java.util.stream.Collectors;
  * @param programs the states of the program that were tested; several if it changed during the
  *     night or between shards
  * @param undecided the combinations that stayed inconclusive
- * @param neverProven see {@link NightEvidence#neverProven}
+ * @param neverProven see {@link NightVerdict#neverProven}
  * @param findings the failures of this night
  * @param earlierFindings the violations of earlier nights that this one has not shown
  */
@@ -97,8 +97,8 @@ public record NightSummary(
         List<ProgramVersion> programs,
         List<String> undecided,
         Map<String, Set<String>> neverProven,
-        List<Sighting.Span> findings,
-        List<Sighting.Span> earlierFindings) {
+        List<FailureSighting.Span> findings,
+        List<FailureSighting.Span> earlierFindings) {
     public NightSummary {
         // Summaries of older versions do not have these fields.
         situations = Objects.requireNonNullElse(situations, Map.of());
@@ -123,10 +123,10 @@ public record NightSummary(
             List<Shard> missing,
             List<String> problems,
             String stoppedTest,
-            List<Sighting.Span> earlierFindings) {
-        NightEvidence evidence = new NightEvidence(all);
+            List<FailureSighting.Span> earlierFindings) {
+        NightVerdict evidence = new NightVerdict(all);
         List<NightRun> tests = all.stream().filter(run -> !run.isCanary()).toList();
-        var failures = Finding.byFailure(tests).values();
+        var failures = FailureKey.byFailure(tests).values();
         int known = (int) failures.stream().filter(same -> same.getFirst().known()).count();
         Map<String, Integer> counts = new LinkedHashMap<>();
         tests.forEach(run -> counts.merge(run.verdict(), 1, Integer::sum));
@@ -177,8 +177,8 @@ public record NightSummary(
                         .toList(),
                 evidence.undecided(),
                 evidence.neverProven(),
-                Finding.byFailure(tests).entrySet().stream()
-                        .map(one -> Sighting.span(night, one.getKey(), one.getValue()))
+                FailureKey.byFailure(tests).entrySet().stream()
+                        .map(one -> FailureSighting.span(night, one.getKey(), one.getValue()))
                         .toList(),
                 earlierFindings);
     }

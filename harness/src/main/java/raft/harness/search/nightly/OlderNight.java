@@ -49,7 +49,7 @@ final class OlderNight {
                 .put("source", "")
                 .put("combinations", options.cells().size())
                 .put("tested", tests.stream().map(NightRun::cell).distinct().count())
-                .put("newFailures", Finding.byFailure(tests).size());
+                .put("newFailures", FailureKey.byFailure(tests).size());
     }
 
     /**
@@ -73,10 +73,12 @@ final class OlderNight {
      * Returns the key that a failure had before it got a signature. A crash had none that tells it
      * from other crashes.
      */
-    static Finding named(Finding failure) {
+    static FailureKey named(FailureKey failure) {
         if (!(failure
                         instanceof
-                        Finding.Violation(FindingSignature signature, List<String> preconditions))
+                        FailureKey.Violation(
+                                FindingSignature signature,
+                                List<String> preconditions))
                 || signature.kind() == FindingKind.CRASH) {
             return failure;
         }
@@ -84,7 +86,7 @@ final class OlderNight {
                 signature.kind() == FindingKind.BROKEN_RULE
                         ? signature.rule()
                         : signature.kind().words();
-        return new Finding.Named(
+        return new FailureKey.Named(
                 "",
                 name
                         + (preconditions.isEmpty()

@@ -2,8 +2,8 @@ package raft.harness.search.nightly;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.explain.report.Parameters;
 import raft.harness.explain.report.Results;
+import raft.harness.explain.report.RunParameters;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.judge.Outcome;
 import raft.harness.support.files.ShellWords;
@@ -92,16 +92,16 @@ record PlannedTest(
      */
     NightRun judged(JsonNode printed, Path log, double wallSeconds, String repeat) {
         Results results = SavedRun.results(printed);
-        SearchFields search = SearchFields.of(printed);
+        SearchJsonFields search = SearchJsonFields.of(printed);
         double seconds = Math.max(0, results.seconds());
         // The run of a finding is a part of its search, which has chosen its settings.
         boolean isOfSearch = search.signature() != null;
-        Optional<Parameters> saved =
+        Optional<RunParameters> saved =
                 Optional.of(results.run())
                         .filter(run -> !run.isEmpty())
                         .map(run -> new SavedRun(Path.of(run)).parameters())
                         .filter(test -> test.nodes() > 0);
-        List<String> families = saved.map(Parameters::faults).orElse(List.of());
+        List<String> families = saved.map(RunParameters::faults).orElse(List.of());
         Map<String, Long> situations = new LinkedHashMap<>(search.searchedSituations());
         // The search has counted its own runs, but the simulation records a finding in a further
         // one.
@@ -114,14 +114,14 @@ record PlannedTest(
                 seconds,
                 results.run(),
                 name,
-                saved.map(Parameters::workload).orElse(cell.workload()),
+                saved.map(RunParameters::workload).orElse(cell.workload()),
                 !isOfSearch
                         ? cell.faults()
                         : families.isEmpty() ? "none" : String.join("+", families),
                 cell.cluster(),
-                saved.map(Parameters::nodes).orElse(cell.nodes()),
+                saved.map(RunParameters::nodes).orElse(cell.nodes()),
                 round,
-                saved.map(Parameters::seed).orElse(seed),
+                saved.map(RunParameters::seed).orElse(seed),
                 plantedBug,
                 wallSeconds,
                 seconds > 0 ? results.succeeded() / seconds : 0,

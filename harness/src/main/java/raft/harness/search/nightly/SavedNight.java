@@ -85,7 +85,7 @@ public final class SavedNight {
 
     /** Returns one run of each violation that is still there. New ones come first. */
     public List<Path> findings() throws IOException {
-        return Finding.byFailure(folder.doneHere()).values().stream()
+        return FailureKey.byFailure(folder.doneHere()).values().stream()
                 .flatMap(
                         same ->
                                 same.stream()

@@ -3,13 +3,13 @@ package raft.harness.search.replay;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Breakpoint;
-import raft.harness.explain.report.Explained;
-import raft.harness.explain.report.ProjectLocator;
+import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.explain.report.RepeatCommand;
 import raft.harness.explain.report.SavedRun;
+import raft.harness.explain.report.SourceProjectFinder;
 import raft.harness.explain.why.Diagnosis;
-import raft.harness.explain.why.Project;
-import raft.harness.explain.why.Trigger;
+import raft.harness.explain.why.SourceProject;
+import raft.harness.explain.why.TriggeringEvent;
 import raft.harness.plan.NodeEnvironment;
 import raft.harness.real.docker.engine.ProjectFolder;
 import raft.harness.search.RunResult;
@@ -53,15 +53,16 @@ public record DebugReplay(@Nullable String node, @Nullable Duration at, Terminal
         }
         Subject subject = source.wasScheduled() ? given.inVirtualTime(listener::tell) : given;
         subject.requireDebuggable();
-        var replays = new Replays(source, options, new SearchListener() {});
-        List<String> members = replays.members(subject);
+        var replayLauncher = new ReplayLauncher(source, options, new SearchListener() {});
+        List<String> members = replayLauncher.members(subject);
         if (node != null && !members.contains(node)) {
             throw new IllegalArgumentException(
                     "this run has no node %s; choose one of %s"
                             .formatted(node, String.join(", ", members)));
         }
-        Explained explained = Explained.of(saved.folder());
-        Trigger trigger = chosen(explained == null ? null : explained.trigger(), saved);
+        DiagnosedRun diagnosedRun = DiagnosedRun.of(saved.folder());
+        TriggeringEvent trigger =
+                chosen(diagnosedRun == null ? null : diagnosedRun.trigger(), saved);
         listener.tell(
                 trigger == null
                         ? "the run has no wrong step, so only a breakpoint() in Python stops it"
@@ -76,7 +77,7 @@ public record DebugReplay(@Nullable String node, @Nullable Duration at, Terminal
             if (trigger.isLast()) {
                 var counter =
                         new ReadCounter(breakpoint, date, saved.beginUtcNanos() + trigger.nanos());
-                var _ = replays.playExact(subject.debugged(counter));
+                var _ = replayLauncher.playExact(subject.debugged(counter));
                 readsToSkip = Math.max(0, counter.count() - 1);
             }
         }
@@ -88,7 +89,7 @@ public record DebugReplay(@Nullable String node, @Nullable Duration at, Terminal
                         date,
                         ownFolders(saved, then, subject.environment()));
         var session = new DebugSession(target, terminal, ProjectFolder.find());
-        conclude(session, target, replays.playExact(subject.debugged(session)), listener);
+        conclude(session, target, replayLauncher.playExact(subject.debugged(session)), listener);
     }
 
     private void conclude(
@@ -124,7 +125,7 @@ public record DebugReplay(@Nullable String node, @Nullable Duration at, Terminal
     /** The nodes may see the project at its old path, and their symbols may name either. */
     private static List<String> ownFolders(
             SavedRun saved, @Nullable NodeEnvironment then, @Nullable NodeEnvironment today) {
-        Project project = ProjectLocator.of(saved);
+        SourceProject project = SourceProjectFinder.of(saved);
         return project == null || !project.hasRaft()
                 ? List.of()
                 : Stream.of(then, today)
@@ -134,7 +135,7 @@ public record DebugReplay(@Nullable String node, @Nullable Duration at, Terminal
                         .toList();
     }
 
-    private @Nullable Trigger chosen(@Nullable Trigger ofStep, SavedRun saved) {
+    private @Nullable TriggeringEvent chosen(@Nullable TriggeringEvent ofStep, SavedRun saved) {
         if (at == null && (node == null || (ofStep != null && ofStep.node().equals(node)))) {
             return ofStep;
         }
@@ -143,7 +144,7 @@ public record DebugReplay(@Nullable String node, @Nullable Duration at, Terminal
                     "the run has no wrong step, so name both --node and --at; '%s' shows its times"
                             .formatted(RepeatCommand.explaining(saved.folder())));
         }
-        return Trigger.from(
+        return TriggeringEvent.from(
                 node == null ? Objects.requireNonNull(ofStep).node() : node,
                 at == null
                         ? Objects.requireNonNull(ofStep).nanos()

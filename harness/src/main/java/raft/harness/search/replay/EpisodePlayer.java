@@ -8,11 +8,11 @@ import raft.harness.faults.Promise;
 import raft.harness.judge.FindingSignature;
 import raft.harness.plan.NodeEnvironment;
 import raft.harness.plan.Scenario;
-import raft.harness.search.Playback;
+import raft.harness.search.EpisodeScript;
 import raft.harness.search.RunHandle;
 import raft.harness.search.RunResult;
-import raft.harness.search.warm.Runner;
-import raft.harness.search.warm.ScheduledRunner;
+import raft.harness.search.warm.ClusterRunner;
+import raft.harness.search.warm.VirtualTimeRunner;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -27,8 +27,8 @@ import java.util.function.UnaryOperator;
  * @param environment that of the original, or null
  */
 public record EpisodePlayer(
-        ScheduledRunner runner,
-        Playback playback,
+        VirtualTimeRunner runner,
+        EpisodeScript playback,
         @Nullable FindingSignature finding,
         Set<Promise> waived,
         @Nullable NodeEnvironment environment)
@@ -51,23 +51,24 @@ public record EpisodePlayer(
     }
 
     @Override
-    public @Nullable ReplayRun play(Variation variation, RunHandle handle)
+    public @Nullable ReplayRun play(RunVariation variation, RunHandle handle)
             throws IOException, InterruptedException {
-        Playback varied =
+        EpisodeScript varied =
                 variation.isExact()
                         ? playback
-                        : playback.withLaterSeed(Playback.FIRST_COUNTED_SEED + variation.number());
-        varied = variation.kind() == Variation.Kind.NEARBY ? nearby(varied, variation) : varied;
-        ScheduledRunner nodes =
-                variation.kind() == Variation.Kind.RESTORED
+                        : playback.withLaterSeed(
+                                EpisodeScript.FIRST_COUNTED_SEED + variation.number());
+        varied = variation.kind() == RunVariation.Kind.NEARBY ? nearby(varied, variation) : varied;
+        VirtualTimeRunner nodes =
+                variation.kind() == RunVariation.Kind.RESTORED
                         ? runner.inEnvironment(Objects.requireNonNull(environment))
                         : runner;
         RunResult run =
                 nodes.play(
                         varied,
-                        variation.kind() == Variation.Kind.NEARBY
-                                ? Runner.Conditions.untilBrokenRule(waived)
-                                : Runner.Conditions.toTheEnd(waived),
+                        variation.kind() == RunVariation.Kind.NEARBY
+                                ? ClusterRunner.Conditions.untilBrokenRule(waived)
+                                : ClusterRunner.Conditions.toTheEnd(waived),
                         handle);
         return run == null || run.wasAborted()
                 ? null
@@ -78,7 +79,7 @@ public record EpisodePlayer(
     }
 
     /** Each round has other times and nodes. */
-    private static Playback nearby(Playback saved, Variation variation) {
+    private static EpisodeScript nearby(EpisodeScript saved, RunVariation variation) {
         List<Scenario> episodes = saved.scenarios().subList(1, saved.scenarios().size());
         int faultCount = episodes.stream().mapToInt(one -> one.plan().faults().size()).sum();
         int rounds = faultCount == 0 ? 1 : Math.clamp(FAULTS_PER_RUN / faultCount, 1, ROUNDS_MAX);
@@ -93,6 +94,6 @@ public record EpisodePlayer(
             }
         }
         // Later rounds would only hide which one has failed.
-        return new Playback(all, saved.testsClient(), Playback.End.AT_VIOLATION, null);
+        return new EpisodeScript(all, saved.testsClient(), EpisodeScript.End.AT_VIOLATION, null);
     }
 }

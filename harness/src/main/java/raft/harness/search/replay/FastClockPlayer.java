@@ -10,7 +10,7 @@ import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Rules;
 import raft.harness.plan.Load;
 import raft.harness.plan.Scenario;
-import raft.harness.plan.episodes.StormPlanner;
+import raft.harness.plan.episodes.EpisodeChainPlanner;
 import raft.harness.search.Deadline;
 import raft.harness.search.Finding;
 import raft.harness.search.PlanParts;
@@ -20,7 +20,7 @@ import raft.harness.search.SavedFailure;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.WarmScenarios;
 import raft.harness.search.warm.ClusterProgress;
-import raft.harness.search.warm.Runner;
+import raft.harness.search.warm.ClusterRunner;
 
 import java.io.IOException;
 import java.util.List;
@@ -34,7 +34,7 @@ import java.util.function.UnaryOperator;
  */
 public final class FastClockPlayer implements PlanPlayer {
 
-    private final Runner runner;
+    private final ClusterRunner runner;
     private final SavedFailure saved;
     private final SearchOptions options;
     private final int roundsMax;
@@ -52,7 +52,7 @@ public final class FastClockPlayer implements PlanPlayer {
      * @param end after this, a cluster plays only one round
      */
     public FastClockPlayer(
-            Runner runner,
+            ClusterRunner runner,
             SavedFailure saved,
             SearchOptions options,
             int roundsMax,
@@ -77,7 +77,7 @@ public final class FastClockPlayer implements PlanPlayer {
     }
 
     @Override
-    public @Nullable ReplayRun play(Variation variation, RunHandle handle)
+    public @Nullable ReplayRun play(RunVariation variation, RunHandle handle)
             throws IOException, InterruptedException {
         FindingSignature finding = Objects.requireNonNull(saved.finding());
         boolean endsAtWrongAnswer =
@@ -92,9 +92,11 @@ public final class FastClockPlayer implements PlanPlayer {
                 runner.run(
                         rounds.empty,
                         rounds,
-                        Runner.Conditions.untilBrokenRule(options.waived())
-                                .withIf(hasDiskFaults, Runner.Condition.DISK_FAULTS)
-                                .withIf(endsAtWrongAnswer, Runner.Condition.ENDS_AT_WRONG_ANSWER),
+                        ClusterRunner.Conditions.untilBrokenRule(options.waived())
+                                .withIf(hasDiskFaults, ClusterRunner.Condition.DISK_FAULTS)
+                                .withIf(
+                                        endsAtWrongAnswer,
+                                        ClusterRunner.Condition.ENDS_AT_WRONG_ANSWER),
                         handle);
         roundCount.addAndGet(Math.max(0, rounds.playedCount));
         Finding seen = run == null ? null : Finding.of(run);
@@ -127,15 +129,15 @@ public final class FastClockPlayer implements PlanPlayer {
     }
 
     /** Hands the plans to one cluster. */
-    private final class Rounds implements Runner.EpisodeSource {
+    private final class Rounds implements ClusterRunner.EpisodeSource {
         final Scenario empty;
         final List<FaultPlan> plans;
         int playedCount = -1;
 
-        private final Variation variation;
+        private final RunVariation variation;
         private final UnaryOperator<FaultPlan> varied;
 
-        Rounds(Variation variation) {
+        Rounds(RunVariation variation) {
             this.variation = variation;
             this.varied = variation.plans(roundsMax);
             this.plans =
@@ -157,7 +159,7 @@ public final class FastClockPlayer implements PlanPlayer {
             int turn = variation.number() * roundsMax + playedCount / plans.size();
             Load load =
                     progress.calibration()
-                            .load(StormPlanner.requestsPerElection(turn), turn % 2 == 0);
+                            .load(EpisodeChainPlanner.requestsPerElection(turn), turn % 2 == 0);
             return WarmScenarios.episode(
                     empty, varied.apply(plans.get(playedCount % plans.size())), load);
         }

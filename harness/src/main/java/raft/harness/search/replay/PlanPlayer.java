@@ -13,7 +13,7 @@ public interface PlanPlayer extends AutoCloseable {
     ExecutionMode mode();
 
     /** Returns null if the run was aborted before it could show anything. */
-    @Nullable ReplayRun play(Variation variation, RunHandle handle)
+    @Nullable ReplayRun play(RunVariation variation, RunHandle handle)
             throws IOException, InterruptedException;
 
     /** Returns the line of progress for the exact run; "" if that run prints its own. */

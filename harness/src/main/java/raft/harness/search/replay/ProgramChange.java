@@ -4,12 +4,12 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.clients.program.Program;
 import raft.harness.clients.program.ProgramFiles;
-import raft.harness.explain.report.Parameters;
-import raft.harness.explain.report.ProjectLocator;
+import raft.harness.explain.report.RunParameters;
 import raft.harness.explain.report.SavedRun;
-import raft.harness.explain.why.Project;
-import raft.harness.plan.Recording;
-import raft.harness.search.Recordings;
+import raft.harness.explain.report.SourceProjectFinder;
+import raft.harness.explain.why.SourceProject;
+import raft.harness.plan.ReplayMetadata;
+import raft.harness.search.ReplayMetadataSaver;
 import raft.harness.search.SavedFailure;
 import raft.harness.subject.ProgramDigest;
 import raft.harness.subject.Programs;
@@ -52,19 +52,19 @@ public record ProgramChange(State state, List<String> parts) {
     static ProgramChange of(SavedFailure source, Subject subject) throws IOException {
         SavedRun run = source.run();
         Path scenario = source.scenarioFile();
-        Recording recording = source.recording();
-        ProgramDigest listed = run == null ? null : Recordings.program(run.folder());
+        ReplayMetadata replayMetadata = source.recording();
+        ProgramDigest listed = run == null ? null : ReplayMetadataSaver.program(run.folder());
         if (listed != null) {
             List<String> parts = ProgramDigest.of(subject).changesSince(listed);
             return parts.isEmpty() ? NONE : new ProgramChange(State.CHANGED, parts);
         }
         String checksum =
-                recording != null
-                        ? recording.program()
+                replayMetadata != null
+                        ? replayMetadata.program()
                         : scenario == null ? null : ScenarioFile.project(scenario);
         if (checksum != null) {
             ProgramDigest today = ProgramDigest.of(subject);
-            if (recording != null && !today.options().equals(recording.options())) {
+            if (replayMetadata != null && !today.options().equals(replayMetadata.options())) {
                 return new ProgramChange(State.CHANGED, List.of(ProgramDigest.OPTIONS));
             }
             return checksum.equals(today.checksum()) ? NONE : SOME;
@@ -82,8 +82,8 @@ public record ProgramChange(State state, List<String> parts) {
      * program without sources.
      */
     private static ProgramChange byTimes(SavedRun run, Subject subject) {
-        Parameters.Source before = run.parameters().source();
-        Project project = ProjectLocator.of(run);
+        RunParameters.Source before = run.parameters().source();
+        SourceProject project = SourceProjectFinder.of(run);
         if (before == null
                 || project == null
                 || !Path.of("").toAbsolutePath().toString().equals(before.folder())) {

@@ -37,7 +37,7 @@ public final class Replay {
 
     private final Queue<ReplayRun> ended = new ConcurrentLinkedQueue<>();
     private final List<ReplayRun> runs = new ArrayList<>();
-    private final Map<RunPool.Job, Variation> running = new HashMap<>();
+    private final Map<RunPool.Job, RunVariation> running = new HashMap<>();
     private int startedCount;
     private int nearbyCount;
     private long othersSinceNanos;
@@ -76,7 +76,7 @@ public final class Replay {
      */
     public @Nullable ReplayResult play(int width, Deadline end)
             throws IOException, InterruptedException {
-        ReplayRun exact = playAlone(Variation.EXACT, end);
+        ReplayRun exact = playAlone(RunVariation.EXACT, end);
         if (exact == null) {
             return null;
         }
@@ -107,20 +107,20 @@ public final class Replay {
 
     private @Nullable ReplayRun playRestored(Deadline end) throws InterruptedException {
         try {
-            return playAlone(Variation.RESTORED, end);
+            return playAlone(RunVariation.RESTORED, end);
         } catch (IOException e) {
             listener.tell("that did not work: " + e.getMessage());
             return null;
         }
     }
 
-    private @Nullable ReplayRun playAlone(Variation variation, Deadline end)
+    private @Nullable ReplayRun playAlone(RunVariation variation, Deadline end)
             throws IOException, InterruptedException {
         var _ = pool.await(start(variation), end::hasPassed, player.progress());
         return ended.poll();
     }
 
-    private RunPool.Job start(Variation variation) {
+    private RunPool.Job start(RunVariation variation) {
         return pool.start(
                 handle -> {
                     ReplayRun run = player.play(variation, handle);
@@ -134,10 +134,12 @@ public final class Replay {
     private void playOthers(int width, Deadline end) throws IOException, InterruptedException {
         othersSinceNanos = System.nanoTime();
         while (!isDecided() && !listener.isStopped() && !end.hasPassed()) {
-            for (Variation next = next(); next != null && running.size() < width; next = next()) {
+            for (RunVariation next = next();
+                    next != null && running.size() < width;
+                    next = next()) {
                 running.put(start(next), next);
                 startedCount++;
-                nearbyCount += next.kind() == Variation.Kind.NEARBY ? 1 : 0;
+                nearbyCount += next.kind() == RunVariation.Kind.NEARBY ? 1 : 0;
             }
             if (running.isEmpty()) {
                 return;
@@ -168,18 +170,19 @@ public final class Replay {
     }
 
     /** Returns null if no further run should start now. */
-    private @Nullable Variation next() {
+    private @Nullable RunVariation next() {
         int plainCount = startedCount - nearbyCount;
         long passCount =
                 runs.stream()
                         .filter(
                                 run ->
                                         run.wasTested()
-                                                && run.variation().kind() != Variation.Kind.NEARBY)
+                                                && run.variation().kind()
+                                                        != RunVariation.Kind.NEARBY)
                         .count();
         long pendingCount =
                 running.values().stream()
-                        .filter(one -> one.kind() != Variation.Kind.NEARBY)
+                        .filter(one -> one.kind() != RunVariation.Kind.NEARBY)
                         .count();
         boolean needsPlain =
                 passCount + pendingCount < quota.passesNeeded() && plainCount < quota.runsMax();
@@ -194,8 +197,8 @@ public final class Replay {
                         ? quota.nearbyNeeded() > 0 && startedCount % 2 == 0
                         : needsNearby;
         return isNearby
-                ? Variation.nearby(nearbyCount)
-                : new Variation(Variation.Kind.OTHER_SEED, plainCount);
+                ? RunVariation.nearby(nearbyCount)
+                : new RunVariation(RunVariation.Kind.OTHER_SEED, plainCount);
     }
 
     private String progress() {

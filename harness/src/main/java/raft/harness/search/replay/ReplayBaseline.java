@@ -4,12 +4,12 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.Value;
 import raft.harness.cluster.ExecutionMode;
-import raft.harness.explain.report.RunDifference;
+import raft.harness.explain.report.ReplayDivergence;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.judge.FindingSignature;
 import raft.harness.plan.FailureRate;
 import raft.harness.plan.NodeEnvironment;
-import raft.harness.plan.Recording;
+import raft.harness.plan.ReplayMetadata;
 import raft.harness.search.RunResult;
 import raft.harness.search.SavedFailure;
 import raft.harness.subject.Subject;
@@ -97,15 +97,15 @@ public record ReplayBaseline(
             return Likeness.UNKNOWN;
         }
         SavedRun replay = new SavedRun(saved.folder());
-        Recording recording = source.recording();
+        ReplayMetadata replayMetadata = source.recording();
         if (isComparable(replay)) {
             return difference(exact) == null ? Likeness.SAME : Likeness.DIFFERENT;
         }
-        if (recording != null
-                && recording.history() != null
+        if (replayMetadata != null
+                && replayMetadata.history() != null
                 && replay.isWhole()
                 && saved.mode().usesScheduler()) {
-            return recording.history().equals(RunDifference.historyChecksum(replay))
+            return replayMetadata.history().equals(ReplayDivergence.historyChecksum(replay))
                     ? Likeness.SAME
                     : Likeness.DIFFERENT;
         }
@@ -113,12 +113,12 @@ public record ReplayBaseline(
     }
 
     /** Returns null if the runs are the same, or if the files of one are missing. */
-    @Nullable RunDifference difference(ReplayRun exact) throws IOException {
+    @Nullable ReplayDivergence difference(ReplayRun exact) throws IOException {
         RunResult saved = exact.saved();
         SavedRun original = original();
         SavedRun replay = saved == null ? null : new SavedRun(saved.folder());
         return original != null && replay != null && isComparable(replay)
-                ? RunDifference.of(original, replay)
+                ? ReplayDivergence.of(original, replay)
                 : null;
     }
 

@@ -3,7 +3,7 @@ package raft.harness.search.replay;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.ExecutionMode;
-import raft.harness.plan.Asked;
+import raft.harness.plan.RequestedSettings;
 import raft.harness.search.SubjectRun;
 
 import java.nio.file.Path;
@@ -22,7 +22,7 @@ public record ReplayOptions(
         Path root,
         SubjectRun.Context context,
         @Nullable Duration budget,
-        Asked project,
+        RequestedSettings project,
         int nodes,
         @Nullable ExecutionMode mode) {
     public ReplayOptions in(Path otherRoot) {

@@ -6,12 +6,12 @@ import com.google.common.collect.Iterables;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.ExecutionMode;
-import raft.harness.explain.report.RunDifference;
+import raft.harness.explain.report.ReplayDivergence;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.FailureRate;
 import raft.harness.search.Finding;
-import raft.harness.search.Precondition;
+import raft.harness.search.FindingPrecondition;
 import raft.harness.search.RunResult;
 
 import java.io.IOException;
@@ -171,7 +171,7 @@ public final class ReplayResult {
                 .orElse(Iterables.getFirst(all, null));
     }
 
-    /** Returns the rare circumstances of that finding; see {@link Precondition#words}. */
+    /** Returns the rare circumstances of that finding; see {@link FindingPrecondition#words}. */
     public List<String> chiefPreconditions() throws IOException {
         RunResult saved = chief().saved();
         FindingSignature finding = chiefFinding();
@@ -185,7 +185,7 @@ public final class ReplayResult {
         boolean isAsBefore =
                 chief().equals(shown())
                         && (chief().variation().isExact() || !baseline.change().isCertain());
-        return isAsBefore && chief().variation().kind() != Variation.Kind.NEARBY
+        return isAsBefore && chief().variation().kind() != RunVariation.Kind.NEARBY
                 ? baseline.rate()
                 : new FailureRate(chief().shows(null) ? 1 : 0, runs.size());
     }
@@ -195,13 +195,13 @@ public final class ReplayResult {
         return count(
                 run ->
                         run.wasTested()
-                                && run.variation().kind() != Variation.Kind.NEARBY
+                                && run.variation().kind() != RunVariation.Kind.NEARBY
                                 && !run.shows(baseline.finding()));
     }
 
     /** Returns how many runs had a nearby plan. */
     public int nearbyCount() {
-        return count(run -> run.variation().kind() == Variation.Kind.NEARBY);
+        return count(run -> run.variation().kind() == RunVariation.Kind.NEARBY);
     }
 
     private int count(Predicate<ReplayRun> test) {
@@ -220,7 +220,7 @@ public final class ReplayResult {
             String program,
             List<String> changed,
             @Nullable Boolean sameRun,
-            @Nullable RunDifference difference,
+            @Nullable ReplayDivergence difference,
             FailureRate before,
             int runs,
             int passes,

@@ -19,7 +19,7 @@ import java.util.List;
  * @param words what the judges say about a run in memory; otherwise ""
  */
 public record ReplayRun(
-        Variation variation,
+        RunVariation variation,
         Outcome outcome,
         List<FindingSignature> signatures,
         boolean isCertain,
@@ -27,13 +27,13 @@ public record ReplayRun(
         @Nullable RunResult saved,
         String words) {
 
-    static ReplayRun of(Variation variation, RunResult run, boolean wasTested) {
+    static ReplayRun of(RunVariation variation, RunResult run, boolean wasTested) {
         return new ReplayRun(
                 variation, run.outcome(), run.results().signatures(), true, wasTested, run, "");
     }
 
     public static ReplayRun inMemory(
-            Variation variation, Outcome outcome, SimRun.Result run, boolean wasTested) {
+            RunVariation variation, Outcome outcome, SimRun.Result run, boolean wasTested) {
         return new ReplayRun(
                 variation,
                 outcome,

@@ -14,7 +14,7 @@ import java.io.IOException;
  * @param isOfTest whether the original is a saved test. A run in memory also checks liveness after
  *     its end, which a test does not
  */
-record SimulationPlayer(MemoryPlayer memory, TestPlayer test, boolean isOfTest)
+record SimulationPlayer(InMemoryPlayer memory, SavedTestPlayer test, boolean isOfTest)
         implements PlanPlayer {
 
     @Override
@@ -23,7 +23,7 @@ record SimulationPlayer(MemoryPlayer memory, TestPlayer test, boolean isOfTest)
     }
 
     @Override
-    public @Nullable ReplayRun play(Variation variation, RunHandle handle)
+    public @Nullable ReplayRun play(RunVariation variation, RunHandle handle)
             throws IOException, InterruptedException {
         if (variation.isExact() && isOfTest) {
             return test.play(variation, handle);

@@ -6,7 +6,7 @@ import com.sun.net.httpserver.HttpServer;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.explain.report.Html;
-import raft.harness.explain.report.Page;
+import raft.harness.explain.report.HtmlPageFrame;
 import raft.harness.explain.report.ReportPage;
 import raft.harness.explain.report.RunList;
 import raft.harness.explain.report.RunsPage;
@@ -142,7 +142,7 @@ public final class RunServer implements AutoCloseable {
                             FILE_POLICY,
                             JsonMapper.shared().writeValueAsString(new RunList(root).read()));
             default -> {
-                Path path = RunPath.resolve(root, raw);
+                Path path = RequestPathResolver.resolve(root, raw);
                 if (path == null) {
                     message(exchange, 404, "There is no such run or file.");
                 } else if (Files.isDirectory(path)) {
@@ -155,7 +155,7 @@ public final class RunServer implements AutoCloseable {
     }
 
     private void folder(HttpExchange exchange, String raw, Path folder) throws IOException {
-        Path index = RunPath.resolve(root, raw + "index.html");
+        Path index = RequestPathResolver.resolve(root, raw + "index.html");
         if (!raw.endsWith("/")) {
             // Without the final slash, the browser would resolve the page's relative links
             // incorrectly.
@@ -189,7 +189,7 @@ public final class RunServer implements AutoCloseable {
                 }
             }
         }
-        return Page.of(
+        return HtmlPageFrame.of(
                 folder.getFileName().toString(),
                 "<a href=\"/\">← All runs</a>",
                 body.append("</ul></section>").toString(),

@@ -2,7 +2,7 @@ package raft.harness.search.triage;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.explain.report.Explained;
+import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.explain.why.Diagnosis;
 import raft.harness.judge.FindingKind;
 import raft.harness.search.Finding;
@@ -35,8 +35,8 @@ final class StallSymptoms {
     }
 
     private static Symptom read(Path run) {
-        Explained explained = Explained.of(run);
-        Diagnosis.WrongStep step = explained == null ? null : explained.diagnosis().step();
+        DiagnosedRun diagnosedRun = DiagnosedRun.of(run);
+        Diagnosis.WrongStep step = diagnosedRun == null ? null : diagnosedRun.diagnosis().step();
         return step == null ? new Symptom("", null) : new Symptom(step.rule(), step.behaviour());
     }
 

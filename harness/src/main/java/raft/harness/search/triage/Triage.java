@@ -7,17 +7,17 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.faults.Promise;
 import raft.harness.judge.FindingKind;
 import raft.harness.plan.Scenario;
-import raft.harness.search.ClusterResults;
 import raft.harness.search.Deadline;
+import raft.harness.search.EpisodeScript;
 import raft.harness.search.Finding;
-import raft.harness.search.Playback;
-import raft.harness.search.Precondition;
+import raft.harness.search.FindingPrecondition;
 import raft.harness.search.RunPool;
 import raft.harness.search.RunResult;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
+import raft.harness.search.WarmSearchResults;
 import raft.harness.search.warm.ClusterPool;
-import raft.harness.search.warm.Runner;
+import raft.harness.search.warm.ClusterRunner;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -53,13 +53,13 @@ public final class Triage {
     private final SearchListener observer;
     private final Deque<Finding> certain = new ArrayDeque<>();
     private final Deque<Finding> suspicions = new ArrayDeque<>();
-    private final List<Confirmation> confirmations = new ArrayList<>();
+    private final List<RealTimeConfirmation> confirmations = new ArrayList<>();
     private final List<Finding> findings = new ArrayList<>();
 
     /** The findings before shrinking, which may have had more preconditions. */
     private final List<Finding> seenAs = new ArrayList<>();
 
-    private final Map<FindingKind, ClusterResults.Unconfirmed> unconfirmed =
+    private final Map<FindingKind, WarmSearchResults.Unconfirmed> unconfirmed =
             new EnumMap<>(FindingKind.class);
     private final Set<Promise> waived = EnumSet.noneOf(Promise.class);
     private final IdentityHashMap<Finding, Scenario> unshrunk = new IdentityHashMap<>();
@@ -100,7 +100,7 @@ public final class Triage {
             certain.add(seen);
             return;
         }
-        unconfirmed.putIfAbsent(seen.kind(), new ClusterResults.Unconfirmed(seen, false));
+        unconfirmed.putIfAbsent(seen.kind(), new WarmSearchResults.Unconfirmed(seen, false));
         if (!seen.run().wasAborted()) {
             // The newest run of a bug replaces the one that still waits.
             suspicions.removeIf(one -> one.explains(seen) && seen.explains(one));
@@ -121,8 +121,9 @@ public final class Triage {
                 isRepeated
                         ? Math.min(budget.secondsLeft(), Math.ceil(seen.run().results().seconds()))
                         : 0;
-        Confirmation one =
-                new Confirmation(seen, pool, Duration.ofSeconds((long) seconds), certain::add);
+        RealTimeConfirmation one =
+                new RealTimeConfirmation(
+                        seen, pool, Duration.ofSeconds((long) seconds), certain::add);
         confirmations.add(one);
         double limit =
                 Math.min(one.deadline.secondsLeft(), budget.plus(RunPool.GRACE).secondsLeft());
@@ -184,7 +185,7 @@ public final class Triage {
 
     public void advanceConfirmations(Deadline budget) throws IOException {
         confirmNext(budget);
-        for (Confirmation one : List.copyOf(confirmations)) {
+        for (RealTimeConfirmation one : List.copyOf(confirmations)) {
             if (one.advance()) {
                 confirmations.remove(one);
                 Finding sure = one.confirmed();
@@ -233,7 +234,7 @@ public final class Triage {
             observer.tell(
                     "shrinking its plan for up to " + seconds + " s; Ctrl-C keeps the finding");
             best =
-                    new ClusterOracle(
+                    new ShrinkingOracle(
                                     best,
                                     options.usualWorkload(),
                                     pool,
@@ -254,7 +255,9 @@ public final class Triage {
         pool.record(best);
         if (repeats && usual > 0 && sure.runCount() == 0 && best.isFirstOfRun()) {
             long seconds = Math.min(2 * usual, usual + 2 * (long) best.run().cost().seconds());
-            best = new Experiments(best, pool, observer, Duration.ofSeconds(seconds)).run();
+            best =
+                    new CounterfactualReplays(best, pool, observer, Duration.ofSeconds(seconds))
+                            .run();
             if (isReported(best)) {
                 observer.tell("its replays show an earlier finding");
                 return null;
@@ -294,8 +297,8 @@ public final class Triage {
                                 SHRINK_SECONDS + 2 * (long) sure.run().cost().seconds()));
         RunResult replay =
                 pool.playToEnd(
-                        Playback.of(sure.run()),
-                        Runner.Conditions.ofReplay(sure),
+                        EpisodeScript.of(sure.run()),
+                        ClusterRunner.Conditions.ofReplay(sure),
                         end,
                         "replaying it");
         if (replay == null) {
@@ -303,15 +306,15 @@ public final class Triage {
         }
         Finding again = sure.in(replay);
         // An aborted run has not played its last episode to the end.
-        Repetition repetition =
+        RepeatabilityCheck repeatabilityCheck =
                 sure.run().wasAborted()
-                        ? new Repetition(true, "")
-                        : Repetition.of(sure.run(), replay);
-        if (again == null || !repetition.hasSameHistory()) {
+                        ? new RepeatabilityCheck(true, "")
+                        : RepeatabilityCheck.of(sure.run(), replay);
+        if (again == null || !repeatabilityCheck.hasSameHistory()) {
             observer.tell(
                     "its replay was another run, so this finding may not repeat; see"
                             + " docs/virtual-time.md");
-            repetition.tellDifference(observer);
+            repeatabilityCheck.tellDifference(observer);
         }
         return again == null ? sure : again;
     }
@@ -320,11 +323,12 @@ public final class Triage {
      * A bug that needs rare circumstances is in nobody's way, and a waiver would hide the next one.
      */
     private @Nullable Promise waiver(Finding finding, Promise excuse) {
-        Set<Precondition> rare = Sets.newEnumSet(finding.preconditions(), Precondition.class);
+        Set<FindingPrecondition> rare =
+                Sets.newEnumSet(finding.preconditions(), FindingPrecondition.class);
         if (options.nodes() > 0) {
-            rare.removeAll(Precondition.of(options.nodes(), List.of()));
+            rare.removeAll(FindingPrecondition.of(options.nodes(), List.of()));
         }
-        if (excuse == Promise.FRESH_READS && rare.equals(Set.of(Precondition.WRONG_CLOCK))) {
+        if (excuse == Promise.FRESH_READS && rare.equals(Set.of(FindingPrecondition.WRONG_CLOCK))) {
             return Promise.WRONG_CLOCKS;
         }
         return rare.isEmpty() && excuse != Promise.PROGRESS ? excuse : null;
@@ -345,7 +349,7 @@ public final class Triage {
 
     /** A lease that fast clocks break would otherwise end every cluster. */
     public boolean endsRunsAtWrongAnswers() {
-        ClusterResults.Unconfirmed read = unconfirmed.get(FindingKind.STALE_READ);
+        WarmSearchResults.Unconfirmed read = unconfirmed.get(FindingKind.STALE_READ);
         return read == null
                 || !read.suspicion().preconditions().isEmpty()
                 || waived.contains(Promise.FRESH_READS);
@@ -359,7 +363,7 @@ public final class Triage {
         return findings.stream().sorted(Comparator.comparing(Finding::kind)).toList();
     }
 
-    public List<ClusterResults.Unconfirmed> unconfirmed() {
+    public List<WarmSearchResults.Unconfirmed> unconfirmed() {
         return unconfirmed.values().stream()
                 .filter(
                         one ->

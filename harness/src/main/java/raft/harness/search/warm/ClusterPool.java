@@ -7,8 +7,8 @@ import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.FindingKind;
 import raft.harness.plan.Scenario;
 import raft.harness.search.Deadline;
+import raft.harness.search.EpisodeScript;
 import raft.harness.search.Finding;
-import raft.harness.search.Playback;
 import raft.harness.search.RunHandle;
 import raft.harness.search.RunPool;
 import raft.harness.search.RunResult;
@@ -25,8 +25,8 @@ public final class ClusterPool extends RunPool {
     /** A cluster that starts faster leaves enough of the processor to start others at once. */
     static final double CHEAP_START_SECONDS = 3;
 
-    private final Runner real;
-    private final @Nullable ScheduledRunner scheduled;
+    private final ClusterRunner real;
+    private final @Nullable VirtualTimeRunner scheduled;
 
     private ExecutionMode mode = ExecutionMode.REAL;
     private long seedCount;
@@ -36,7 +36,8 @@ public final class ClusterPool extends RunPool {
     /**
      * @param scheduled null if the nodes cannot run in virtual time
      */
-    public ClusterPool(Runner real, @Nullable ScheduledRunner scheduled, SearchListener observer) {
+    public ClusterPool(
+            ClusterRunner real, @Nullable VirtualTimeRunner scheduled, SearchListener observer) {
         super(observer);
         this.real = real;
         this.scheduled = scheduled;
@@ -55,16 +56,16 @@ public final class ClusterPool extends RunPool {
         mode = next;
     }
 
-    public Runner real() {
+    public ClusterRunner real() {
         return real;
     }
 
     /** Only if it {@link #hasVirtualTime}. */
-    public ScheduledRunner scheduled() {
+    public VirtualTimeRunner scheduled() {
         return Objects.requireNonNull(scheduled);
     }
 
-    private Runner runner() {
+    private ClusterRunner runner() {
         return mode.usesScheduler() ? scheduled() : real;
     }
 
@@ -72,7 +73,7 @@ public final class ClusterPool extends RunPool {
         return runner().startSeconds();
     }
 
-    /** See {@link Runner#stalledStart}. Real time counts first. */
+    /** See {@link ClusterRunner#stalledStart}. Real time counts first. */
     public List<String> stalledStart() {
         boolean isKnown =
                 scheduled == null || real.startSeconds() > 0 || !real.stalledStart().isEmpty();
@@ -96,23 +97,28 @@ public final class ClusterPool extends RunPool {
 
     public Job start(
             Scenario first,
-            Runner.EpisodeSource more,
-            Runner.Conditions conditions,
+            ClusterRunner.EpisodeSource more,
+            ClusterRunner.Conditions conditions,
             Receiver receiver) {
-        Runner present = runner();
+        ClusterRunner present = runner();
         return start(handle -> present.run(first, more, conditions, handle), receiver);
     }
 
     /** Starts a run in virtual time. */
-    public Job play(Playback playback, Runner.Conditions conditions, Receiver receiver) {
-        return start(handle -> scheduled().play(playback, conditions, handle), counting(receiver));
+    public Job play(
+            EpisodeScript episodeScript, ClusterRunner.Conditions conditions, Receiver receiver) {
+        return start(
+                handle -> scheduled().play(episodeScript, conditions, handle), counting(receiver));
     }
 
     /** Returns null if the run has not come to its end in time. */
     public @Nullable RunResult playToEnd(
-            Playback playback, Runner.Conditions conditions, Deadline end, String progress)
+            EpisodeScript episodeScript,
+            ClusterRunner.Conditions conditions,
+            Deadline end,
+            String progress)
             throws IOException, InterruptedException {
-        Job job = play(playback, conditions, _ -> {});
+        Job job = play(episodeScript, conditions, _ -> {});
         return await(job, end::hasPassed, progress);
     }
 
@@ -121,15 +127,16 @@ public final class ClusterPool extends RunPool {
      * RunHandle#hasEndedAtLoop}.
      */
     public Job replay(Scenario scenario, Finding finding, Receiver receiver) {
-        Runner.Conditions conditions = Runner.Conditions.ofReplay(finding);
+        ClusterRunner.Conditions conditions = ClusterRunner.Conditions.ofReplay(finding);
         if (!finding.run().mode().usesScheduler()) {
             return playOn(real, scenario, conditions, receiver);
         }
-        Playback.End end =
+        EpisodeScript.End end =
                 finding.kind() == FindingKind.STALL
-                        ? Playback.End.AT_VIOLATION_OR_LOOP
-                        : Playback.End.AT_VIOLATION;
-        return play(Playback.of(scenario, end).withLaterSeed(++seedCount), conditions, receiver);
+                        ? EpisodeScript.End.AT_VIOLATION_OR_LOOP
+                        : EpisodeScript.End.AT_VIOLATION;
+        return play(
+                EpisodeScript.of(scenario, end).withLaterSeed(++seedCount), conditions, receiver);
     }
 
     /** Starts a run that tries to show a finding in real time, at true speed. */
@@ -139,7 +146,8 @@ public final class ClusterPool extends RunPool {
                 playOn(
                         isSimulated ? real.apart() : real,
                         scenario,
-                        Runner.Conditions.ofReplay(finding).with(Runner.Condition.TRUE_SPEED),
+                        ClusterRunner.Conditions.ofReplay(finding)
+                                .with(ClusterRunner.Condition.TRUE_SPEED),
                         receiver);
         // The search has not needed real time so far, so it must not end if that does not work.
         job.mayFail = isSimulated;
@@ -147,13 +155,17 @@ public final class ClusterPool extends RunPool {
     }
 
     private Job playOn(
-            Runner runner, Scenario scenario, Runner.Conditions conditions, Receiver receiver) {
+            ClusterRunner runner,
+            Scenario scenario,
+            ClusterRunner.Conditions conditions,
+            Receiver receiver) {
         return start(
-                handle -> runner.run(scenario, Runner.EpisodeSource.NONE, conditions, handle),
+                handle ->
+                        runner.run(scenario, ClusterRunner.EpisodeSource.NONE, conditions, handle),
                 counting(receiver));
     }
 
-    /** See {@link Runner#record}. */
+    /** See {@link ClusterRunner#record}. */
     public void record(Finding finding) {
         (finding.run().mode().usesScheduler() ? scheduled() : real).record(finding);
     }

@@ -14,11 +14,11 @@ import java.util.Set;
  * @param startSeconds the true time that its start took
  * @param affordsRestart whether restarts have left a part of their ration
  * @param isWorn whether it has lost more time by slowing down than a new start would cost
- * @param offered see {@link Ingredient#offeredBy}
+ * @param offered see {@link OptionalStoreFeature#offeredBy}
  */
 public record ClusterProgress(
         ClusterCapabilities capabilities,
-        Calibration calibration,
+        MeasuredTimers calibration,
         GoalCounts goals,
         Set<String> constellations,
         double nodeSeconds,
@@ -26,5 +26,5 @@ public record ClusterProgress(
         boolean affordsRestart,
         boolean isWorn,
         ExecutionMode mode,
-        Set<Ingredient> offered,
+        Set<OptionalStoreFeature> offered,
         boolean hasProvenLastFault) {}

@@ -7,22 +7,22 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.UnservedException;
-import raft.harness.explain.report.Parameters;
 import raft.harness.explain.report.Results;
+import raft.harness.explain.report.RunParameters;
 import raft.harness.explain.report.SavedRun;
-import raft.harness.plan.Asked;
 import raft.harness.plan.FailureRate;
 import raft.harness.plan.Load;
 import raft.harness.plan.NodeEnvironment;
 import raft.harness.plan.PlanFile;
-import raft.harness.plan.Policy;
 import raft.harness.plan.Reproducer;
+import raft.harness.plan.RequestedSettings;
+import raft.harness.plan.RunPolicy;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
 import raft.harness.run.Steering;
+import raft.harness.search.EpisodeScript;
 import raft.harness.search.Finding;
-import raft.harness.search.Playback;
-import raft.harness.search.Recordings;
+import raft.harness.search.ReplayMetadataSaver;
 import raft.harness.search.RunHandle;
 import raft.harness.search.RunResult;
 import raft.harness.search.SubjectRun;
@@ -44,7 +44,7 @@ import java.util.function.Consumer;
  * test: it tests the client, and fits the load to the nodes. What the runs learn is in the {@link
  * ProgramProfile}.
  */
-public final class ProcessRunner implements ScheduledRunner {
+public final class ProcessRunner implements VirtualTimeRunner {
     private static final Duration CHECK_TIME = Duration.ofSeconds(10);
 
     private final Subject subject;
@@ -53,7 +53,7 @@ public final class ProcessRunner implements ScheduledRunner {
     private final Consumer<String> notices;
     private final ProgramProfile profile;
     private volatile List<String> stalledStart = List.of();
-    private final String searchId = Parameters.newRunId();
+    private final String searchId = RunParameters.newRunId();
 
     /** The search's own ID, and those of its runs. */
     private final Set<String> ids = Sets.newConcurrentHashSet(List.of(searchId));
@@ -99,9 +99,10 @@ public final class ProcessRunner implements ScheduledRunner {
     }
 
     @Override
-    public @Nullable RunResult play(Playback playback, Conditions conditions, RunHandle handle)
+    public @Nullable RunResult play(
+            EpisodeScript episodeScript, Conditions conditions, RunHandle handle)
             throws IOException, InterruptedException {
-        Scenario first = playback.scenarios().getFirst();
+        Scenario first = episodeScript.scenarios().getFirst();
         var warm =
                 new WarmCluster(
                         new ProgramProfile(subject.mode(), _ -> {}),
@@ -109,36 +110,42 @@ public final class ProcessRunner implements ScheduledRunner {
                         EpisodeSource.NONE,
                         conditions,
                         handle);
-        return run(first, warm, playback, conditions, handle);
+        return run(first, warm, episodeScript, conditions, handle);
     }
 
     private @Nullable RunResult run(
             Scenario first,
             WarmCluster warm,
-            @Nullable Playback playback,
+            @Nullable EpisodeScript episodeScript,
             Conditions conditions,
             RunHandle handle)
             throws IOException, InterruptedException {
-        boolean isFirst = playback == null && profile.calibration() == null;
-        boolean testsClient = isFirst || (playback != null && playback.testsClient());
-        Policy policy = testsClient ? policy() : policy().with(Policy.Trait.TESTS_CLIENT, false);
+        boolean isFirst = episodeScript == null && profile.calibration() == null;
+        boolean testsClient = isFirst || (episodeScript != null && episodeScript.testsClient());
+        RunPolicy policy =
+                testsClient ? policy() : policy().with(RunPolicy.Trait.TESTS_CLIENT, false);
         List<String> members = Scenario.members(first.options());
         Settings settings =
                 Settings.of(
-                        asked(first, conditions, isFirst), policy, members, first.options().seed());
+                        requestedSettings(first, conditions, isFirst),
+                        policy,
+                        members,
+                        first.options().seed());
         SubjectRun run = SubjectRun.planned(subject, settings, first.options(), null, context);
         List<Path> folders = new ArrayList<>();
         List<UnservedException> unserved = new ArrayList<>();
-        ScheduledSteering scheduled =
-                profile.mode.usesScheduler() ? new ScheduledSteering(warm, first, playback) : null;
+        VirtualTimeSteering scheduled =
+                profile.mode.usesScheduler()
+                        ? new VirtualTimeSteering(warm, first, episodeScript)
+                        : null;
         SubjectRun.Starter starter =
                 setup -> {
                     folders.add(setup.folder());
                     ids.add(setup.runId());
                     try {
                         Cluster cluster = warm.start(subject, setup);
-                        if (playback != null && playback.intervention() != null) {
-                            ((ScheduledCluster) cluster).intervene(playback.intervention());
+                        if (episodeScript != null && episodeScript.intervention() != null) {
+                            ((ScheduledCluster) cluster).intervene(episodeScript.intervention());
                         }
                         return cluster;
                     } catch (UnservedException e) {
@@ -155,7 +162,7 @@ public final class ProcessRunner implements ScheduledRunner {
                                     warm,
                                     scheduled == null ? warm : scheduled,
                                     handle,
-                                    playback == null));
+                                    episodeScript == null));
             if (unserved.stream()
                     .anyMatch(
                             one -> one.obstacle() == UnservedException.Obstacle.FAILED_ELECTIONS)) {
@@ -205,12 +212,12 @@ public final class ProcessRunner implements ScheduledRunner {
     }
 
     @Override
-    public Runner apart() {
+    public ClusterRunner apart() {
         return new ProcessRunner(subject, root, context, _ -> {});
     }
 
     @Override
-    public ScheduledRunner inEnvironment(NodeEnvironment saved) throws IOException {
+    public VirtualTimeRunner inEnvironment(NodeEnvironment saved) throws IOException {
         return new ProcessRunner(subject.inEnvironment(saved), root, context, notices);
     }
 
@@ -221,7 +228,7 @@ public final class ProcessRunner implements ScheduledRunner {
 
     @Override
     public void record(Finding finding) {
-        Recordings.keep(
+        ReplayMetadataSaver.keep(
                 subject,
                 finding.run().folder(),
                 finding.signature(),
@@ -239,10 +246,10 @@ public final class ProcessRunner implements ScheduledRunner {
         }
     }
 
-    private Policy policy() {
+    private RunPolicy policy() {
         return subject instanceof Programs
                 ? subject.policy()
-                : subject.policy().with(Policy.Trait.MEASURES_PACE, true);
+                : subject.policy().with(RunPolicy.Trait.MEASURES_PACE, true);
     }
 
     @Override
@@ -250,17 +257,18 @@ public final class ProcessRunner implements ScheduledRunner {
         subject.cleanUp(ids);
     }
 
-    private static Asked asked(Scenario scenario, Conditions conditions, boolean fitsLoad) {
+    private static RequestedSettings requestedSettings(
+            Scenario scenario, Conditions conditions, boolean fitsLoad) {
         Load load = scenario.load();
-        return new Asked(
-                new Asked.Clients(
+        return new RequestedSettings(
+                new RequestedSettings.Clients(
                         load.workload(),
                         fitsLoad ? null : load.rate(),
                         load.clients(),
                         fitsLoad ? null : load.timeout(),
                         Duration.ZERO,
                         null),
-                Asked.NOTHING.withPlan(scenario.plan(), null).faults(),
+                RequestedSettings.NOTHING.withPlan(scenario.plan(), null).faults(),
                 Duration.ofNanos(scenario.runNanos()),
                 null,
                 conditions.waived());

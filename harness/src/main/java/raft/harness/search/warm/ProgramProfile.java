@@ -32,7 +32,7 @@ final class ProgramProfile {
     final ExecutionMode mode;
 
     private final Consumer<String> notices;
-    private @Nullable Calibration calibration;
+    private @Nullable MeasuredTimers measuredTimers;
     private double cruising = 1;
     private double startSeconds;
     private double bootSeconds;
@@ -62,16 +62,16 @@ final class ProgramProfile {
         this.notices = notices;
     }
 
-    synchronized @Nullable Calibration calibration() {
-        return calibration;
+    synchronized @Nullable MeasuredTimers calibration() {
+        return measuredTimers;
     }
 
     /**
      * @param speed the speed at which it was measured
      */
-    synchronized void calibrated(Calibration measured, int speed) {
-        calibration = measured;
-        cruising = Math.max(speed, SpeedController.firstGuess(measured));
+    synchronized void calibrated(MeasuredTimers measured, int speed) {
+        measuredTimers = measured;
+        cruising = Math.max(speed, ClockSpeedController.firstGuess(measured));
         notices.accept(
                 String.format(
                         Locale.ROOT,
@@ -153,7 +153,7 @@ final class ProgramProfile {
         return new ClusterCapabilities(
                 cluster.nodes(),
                 possible,
-                Objects.requireNonNull(calibration).electionMillis(),
+                Objects.requireNonNull(measuredTimers).electionMillis(),
                 isRaft,
                 knowsLeader,
                 hasPreVote);
@@ -197,24 +197,24 @@ final class ProgramProfile {
     }
 
     synchronized long startupMillisMax() {
-        return calibration == null || mode.usesScheduler()
+        return measuredTimers == null || mode.usesScheduler()
                 ? Long.MAX_VALUE
                 : START_SLACK_MILLIS
                         + Math.round(3e3 * startSeconds)
-                        + 4 * calibration.electionMillis() / startSpeed();
+                        + 4 * measuredTimers.electionMillis() / startSpeed();
     }
 
     // ---- Clocks
 
     /** Returns the speed at which nodes boot within one election. */
     synchronized int startSpeed() {
-        return calibration == null || launcherFailures > 0 || keepsTrueTime
+        return measuredTimers == null || launcherFailures > 0 || keepsTrueTime
                 ? 1
                 : (int)
                         Math.clamp(
-                                calibration.electionMillis() / 1e3 / bootSeconds,
+                                measuredTimers.electionMillis() / 1e3 / bootSeconds,
                                 1,
-                                Math.min(cruising, calibration.speedMax()));
+                                Math.min(cruising, measuredTimers.speedMax()));
     }
 
     /**
@@ -223,7 +223,7 @@ final class ProgramProfile {
      * takes most of the processor.
      */
     synchronized int exactSpeedMax() {
-        int speed = Objects.requireNonNull(calibration).exactSpeedMax();
+        int speed = Objects.requireNonNull(measuredTimers).exactSpeedMax();
         return speed <= SMALL_GAIN && startSeconds >= ClusterPool.CHEAP_START_SECONDS
                 ? 1
                 : Math.ceilDiv(speed, startingCount > 0 ? 3 : 1);
@@ -231,7 +231,7 @@ final class ProgramProfile {
 
     /** If the first cluster has failed, the second one shows whether the clocks were the cause. */
     synchronized ScaledClock newClock() {
-        return keepsTrueTime || (calibration == null && launcherFailures > 0)
+        return keepsTrueTime || (measuredTimers == null && launcherFailures > 0)
                 ? ScaledClock.TRUE
                 : ScaledClock.adjustable(startSpeed());
     }

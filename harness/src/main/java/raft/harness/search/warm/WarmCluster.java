@@ -26,7 +26,8 @@ import java.util.Objects;
 
 /**
  * Steers one cluster through many episodes. The first cluster of a search plays those of the {@link
- * Calibrator} before all others. After each episode, a broken rule or a wrong answer ends the run.
+ * TimerCalibrator} before all others. After each episode, a broken rule or a wrong answer ends the
+ * run.
  */
 final class WarmCluster implements Steering, AutoCloseable {
     /** However fast their clocks run, nodes get this much true time to recover. */
@@ -35,24 +36,24 @@ final class WarmCluster implements Steering, AutoCloseable {
     final ScaledClock clock;
     private final ProgramProfile profile;
     private final Scenario first;
-    private final Runner.EpisodeSource episodes;
-    private final Runner.Conditions conditions;
+    private final ClusterRunner.EpisodeSource episodes;
+    private final ClusterRunner.Conditions conditions;
     private final RunHandle handle;
-    private final IdleAccelerator accelerator;
+    private final IdleClockAccelerator accelerator;
     private final WriteLatencies writes = new WriteLatencies();
     private final long bornNanos = System.nanoTime();
     private Interruptible.@Nullable Inside starting;
     private @Nullable Cluster cluster;
-    private @Nullable Calibrator calibrator;
-    private @Nullable SpeedController controller;
-    private ClusterCosts costs = new ClusterCosts(0);
+    private @Nullable TimerCalibrator calibrator;
+    private @Nullable ClockSpeedController controller;
+    private ClusterTimeCosts costs = new ClusterTimeCosts(0);
     private long firstElectionMillis;
     private double bootSeconds;
     private double readySeconds;
     private boolean hasWrongAnswer;
     private boolean needsExactTiming;
 
-    /** Whether the last episode was one of the {@link Calibrator}. */
+    /** Whether the last episode was one of the {@link TimerCalibrator}. */
     private boolean wasMeasuring;
 
     private long trueFromFault = Long.MAX_VALUE;
@@ -60,8 +61,8 @@ final class WarmCluster implements Steering, AutoCloseable {
     WarmCluster(
             ProgramProfile profile,
             Scenario first,
-            Runner.EpisodeSource episodes,
-            Runner.Conditions conditions,
+            ClusterRunner.EpisodeSource episodes,
+            ClusterRunner.Conditions conditions,
             RunHandle handle) {
         this.profile = profile;
         this.first = first;
@@ -70,8 +71,10 @@ final class WarmCluster implements Steering, AutoCloseable {
         this.conditions = conditions;
         this.handle = handle;
         this.clock =
-                conditions.has(Runner.Condition.TRUE_SPEED) ? ScaledClock.TRUE : profile.newClock();
-        this.accelerator = new IdleAccelerator(clock);
+                conditions.has(ClusterRunner.Condition.TRUE_SPEED)
+                        ? ScaledClock.TRUE
+                        : profile.newClock();
+        this.accelerator = new IdleClockAccelerator(clock);
     }
 
     private double age() {
@@ -91,7 +94,7 @@ final class WarmCluster implements Steering, AutoCloseable {
             accelerator.start();
         }
         Needs needs =
-                conditions.has(Runner.Condition.DISK_FAULTS) || profile.mode.usesScheduler()
+                conditions.has(ClusterRunner.Condition.DISK_FAULTS) || profile.mode.usesScheduler()
                         ? Needs.DISK_FAULTS
                         : usual.needs();
         Cluster started =
@@ -141,14 +144,15 @@ final class WarmCluster implements Steering, AutoCloseable {
     public void begin(Cluster started, Load load) {
         leaveStart();
         cluster = started;
-        costs = new ClusterCosts(age());
-        Calibration known = profile.calibration();
-        if (!conditions.has(Runner.Condition.TRUE_SPEED) && isTypical()) {
+        costs = new ClusterTimeCosts(age());
+        MeasuredTimers known = profile.calibration();
+        if (!conditions.has(ClusterRunner.Condition.TRUE_SPEED) && isTypical()) {
             // Only the first cluster tests the client.
             profile.started(clock, known == null ? readySeconds : age(), bootSeconds);
         }
         if (known == null) {
-            calibrator = new Calibrator(started, first.with(load), writes, firstElectionMillis);
+            calibrator =
+                    new TimerCalibrator(started, first.with(load), writes, firstElectionMillis);
         } else {
             control(known).started(age(), bootSeconds);
         }
@@ -167,10 +171,10 @@ final class WarmCluster implements Steering, AutoCloseable {
         }
     }
 
-    private SpeedController control(Calibration calibration) {
+    private ClockSpeedController control(MeasuredTimers measuredTimers) {
         controller =
-                new SpeedController(
-                        calibration,
+                new ClockSpeedController(
+                        measuredTimers,
                         writes,
                         profile.startSpeed(),
                         profile.cruising(),
@@ -181,7 +185,7 @@ final class WarmCluster implements Steering, AutoCloseable {
     private void endCalibration() {
         accelerator.close();
         if (calibrator != null) {
-            Calibration measured = calibrator.result();
+            MeasuredTimers measured = calibrator.result();
             calibrator = null;
             profile.calibrated(measured, clock.speed());
             writes.clear();
@@ -244,7 +248,7 @@ final class WarmCluster implements Steering, AutoCloseable {
                                 costs.affordsRestart(),
                                 costs.isWorn(),
                                 profile.mode,
-                                Ingredient.offeredBy(nodes),
+                                OptionalStoreFeature.offeredBy(nodes),
                                 !record.faults().isEmpty()
                                         && record.faults().getLast().wasInstalled()));
         if (next != null) {
@@ -299,14 +303,14 @@ final class WarmCluster implements Steering, AutoCloseable {
     public boolean isOver() {
         return handle.isFinishing()
                 || (hasWrongAnswer
-                        && conditions.has(Runner.Condition.ENDS_AT_WRONG_ANSWER)
+                        && conditions.has(ClusterRunner.Condition.ENDS_AT_WRONG_ANSWER)
                         && calibrator == null);
     }
 
     /** Returns whether it has shown something after which no episode should follow. */
     boolean hasViolation() {
-        return (hasWrongAnswer && conditions.has(Runner.Condition.ENDS_AT_WRONG_ANSWER))
-                || (conditions.has(Runner.Condition.ENDS_AT_BROKEN_RULE)
+        return (hasWrongAnswer && conditions.has(ClusterRunner.Condition.ENDS_AT_WRONG_ANSWER))
+                || (conditions.has(ClusterRunner.Condition.ENDS_AT_BROKEN_RULE)
                         && Objects.requireNonNull(cluster).messages().progress().breaksRule());
     }
 
@@ -316,7 +320,7 @@ final class WarmCluster implements Steering, AutoCloseable {
 
     @Override
     public long stallNanosMin() {
-        Calibration known = profile.calibration();
+        MeasuredTimers known = profile.calibration();
         long electionMillis = known == null ? firstElectionMillis : known.electionMillis();
         return Math.max(
                 FaultPlan.stallMillis(electionMillis) * 1_000_000,
@@ -330,7 +334,7 @@ final class WarmCluster implements Steering, AutoCloseable {
 
     @Override
     public long measuredElectionMillis() {
-        Calibration measured = calibrator == null ? profile.calibration() : calibrator.result();
+        MeasuredTimers measured = calibrator == null ? profile.calibration() : calibrator.result();
         return wasMeasuring && measured != null ? measured.electionMillis() : 0;
     }
 

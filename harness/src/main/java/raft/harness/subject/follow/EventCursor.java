@@ -4,11 +4,11 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryIndex;
 import raft.harness.explain.report.Counterexample;
-import raft.harness.explain.report.Explained;
+import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.explain.report.SavedRun;
-import raft.harness.explain.why.Facts;
-import raft.harness.explain.why.Failure;
+import raft.harness.explain.why.DetectedFailure;
 import raft.harness.explain.why.FaultSpan;
+import raft.harness.explain.why.RecordedFacts;
 import raft.harness.judge.Rules;
 import raft.harness.virtual.sim.travel.Moment;
 
@@ -21,7 +21,7 @@ import java.util.List;
 public final class EventCursor {
     private final Playhead playhead;
     private final Path folder;
-    private final Facts facts;
+    private final RecordedFacts facts;
     private final List<Moment> moments;
 
     /** Several events may share a time, so the playhead alone does not tell this. */
@@ -36,12 +36,12 @@ public final class EventCursor {
         try (HistoryIndex history = HistoryIndex.open(run.history())) {
             Counterexample example = Counterexample.of(run, history);
             this.facts =
-                    Explained.facts(
+                    DiagnosedRun.facts(
                             run,
                             history,
                             history.header(),
                             example,
-                            Explained.failures(run, history, example));
+                            DiagnosedRun.failures(run, history, example));
         }
         this.moments =
                 RecordedEvents.of(facts).stream()
@@ -82,7 +82,7 @@ public final class EventCursor {
     }
 
     /** The time of a broken rule has only whole milliseconds. */
-    public void goTo(Failure failure) {
+    public void goTo(DetectedFailure failure) {
         goToTime(failure.toNanos() + (failure.rule().equals(Rules.NONE) ? 0 : 999_999));
     }
 
@@ -102,9 +102,9 @@ public final class EventCursor {
     }
 
     /** Returns the earliest failure of the run, or null. */
-    public @Nullable Failure failure() {
+    public @Nullable DetectedFailure failure() {
         return facts.failures().stream()
-                .min(Comparator.comparingLong(Failure::toNanos))
+                .min(Comparator.comparingLong(DetectedFailure::toNanos))
                 .orElse(null);
     }
 
@@ -122,7 +122,7 @@ public final class EventCursor {
         long until = nanos();
         return facts.output().stream()
                 .filter(line -> line.node().equals(node) && line.nanos() <= until)
-                .map(Facts.Printed::text)
+                .map(RecordedFacts.Printed::text)
                 .toList();
     }
 }

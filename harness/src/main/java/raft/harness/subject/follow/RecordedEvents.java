@@ -6,10 +6,10 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.Value;
-import raft.harness.explain.why.Facts;
 import raft.harness.explain.why.FaultSpan;
-import raft.harness.explain.why.Role;
-import raft.harness.explain.why.Sent;
+import raft.harness.explain.why.ObservedRole;
+import raft.harness.explain.why.RecordedFacts;
+import raft.harness.explain.why.SentMessage;
 import raft.harness.faults.FaultWords;
 import raft.harness.virtual.sim.Steppable.Errand;
 import raft.harness.virtual.sim.Steppable.Occurrence;
@@ -30,7 +30,7 @@ final class RecordedEvents {
     private RecordedEvents() {}
 
     /** Leaves out what happened before the workload began. */
-    static List<Moment> of(Facts facts) {
+    static List<Moment> of(RecordedFacts facts) {
         RecordedEvents events = new RecordedEvents();
         facts.output()
                 .forEach(
@@ -68,9 +68,9 @@ final class RecordedEvents {
         }
     }
 
-    private void addMessage(Sent sent) {
+    private void addMessage(SentMessage sent) {
         String link = sent.from() + " -> " + sent.to() + " ";
-        boolean isLost = sent.arrivedNanos() == Sent.LOST;
+        boolean isLost = sent.arrivedNanos() == SentMessage.LOST;
         add(
                 sent.nanos(),
                 Sort.MESSAGE,
@@ -91,9 +91,9 @@ final class RecordedEvents {
         }
     }
 
-    private void addRoles(String node, List<Role> roles) {
+    private void addRoles(String node, List<ObservedRole> roles) {
         String before = "none";
-        for (Role role : roles) {
+        for (ObservedRole role : roles) {
             if (!role.role().isEmpty() && !role.role().equals(before)) {
                 String words =
                         node

@@ -4,8 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.ClusterTraits;
 import raft.harness.cluster.Guest;
-import raft.harness.explain.report.Parameters;
 import raft.harness.explain.report.RunList;
+import raft.harness.explain.report.RunParameters;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.run.RunFolder;
 
@@ -37,12 +37,12 @@ public record RunningRun(Guest.Host host, String kind, List<String> nodes) {
 
     /** Returns the run in this folder, or null if no other process is writing it. */
     public static @Nullable RunningRun at(Path folder) {
-        Parameters test = new SavedRun(folder).parameters();
-        Parameters.Source source = test.source();
+        RunParameters test = new SavedRun(folder).parameters();
+        RunParameters.Source source = test.source();
         if (source == null
                 || source.pid() == ProcessHandle.current().pid()
                 || !Files.exists(folder.resolve(RunFolder.RUNNING))
-                || !Parameters.Source.isAlive(source.pid(), source.processStart())) {
+                || !RunParameters.Source.isAlive(source.pid(), source.processStart())) {
             return null;
         }
         List<String> nodes = nodesOf(folder);

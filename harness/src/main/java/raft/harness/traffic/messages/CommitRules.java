@@ -10,9 +10,9 @@ import java.util.List;
 
 /** Checks the commit indexes that leaders send (§5.3, §5.4). */
 final class CommitRules {
-    private final Reading reading;
-    private final Reigns reigns;
-    private final Calibration calibration;
+    private final DialectConfidence dialectConfidence;
+    private final LeaderTerms leaderTerms;
+    private final LogIndexCalibration calibration;
 
     /**
      * The highest index that some leader had the right to commit. A later leader may know it
@@ -21,22 +21,26 @@ final class CommitRules {
     private long rightful = Rpc.NONE;
 
     /** The leader that has sent the highest commit index. */
-    private @Nullable Reign furthest;
+    private @Nullable LeaderTerm furthest;
 
-    /** See {@link Assumption.CommitQuorum}. */
+    /** See {@link DialectAssumption.CommitQuorum}. */
     private final int quorumMax;
 
     private final boolean assumesLearners;
 
-    CommitRules(Reading reading, Reigns reigns, Calibration calibration, Dialect dialect) {
+    CommitRules(
+            DialectConfidence dialectConfidence,
+            LeaderTerms leaderTerms,
+            LogIndexCalibration calibration,
+            Dialect dialect) {
         this.quorumMax =
-                dialect.all(Assumption.CommitQuorum.class).stream()
-                        .mapToInt(Assumption.CommitQuorum::size)
+                dialect.all(DialectAssumption.CommitQuorum.class).stream()
+                        .mapToInt(DialectAssumption.CommitQuorum::size)
                         .min()
                         .orElse(Integer.MAX_VALUE);
-        this.assumesLearners = !dialect.all(Assumption.Learners.class).isEmpty();
-        this.reading = reading;
-        this.reigns = reigns;
+        this.assumesLearners = !dialect.all(DialectAssumption.Learners.class).isEmpty();
+        this.dialectConfidence = dialectConfidence;
+        this.leaderTerms = leaderTerms;
         this.calibration = calibration;
     }
 
@@ -56,28 +60,28 @@ final class CommitRules {
     }
 
     /** Notes that a follower may have acknowledged the entries up to an index. */
-    void acknowledged(Reign reign, ObservedNode follower, long index) {
-        if (!reigns.mayVote(follower)) {
+    void acknowledged(LeaderTerm leaderTerm, ObservedNode follower, long index) {
+        if (!leaderTerms.mayVote(follower)) {
             return;
         }
-        reign.acknowledged.merge(follower, index, Math::max);
+        leaderTerm.acknowledged.merge(follower, index, Math::max);
         long onMajority = Rpc.NONE;
-        for (long held : reign.acknowledged.values()) {
-            if (held > onMajority && hasQuorum(reign, held)) {
+        for (long held : leaderTerm.acknowledged.values()) {
+            if (held > onMajority && hasQuorum(leaderTerm, held)) {
                 onMajority = held;
             }
         }
         if (onMajority > rightful
-                && reign.isInherited(onMajority)
-                && reading.isOn(Aspect.COMMITS)) {
-            reading.judged(Rules.COMMIT_RULE);
+                && leaderTerm.isInherited(onMajority)
+                && dialectConfidence.isOn(RulePrerequisite.COMMITS)) {
+            dialectConfidence.judged(Rules.COMMIT_RULE);
         }
         // An entry that every node has is safe, whatever its term.
         rightful =
                 Math.max(
                         rightful,
-                        reign.isInherited(onMajority)
-                                ? heldBy(reign, reigns.voters.size())
+                        leaderTerm.isInherited(onMajority)
+                                ? heldBy(leaderTerm, leaderTerms.voters.size())
                                 : onMajority);
     }
 
@@ -85,27 +89,28 @@ final class CommitRules {
      * A node that was never asked for a vote may be a voter that started late. It then counts for
      * the size of the quorum too.
      */
-    private boolean hasQuorum(Reign reign, long index) {
+    private boolean hasQuorum(LeaderTerm leaderTerm, long index) {
         int holderCount = 1;
-        int voterCount = reigns.voters.size();
-        for (var follower : reign.acknowledged.entrySet()) {
+        int voterCount = leaderTerms.voters.size();
+        for (var follower : leaderTerm.acknowledged.entrySet()) {
             if (follower.getValue() >= index) {
                 holderCount++;
-                voterCount += reigns.voters.contains(follower.getKey()) ? 0 : 1;
+                voterCount += leaderTerms.voters.contains(follower.getKey()) ? 0 : 1;
             }
         }
         // Guessed learners, a guessed voter and half a quorum together would excuse any commit.
         boolean mayBeHalf =
-                !assumesLearners || reigns.voters.containsAll(reign.acknowledged.keySet());
+                !assumesLearners
+                        || leaderTerms.voters.containsAll(leaderTerm.acknowledged.keySet());
         return holderCount
                 >= Math.min(mayBeHalf ? quorum(voterCount) : voterCount / 2 + 1, quorumMax);
     }
 
     /** Returns the highest index that so many nodes have, including the leader. */
-    private static long heldBy(Reign reign, int count) {
+    private static long heldBy(LeaderTerm leaderTerm, int count) {
         return count <= 1
-                ? reign.highest
-                : reign.acknowledged.values().stream()
+                ? leaderTerm.highest
+                : leaderTerm.acknowledged.values().stream()
                         .sorted(Comparator.reverseOrder())
                         .skip(count - 2L)
                         .findFirst()
@@ -115,9 +120,9 @@ final class CommitRules {
     /**
      * @param continuesLog whether the append begins at the highest index that its leader has sent
      */
-    void appends(Reign reign, Rpc append, boolean continuesLog) {
-        keepsCommitted(reign, append);
-        Rpc before = reign.committing;
+    void appends(LeaderTerm leaderTerm, Rpc append, boolean continuesLog) {
+        keepsCommitted(leaderTerm, append);
+        Rpc before = leaderTerm.committing;
         if (append.commit == Rpc.NONE) {
             return;
         }
@@ -127,81 +132,82 @@ final class CommitRules {
         if (before != null && append.commit <= before.commit) {
             return;
         }
-        reign.committing = append;
+        leaderTerm.committing = append;
         Rpc best = furthest == null ? null : furthest.committing;
         if (best == null || append.commit > best.commit) {
-            furthest = reign;
+            furthest = leaderTerm;
         }
         long index = calibration.committedIndex(append);
-        if (!reading.isOn(Aspect.COMMITS) || reigns.majority() == 1) {
+        if (!dialectConfidence.isOn(RulePrerequisite.COMMITS) || leaderTerms.majority() == 1) {
             // The nodes may have begun with a log, or with fewer members.
             rightful = Math.max(rightful, index);
             return;
         }
-        reading.judged(Rules.COMMITTED_ON_MAJORITY);
+        dialectConfidence.judged(Rules.COMMITTED_ON_MAJORITY);
         if (index > rightful) {
-            tooEarly(reign, append, index);
+            tooEarly(leaderTerm, append, index);
         }
     }
 
-    private void tooEarly(Reign reign, Rpc append, long index) {
-        long count = 1 + reign.acknowledged.values().stream().filter(has -> has >= index).count();
-        boolean counted = hasQuorum(reign, index);
-        long entryTerm = reign.termAt(index);
+    private void tooEarly(LeaderTerm leaderTerm, Rpc append, long index) {
+        long count =
+                1 + leaderTerm.acknowledged.values().stream().filter(has -> has >= index).count();
+        boolean counted = hasQuorum(leaderTerm, index);
+        long entryTerm = leaderTerm.termAt(index);
         String words =
                 counted
                         ? "%s leads term %d and committed index %d of %s by counting replicas"
                                 .formatted(
-                                        reign.leader,
-                                        reign.term,
+                                        leaderTerm.leader,
+                                        leaderTerm.term,
                                         index,
                                         entryTerm > 0 ? "term " + entryTerm : "an earlier term")
                         : "%s committed index %d in term %d, but only %d of the nodes had acknowledged it"
-                                .formatted(reign.leader, index, reign.term, count);
-        reading.found(
+                                .formatted(leaderTerm.leader, index, leaderTerm.term, count);
+        dialectConfidence.found(
                 counted ? Rules.COMMIT_RULE : Rules.COMMITTED_ON_MAJORITY,
-                reign.leader,
+                leaderTerm.leader,
                 words,
-                List.of(reign.first, append),
-                needs(index == rightful + 1, Aspect.COMPLETE, Aspect.MEMBERS));
+                List.of(leaderTerm.first, append),
+                needs(index == rightful + 1, RulePrerequisite.COMPLETE, RulePrerequisite.MEMBERS));
     }
 
     /** Compares the entries of an append with those that a leader of an earlier term committed. */
-    private void keepsCommitted(Reign reign, Rpc append) {
-        Reign earlier = furthest;
+    private void keepsCommitted(LeaderTerm leaderTerm, Rpc append) {
+        LeaderTerm earlier = furthest;
         Rpc committing = earlier == null ? null : earlier.committing;
         if (earlier == null
                 || committing == null
-                || earlier.term >= reign.term
+                || earlier.term >= leaderTerm.term
                 || append.prevIndex == Rpc.NONE) {
             return;
         }
         long committed = calibration.committedIndex(committing);
         for (long index = append.prevIndex; index <= Math.min(append.end(), committed); index++) {
-            long has = reign.termAt(index);
+            long has = leaderTerm.termAt(index);
             long had = earlier.termAt(index);
             boolean both = append.commit != Rpc.NONE && calibration.committedIndex(append) >= index;
             if (has > 0) {
-                reading.judged(Rules.LEADER_COMPLETENESS);
+                dialectConfidence.judged(Rules.LEADER_COMPLETENESS);
             }
             if (has > 0 && both) {
-                reading.judged(Rules.STATE_MACHINE_SAFETY);
+                dialectConfidence.judged(Rules.STATE_MACHINE_SAFETY);
             }
             if (has > 0 && (had > 0 ? has != had : has > earlier.term)) {
-                reading.found(
+                dialectConfidence.found(
                         both ? Rules.STATE_MACHINE_SAFETY : Rules.LEADER_COMPLETENESS,
-                        reign.leader,
+                        leaderTerm.leader,
                         "%s leads term %d and has %san entry of term %d at index %d, where %s had committed another one in term %d"
                                 .formatted(
-                                        reign.leader,
-                                        reign.term,
+                                        leaderTerm.leader,
+                                        leaderTerm.term,
                                         both ? "committed " : "",
                                         has,
                                         index,
                                         earlier.leader,
                                         earlier.term),
                         List.of(committing, append),
-                        needs(index == committed, Aspect.MEMORY));
+                        needs(index == committed, RulePrerequisite.MEMORY));
                 return;
             }
         }
@@ -210,12 +216,12 @@ final class CommitRules {
     /**
      * @param isClose whether the finding would vanish if the commit index were one lower
      */
-    private static Aspect[] needs(boolean isClose, Aspect... others) {
-        List<Aspect> all = new ArrayList<>(List.of(others));
-        all.addAll(List.of(Aspect.LOGS, Aspect.COMMITS));
+    private static RulePrerequisite[] needs(boolean isClose, RulePrerequisite... others) {
+        List<RulePrerequisite> all = new ArrayList<>(List.of(others));
+        all.addAll(List.of(RulePrerequisite.LOGS, RulePrerequisite.COMMITS));
         if (isClose) {
-            all.add(Aspect.EXACT_COMMITS);
+            all.add(RulePrerequisite.EXACT_COMMITS);
         }
-        return all.toArray(Aspect[]::new);
+        return all.toArray(RulePrerequisite[]::new);
     }
 }

@@ -2,46 +2,47 @@ package raft.harness.traffic.messages;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.traffic.messages.Assumption.FieldChoice;
+import raft.harness.traffic.messages.DialectAssumption.FieldChoice;
 
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * One interpretation of a program's messages: the usual field names and the user's, with some
- * {@link Assumption}s.
+ * {@link DialectAssumption}s.
  */
 final class Dialect {
     static final Dialect PLAIN = new Dialect(List.of());
 
-    private final List<Assumption> assumptions;
+    private final List<DialectAssumption> assumptions;
 
-    private Dialect(List<Assumption> assumptions) {
+    private Dialect(List<DialectAssumption> assumptions) {
         this.assumptions = assumptions;
     }
 
     /** Adds an assumption, in place of one that answers the same question. */
-    Dialect with(Assumption added) {
-        List<Assumption> all = new ArrayList<>(assumptions);
+    Dialect with(DialectAssumption added) {
+        List<DialectAssumption> all = new ArrayList<>(assumptions);
         switch (added) {
             case FieldChoice choice -> all.remove(field(choice.kind(), choice.name()));
-            case Assumption.Learners _ -> all.removeIf(Assumption.Learners.class::isInstance);
+            case DialectAssumption.Learners _ ->
+                    all.removeIf(DialectAssumption.Learners.class::isInstance);
             default -> {}
         }
         all.add(added);
         return new Dialect(List.copyOf(all));
     }
 
-    boolean has(Assumption assumption) {
+    boolean has(DialectAssumption assumption) {
         return assumptions.contains(assumption);
     }
 
-    <T extends Assumption> List<T> all(Class<T> type) {
+    <T extends DialectAssumption> List<T> all(Class<T> type) {
         return assumptions.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
-    @Nullable FieldChoice field(Kind kind, Name name) {
-        for (Assumption one : assumptions) {
+    @Nullable FieldChoice field(RpcKind kind, RaftFieldName name) {
+        for (DialectAssumption one : assumptions) {
             if (one instanceof FieldChoice choice
                     && choice.kind() == kind
                     && choice.name() == name) {
@@ -52,29 +53,32 @@ final class Dialect {
     }
 
     boolean knowsMatchIndex() {
-        return field(Kind.APPEND_ANSWER, Name.MATCH_INDEX) != null;
+        return field(RpcKind.APPEND_ANSWER, RaftFieldName.MATCH_INDEX) != null;
     }
 
     /** Changes the plain reading of a message that has an assumed trait. */
     void apply(Rpc rpc) {
-        for (Assumption one : assumptions) {
-            if (one instanceof Assumption.NoPromise(Trait trait) && trait.matches(rpc)) {
+        for (DialectAssumption one : assumptions) {
+            if (one instanceof DialectAssumption.NoPromise(MessageTrait trait)
+                    && trait.matches(rpc)) {
                 rpc.isVoid = true;
-                if (rpc.kind == Kind.APPEND_ANSWER) {
+                if (rpc.kind == RpcKind.APPEND_ANSWER) {
                     rpc.yes = false;
                 } else {
-                    rpc.kind = Kind.PRE_VOTE;
+                    rpc.kind = RpcKind.PRE_VOTE;
                 }
-            } else if (one instanceof Assumption.Receipt(Trait trait) && trait.matches(rpc)) {
+            } else if (one instanceof DialectAssumption.Receipt(MessageTrait trait)
+                    && trait.matches(rpc)) {
                 rpc.isVoid = true;
-                rpc.kind = Kind.OTHER;
-            } else if (one instanceof Assumption.Opaque(Trait trait) && trait.matches(rpc)) {
+                rpc.kind = RpcKind.OTHER;
+            } else if (one instanceof DialectAssumption.Opaque(MessageTrait trait)
+                    && trait.matches(rpc)) {
                 rpc.isOpaque = true;
                 rpc.yes = null;
                 rpc.lastIndex = Rpc.NONE;
                 rpc.lastTerm = Rpc.NONE;
-                if (rpc.kind == Kind.APPEND) {
-                    rpc.kind = Kind.OTHER;
+                if (rpc.kind == RpcKind.APPEND) {
+                    rpc.kind = RpcKind.OTHER;
                     rpc.hasData |= !rpc.entries.isEmpty();
                 }
             }
@@ -92,12 +96,12 @@ final class Dialect {
             // appends.
             index = knowsMatchIndex() && success.companions.isEmpty() ? success.match : Rpc.NONE;
         }
-        for (Assumption one : assumptions) {
-            if (one instanceof Assumption.AcceptedCount(String path)) {
+        for (DialectAssumption one : assumptions) {
+            if (one instanceof DialectAssumption.AcceptedCount(String path)) {
                 long count =
                         success.companions.isEmpty() ? success.numbers.getOrDefault(path, 0L) : 0;
                 index = Math.min(index, append.prevIndex + count);
-            } else if (one instanceof Assumption.AppendLimit(long count)) {
+            } else if (one instanceof DialectAssumption.AppendLimit(long count)) {
                 index = Math.min(index, append.prevIndex + count);
             }
         }

@@ -33,9 +33,9 @@ final class ElectionRules {
         }
     }
 
-    private final Reading reading;
-    private final Reigns reigns;
-    private final Memories memories;
+    private final DialectConfidence dialectConfidence;
+    private final LeaderTerms leaderTerms;
+    private final DurabilityExpectations durabilityExpectations;
     private final Map<ObservedNode, TreeMap<Long, Candidacy>> candidacies = new HashMap<>();
 
     /** The votes of each node by term, with their requests. */
@@ -52,11 +52,15 @@ final class ElectionRules {
     private final boolean hasOlderTerms;
     private int fewestVotes = Integer.MAX_VALUE;
 
-    ElectionRules(Reading reading, Reigns reigns, Memories memories, Dialect dialect) {
-        this.hasOlderTerms = dialect.has(Assumption.Habit.OLDER_TERMS);
-        this.reading = reading;
-        this.reigns = reigns;
-        this.memories = memories;
+    ElectionRules(
+            DialectConfidence dialectConfidence,
+            LeaderTerms leaderTerms,
+            DurabilityExpectations durabilityExpectations,
+            Dialect dialect) {
+        this.hasOlderTerms = dialect.has(DialectAssumption.Habit.OLDER_TERMS);
+        this.dialectConfidence = dialectConfidence;
+        this.leaderTerms = leaderTerms;
+        this.durabilityExpectations = durabilityExpectations;
     }
 
     private NavigableMap<Long, Candidacy> candidacies(ObservedNode node) {
@@ -70,19 +74,19 @@ final class ElectionRules {
     }
 
     void asks(Rpc request) {
-        reigns.voters.add(request.from);
-        if (reigns.mayVote(request.to)) {
-            reigns.voters.add(request.to);
+        leaderTerms.voters.add(request.from);
+        if (leaderTerms.mayVote(request.to)) {
+            leaderTerms.voters.add(request.to);
         }
         candidacies(request.from).putIfAbsent(request.term, new Candidacy(request));
-        Reigns.trim(candidacies(request.from));
+        LeaderTerms.trim(candidacies(request.from));
         List<Rpc> promise = promises.get(request.from);
         if (promise != null) {
             Rpc promised = promise.getLast();
             // A candidate may ask again after a restart, but not in a term that it had left.
             if (request.term < promise.getFirst().term
-                    && Memories.restartedBetween(promised, request)
-                    && memories.bind(promised, request)) {
+                    && DurabilityExpectations.restartedBetween(promised, request)
+                    && durabilityExpectations.bind(promised, request)) {
                 wentBack(promise, request.term, "asks for votes", List.of(request));
             }
         }
@@ -94,7 +98,7 @@ final class ElectionRules {
             candidacy.asked.putIfAbsent(request.to, request);
         }
         unanswered(request.from, request.to).putIfAbsent(request.term, request);
-        Reigns.trim(unanswered(request.from, request.to));
+        LeaderTerms.trim(unanswered(request.from, request.to));
     }
 
     private NavigableMap<Long, Rpc> unanswered(ObservedNode candidate, ObservedNode voter) {
@@ -115,10 +119,10 @@ final class ElectionRules {
         }
         boolean isOlder =
                 request == null
-                        ? !open.isEmpty() && reading.isOn(Aspect.COMPLETE)
+                        ? !open.isEmpty() && dialectConfidence.isOn(RulePrerequisite.COMPLETE)
                         : answer.term < request.term;
         if (isOlder && !hasOlderTerms && answer.isYes() && answer.term != Rpc.NONE) {
-            reading.correct(Assumption.Habit.OLDER_TERMS);
+            dialectConfidence.correct(DialectAssumption.Habit.OLDER_TERMS);
         }
         return request;
     }
@@ -135,24 +139,27 @@ final class ElectionRules {
     /** Checks the answer to a candidate. Returns its request, if it surely grants that one. */
     @Nullable Rpc grants(Rpc vote) {
         Rpc request = requestOf(vote);
-        if (!vote.isYes() || !reigns.mayVote(vote.from)) {
+        if (!vote.isYes() || !leaderTerms.mayVote(vote.from)) {
             return null;
         }
         if (request == null) {
-            if (reading.isCalm()
+            if (dialectConfidence.isCalm()
                     && candidacies(vote.to).isEmpty()
-                    && reading.isOn(Aspect.COMPLETE)) {
-                reading.doubt(Aspect.VOTES, "votes go to nodes that did not ask for them");
+                    && dialectConfidence.isOn(RulePrerequisite.COMPLETE)) {
+                dialectConfidence.doubt(
+                        RulePrerequisite.VOTES, "votes go to nodes that did not ask for them");
             }
             return null;
         }
         vote.request = request;
-        reading.judged(Rules.ONE_VOTE);
+        dialectConfidence.judged(Rules.ONE_VOTE);
         TreeMap<Long, Rpc> own = votes.computeIfAbsent(vote.from, _ -> new TreeMap<>());
         Rpc before = own.put(request.term, vote);
-        Reigns.trim(own);
-        if (before != null && !before.to.equals(vote.to) && memories.bind(before, vote)) {
-            reading.found(
+        LeaderTerms.trim(own);
+        if (before != null
+                && !before.to.equals(vote.to)
+                && durabilityExpectations.bind(before, vote)) {
+            dialectConfidence.found(
                     Rules.ONE_VOTE,
                     vote.from,
                     "%s voted for %s in term %d%s, and then voted for %s"
@@ -160,18 +167,18 @@ final class ElectionRules {
                                     vote.from,
                                     before.to,
                                     request.term,
-                                    Memories.killed(before, vote),
+                                    DurabilityExpectations.killed(before, vote),
                                     vote.to),
                     List.of(
                             before.request == null ? before : before.request,
                             before,
                             request,
                             vote),
-                    Aspect.VOTES);
+                    RulePrerequisite.VOTES);
         }
-        Reign reign = reigns.of(vote.from, request.term);
-        if (reign != null) {
-            checkOwnVote(reign, vote);
+        LeaderTerm leaderTerm = leaderTerms.of(vote.from, request.term);
+        if (leaderTerm != null) {
+            checkOwnVote(leaderTerm, vote);
         }
         agrees(request, vote);
         Candidacy candidacy = candidacies(vote.to).get(request.term);
@@ -185,20 +192,22 @@ final class ElectionRules {
     /**
      * A candidacy is a vote for oneself. A candidate may give that vote up, but not one that leads.
      */
-    private void checkOwnVote(Reign reign, Rpc vote) {
-        Rpc candidacy = requestOf(reign.leader, reign.term);
-        if (candidacy != null && vote.request != null && memories.bind(candidacy, vote)) {
-            reading.found(
+    private void checkOwnVote(LeaderTerm leaderTerm, Rpc vote) {
+        Rpc candidacy = requestOf(leaderTerm.leader, leaderTerm.term);
+        if (candidacy != null
+                && vote.request != null
+                && durabilityExpectations.bind(candidacy, vote)) {
+            dialectConfidence.found(
                     Rules.ONE_VOTE,
-                    reign.leader,
+                    leaderTerm.leader,
                     "%s voted for itself in term %d and became its leader%s, but then voted for %s"
                             .formatted(
-                                    reign.leader,
-                                    reign.term,
-                                    Memories.killed(reign.first, vote),
+                                    leaderTerm.leader,
+                                    leaderTerm.term,
+                                    DurabilityExpectations.killed(leaderTerm.first, vote),
                                     vote.to),
-                    List.of(candidacy, reign.first, vote.request, vote),
-                    Aspect.VOTES);
+                    List.of(candidacy, leaderTerm.first, vote.request, vote),
+                    RulePrerequisite.VOTES);
         }
     }
 
@@ -210,7 +219,7 @@ final class ElectionRules {
                 request != null
                         ? all.get(request.term)
                         : all.isEmpty() ? null : all.lastEntry().getValue();
-        if (candidacy != null && reigns.mayVote(vote.from)) {
+        if (candidacy != null && leaderTerms.mayVote(vote.from)) {
             candidacy.counted.putIfAbsent(vote.from, vote);
         }
     }
@@ -219,15 +228,15 @@ final class ElectionRules {
     void agrees(Rpc request, Rpc answer) {
         List<Rpc> promise = promises.get(answer.from);
         if (promise != null) {
-            reading.judged(Rules.TERMS);
+            dialectConfidence.judged(Rules.TERMS);
         }
         if (promise == null
                 || request.term > promise.getFirst().term
-                || !memories.bind(promise.getLast(), answer)) {
+                || !durabilityExpectations.bind(promise.getLast(), answer)) {
             promises.put(answer.from, List.of(request, answer));
         } else if (request.term < promise.getFirst().term
                 && request.seenAt > promise.getLast().seenAt) {
-            String deed = request.kind == Kind.APPEND ? "accepts an append" : "grants a vote";
+            String deed = request.kind == RpcKind.APPEND ? "accepts an append" : "grants a vote";
             wentBack(promise, request.term, deed, List.of(request, answer));
         }
     }
@@ -236,96 +245,101 @@ final class ElectionRules {
         Rpc last = now.getLast();
         List<Rpc> proof = new ArrayList<>(promise);
         proof.addAll(now);
-        reading.found(
+        dialectConfidence.found(
                 Rules.TERMS,
                 last.from,
                 "%s was in term %d%s, but now %s in term %d"
                         .formatted(
                                 last.from,
                                 promise.getFirst().term,
-                                Memories.killed(promise.getLast(), last),
+                                DurabilityExpectations.killed(promise.getLast(), last),
                                 deed,
                                 term),
                 proof,
                 proof.stream()
                         .map(
                                 rpc ->
-                                        rpc.kind == Kind.APPEND || rpc.kind == Kind.APPEND_ANSWER
-                                                ? Aspect.LOGS
-                                                : Aspect.VOTES)
-                        .toArray(Aspect[]::new));
+                                        rpc.kind == RpcKind.APPEND
+                                                        || rpc.kind == RpcKind.APPEND_ANSWER
+                                                ? RulePrerequisite.LOGS
+                                                : RulePrerequisite.VOTES)
+                        .toArray(RulePrerequisite[]::new));
     }
 
     /** Checks the first append of a leader. */
-    void begins(Reign reign) {
-        Candidacy candidacy = candidacies(reign.leader).get(reign.term);
+    void begins(LeaderTerm leaderTerm) {
+        Candidacy candidacy = candidacies(leaderTerm.leader).get(leaderTerm.term);
         fewestVotes = Math.min(fewestVotes, 1 + (candidacy == null ? 0 : candidacy.counted.size()));
-        countVotes(reign);
+        countVotes(leaderTerm);
         // A second leader follows from a wrong vote or count, so it comes last.
-        reading.judged(Rules.ONE_LEADER);
-        Reign rival = reigns.of(reign.term).getFirst();
-        if (!rival.leader.equals(reign.leader)) {
-            reading.found(
+        dialectConfidence.judged(Rules.ONE_LEADER);
+        LeaderTerm rival = leaderTerms.of(leaderTerm.term).getFirst();
+        if (!rival.leader.equals(leaderTerm.leader)) {
+            dialectConfidence.found(
                     Rules.ONE_LEADER,
-                    reign.leader,
-                    rival.leader + " and " + reign.leader + " both led term " + reign.term,
-                    List.of(rival.first, reign.first),
-                    Aspect.LEADERS,
-                    Aspect.MEMORY);
+                    leaderTerm.leader,
+                    rival.leader
+                            + " and "
+                            + leaderTerm.leader
+                            + " both led term "
+                            + leaderTerm.term,
+                    List.of(rival.first, leaderTerm.first),
+                    RulePrerequisite.LEADERS,
+                    RulePrerequisite.MEMORY);
         }
-        confirm(reign.leader, reign.term);
+        confirm(leaderTerm.leader, leaderTerm.term);
     }
 
-    private void countVotes(Reign reign) {
+    private void countVotes(LeaderTerm leaderTerm) {
         // Before the first election, a cluster may still be collecting its members.
-        boolean knowsVoters = reading.isOn(Aspect.VOTES);
+        boolean knowsVoters = dialectConfidence.isOn(RulePrerequisite.VOTES);
         if (knowsVoters) {
-            reading.judged(Rules.ELECTION);
+            dialectConfidence.judged(Rules.ELECTION);
         }
-        Candidacy candidacy = candidacies(reign.leader).get(reign.term);
+        Candidacy candidacy = candidacies(leaderTerm.leader).get(leaderTerm.term);
         Map<ObservedNode, Rpc> others = candidacy == null ? Map.of() : candidacy.counted;
-        if (others.size() >= reigns.majority()) {
+        if (others.size() >= leaderTerms.majority()) {
             return;
         }
         List<Rpc> proof = new ArrayList<>(others.values());
-        proof.add(reign.first);
-        Rpc own = votes.getOrDefault(reign.leader, new TreeMap<>()).get(reign.term);
-        if (knowsVoters && others.size() + 1 < reigns.majority()) {
+        proof.add(leaderTerm.first);
+        Rpc own = votes.getOrDefault(leaderTerm.leader, new TreeMap<>()).get(leaderTerm.term);
+        if (knowsVoters && others.size() + 1 < leaderTerms.majority()) {
             String voters =
                     others.keySet().stream()
                             .map(ObservedNode::name)
                             .collect(Collectors.joining(" and "));
-            reading.found(
+            dialectConfidence.found(
                     Rules.ELECTION,
-                    reign.leader,
+                    leaderTerm.leader,
                     candidacy == null
                             ? "%s sends appends in term %d, in which it was no candidate"
-                                    .formatted(reign.leader, reign.term)
+                                    .formatted(leaderTerm.leader, leaderTerm.term)
                             : "%s leads term %d with the votes of only %d of %d nodes: its own%s"
                                     .formatted(
-                                            reign.leader,
-                                            reign.term,
+                                            leaderTerm.leader,
+                                            leaderTerm.term,
                                             others.size() + 1,
-                                            reigns.voters.size(),
+                                            leaderTerms.voters.size(),
                                             others.isEmpty() ? "" : ", and that of " + voters),
                     proof,
-                    Aspect.VOTES,
-                    Aspect.COMPLETE,
-                    Aspect.MEMBERS);
-        } else if (own != null && memories.bind(own, reign.first)) {
+                    RulePrerequisite.VOTES,
+                    RulePrerequisite.COMPLETE,
+                    RulePrerequisite.MEMBERS);
+        } else if (own != null && durabilityExpectations.bind(own, leaderTerm.first)) {
             proof.add(own);
             if (own.request != null) {
                 proof.add(own.request);
             }
-            reading.found(
+            dialectConfidence.found(
                     Rules.ONE_VOTE,
-                    reign.leader,
+                    leaderTerm.leader,
                     "%s voted for %s in term %d, but leads that term with its own vote"
-                            .formatted(reign.leader, own.to, reign.term),
+                            .formatted(leaderTerm.leader, own.to, leaderTerm.term),
                     proof,
-                    Aspect.VOTES,
-                    Aspect.COMPLETE,
-                    Aspect.MEMBERS);
+                    RulePrerequisite.VOTES,
+                    RulePrerequisite.COMPLETE,
+                    RulePrerequisite.MEMBERS);
         }
     }
 
@@ -333,11 +347,11 @@ final class ElectionRules {
     private void confirm(ObservedNode candidate, long term) {
         Candidacy candidacy = candidacies(candidate).get(term);
         if (candidacy != null
-                && reigns.of(candidate, term) != null
+                && leaderTerms.of(candidate, term) != null
                 && !candidacy.granted.isEmpty()
-                && candidacy.granted.size() + 1 >= reigns.majority()) {
-            reading.confirm(Aspect.LEADERS);
-            reading.confirm(Aspect.VOTES);
+                && candidacy.granted.size() + 1 >= leaderTerms.majority()) {
+            dialectConfidence.confirm(RulePrerequisite.LEADERS);
+            dialectConfidence.confirm(RulePrerequisite.VOTES);
         }
     }
 }

@@ -1,8 +1,8 @@
 package raft.harness.traffic.messages;
 
-import raft.harness.traffic.messages.Fields.Field;
-import raft.harness.traffic.messages.Glossary.Meaning;
-import raft.harness.traffic.messages.Glossary.Role;
+import raft.harness.traffic.messages.FieldFlattener.Field;
+import raft.harness.traffic.messages.FieldNameGlossary.Meaning;
+import raft.harness.traffic.messages.FieldNameGlossary.Role;
 
 import tools.jackson.databind.JsonNode;
 
@@ -26,14 +26,14 @@ final class FieldValues {
 
     private static final Pattern ELECTED = Pattern.compile("(?i).*(candidate.*|for|vote)");
 
-    private final Glossary glossary;
+    private final FieldNameGlossary glossary;
     private final List<Field> fields;
-    private final Map<Name, List<Field>> candidates = new EnumMap<>(Name.class);
+    private final Map<RaftFieldName, List<Field>> candidates = new EnumMap<>(RaftFieldName.class);
     private final Map<Role, List<Field>> roles = new EnumMap<>(Role.class);
     private final Set<String> taken = new HashSet<>();
     private final Rpc rpc;
 
-    FieldValues(Glossary glossary, List<Field> fields, Rpc rpc) {
+    FieldValues(FieldNameGlossary glossary, List<Field> fields, Rpc rpc) {
         this.glossary = glossary;
         this.fields = fields;
         this.rpc = rpc;
@@ -41,7 +41,7 @@ final class FieldValues {
             Meaning meaning = glossary.meaning(field);
             JsonNode value = field.value();
             boolean isOfRaft = false;
-            for (Name name : meaning.names()) {
+            for (RaftFieldName name : meaning.names()) {
                 if (glossary.fits(name, value)) {
                     isOfRaft = true;
                     candidates.computeIfAbsent(name, _ -> new ArrayList<>()).add(field);
@@ -52,11 +52,12 @@ final class FieldValues {
                     && (!isOfRaft || meaning.role() == Role.TYPE)) {
                 roles.computeIfAbsent(meaning.role(), _ -> new ArrayList<>()).add(field);
             }
-            if (meaning.isSnapshot() && !meaning.isIgnored() && Scalars.isSet(value)) {
+            if (meaning.isSnapshot() && !meaning.isIgnored() && ScalarParser.isSet(value)) {
                 rpc.mentionsSnapshot = true;
                 rpc.snapshotField = field.path();
             }
-            rpc.hasData |= meaning.role() == Role.DATA && !value.isObject() && Scalars.isSet(value);
+            rpc.hasData |=
+                    meaning.role() == Role.DATA && !value.isObject() && ScalarParser.isSet(value);
         }
         // A field that the user ignores in one message may be the only candidate in another.
         for (List<Field> rivals : candidates.values()) {
@@ -75,16 +76,16 @@ final class FieldValues {
     }
 
     /** Returns the fields that may hold a value of Raft, the outermost first. */
-    List<Field> candidates(Name name) {
+    List<Field> candidates(RaftFieldName name) {
         return candidates.getOrDefault(name, List.of());
     }
 
-    boolean has(Name name) {
+    boolean has(RaftFieldName name) {
         return candidates.containsKey(name);
     }
 
-    /** See {@link Glossary#shows}. */
-    boolean shows(Name name) {
+    /** See {@link FieldNameGlossary#shows}. */
+    boolean shows(RaftFieldName name) {
         return has(name)
                 && candidates(name).stream().anyMatch(field -> glossary.shows(name, field.value()));
     }
@@ -98,26 +99,26 @@ final class FieldValues {
         return of(role).isEmpty() ? "" : of(role).getFirst().value().asString("");
     }
 
-    void take(Name name, Field field) {
+    void take(RaftFieldName name, Field field) {
         taken.add(field.path());
         rpc.spellings.putIfAbsent(name, glossary.spelling(name, field));
     }
 
     /** Returns whether each flag of a name says yes, by its path. */
-    Map<String, Boolean> takeFlags(Name name) {
+    Map<String, Boolean> takeFlags(RaftFieldName name) {
         Map<String, Boolean> flags = new LinkedHashMap<>();
         for (Field field : candidates(name)) {
             // Beside another flag, "accepted: 1" is a count.
             boolean isCount =
                     field.value().isNumber()
                             && candidates(name).size() > 1
-                            && Fields.plain(field.path()).endsWith("accepted");
+                            && FieldFlattener.plain(field.path()).endsWith("accepted");
             if (!isCount) {
                 take(name, field);
                 flags.put(field.path(), Boolean.TRUE.equals(glossary.flag(name, field.value())));
             }
         }
-        Names.Source source = glossary.names.source(name);
+        UserFieldNames.Source source = glossary.names.source(name);
         if (source != null
                 && source.value() != null
                 && !source.isNegated()
@@ -146,12 +147,12 @@ final class FieldValues {
     }
 
     /** Notes in the message all that the reader has not taken. */
-    void leaveRest(Addresses addresses) {
-        rpc.marks.put(Trait.TYPE, rpc.type.isEmpty() ? rpc.label : rpc.type);
+    void leaveRest(NodeIdInference nodeIdInference) {
+        rpc.marks.put(MessageTrait.TYPE, rpc.type.isEmpty() ? rpc.label : rpc.type);
         // A program may use an append that names no entry for another purpose.
         boolean namesNoEntry = rpc.prevIndex != Rpc.NONE && rpc.prevIndex <= 0 && !rpc.hasEntries();
         String place = namesNoEntry ? "; no entries after " + rpc.prevIndex : "";
-        rpc.marks.put(Trait.FIELDS, String.join(", ", rpc.spellings.values()) + place);
+        rpc.marks.put(MessageTrait.FIELDS, String.join(", ", rpc.spellings.values()) + place);
         for (Field field : fields) {
             Meaning meaning = glossary.meaning(field);
             JsonNode value = field.value();
@@ -159,33 +160,35 @@ final class FieldValues {
                 continue;
             }
             if (!value.isContainer()) {
-                leave(field, meaning, addresses);
-            } else if ((value.isArray() || glossary.holdsData(field)) && Scalars.isSet(value)) {
-                rpc.marks.put(field.path(), Trait.BULK);
+                leave(field, meaning, nodeIdInference);
+            } else if ((value.isArray() || glossary.holdsData(field))
+                    && ScalarParser.isSet(value)) {
+                rpc.marks.put(field.path(), MessageTrait.BULK);
             }
         }
     }
 
-    private void leave(Field field, Meaning meaning, Addresses addresses) {
+    private void leave(Field field, Meaning meaning, NodeIdInference nodeIdInference) {
         String path = field.path();
         String text = field.value().asString("");
-        boolean isElected = rpc.kind == Kind.VOTE_ANSWER && ELECTED.matcher(path).matches();
-        String relation = addresses.relation(rpc, text, isElected);
+        boolean isElected = rpc.kind == RpcKind.VOTE_ANSWER && ELECTED.matcher(path).matches();
+        String relation = nodeIdInference.relation(rpc, text, isElected);
         switch (meaning.role()) {
             case REPLIES_TO, MESSAGE_ID, CALL_ID, NOISE -> {
-                rpc.marks.put(path, Trait.ANY);
+                rpc.marks.put(path, MessageTrait.ANY);
                 if (meaning.isGroup()) {
                     rpc.unexplained.put(path, field.value());
                 }
             }
-            case SENDER, RECEIVER -> rpc.marks.put(path, relation == null ? Trait.ANY : relation);
+            case SENDER, RECEIVER ->
+                    rpc.marks.put(path, relation == null ? MessageTrait.ANY : relation);
             case TYPE -> {
                 if (!text.equals(rpc.type)) {
                     rpc.marks.put(path, text);
                 }
             }
             default -> {
-                long number = Scalars.number(field.value());
+                long number = ScalarParser.number(field.value());
                 if (number != Rpc.NONE) {
                     rpc.numbers.put(path, number);
                 }
@@ -193,11 +196,11 @@ final class FieldValues {
                     rpc.unexplained.put(path, field.value());
                 }
                 if (number > 0 && meaning.isMeasure()) {
-                    rpc.marks.put(path, Trait.ANY);
+                    rpc.marks.put(path, MessageTrait.ANY);
                 } else if (relation != null && (isElected || number == Rpc.NONE)) {
                     rpc.marks.put(path, relation);
                 } else {
-                    rpc.marks.put(path, text.length() > WORD_CHARS_MAX ? Trait.BULK : text);
+                    rpc.marks.put(path, text.length() > WORD_CHARS_MAX ? MessageTrait.BULK : text);
                 }
             }
         }

@@ -14,60 +14,64 @@ import java.util.stream.Collectors;
  *
  * @param needs what the lab must understand to check it; the first one names its group
  */
-record Invariant(Rule rule, List<Aspect> needs) {
+record Invariant(Rule rule, List<RulePrerequisite> needs) {
     static final List<Invariant> ALL =
             List.of(
-                    of(Rules.ONE_LEADER, Aspect.LEADERS, Aspect.MEMORY),
-                    of(Rules.ONE_VOTE, Aspect.VOTES),
-                    of(Rules.TERMS, Aspect.VOTES),
-                    of(Rules.ELECTION, Aspect.VOTES, Aspect.COMPLETE, Aspect.MEMBERS),
+                    of(Rules.ONE_LEADER, RulePrerequisite.LEADERS, RulePrerequisite.MEMORY),
+                    of(Rules.ONE_VOTE, RulePrerequisite.VOTES),
+                    of(Rules.TERMS, RulePrerequisite.VOTES),
+                    of(
+                            Rules.ELECTION,
+                            RulePrerequisite.VOTES,
+                            RulePrerequisite.COMPLETE,
+                            RulePrerequisite.MEMBERS),
                     of(
                             Rules.ACKNOWLEDGED_ARE_KEPT,
-                            Aspect.LOGS,
-                            Aspect.COMPLETE,
-                            Aspect.TRACEABLE_LOGS),
+                            RulePrerequisite.LOGS,
+                            RulePrerequisite.COMPLETE,
+                            RulePrerequisite.TRACEABLE_LOGS),
                     of(
                             Rules.LOG_MATCHING,
-                            Aspect.LOGS,
-                            Aspect.COMPLETE,
-                            Aspect.ENTRY_TERMS,
-                            Aspect.TRACEABLE_LOGS),
+                            RulePrerequisite.LOGS,
+                            RulePrerequisite.COMPLETE,
+                            RulePrerequisite.ENTRY_TERMS,
+                            RulePrerequisite.TRACEABLE_LOGS),
                     of(
                             Rules.UP_TO_DATE,
-                            Aspect.CANDIDATES,
-                            Aspect.LOGS,
-                            Aspect.COMPLETE,
-                            Aspect.TRACEABLE_LOGS),
+                            RulePrerequisite.CANDIDATES,
+                            RulePrerequisite.LOGS,
+                            RulePrerequisite.COMPLETE,
+                            RulePrerequisite.TRACEABLE_LOGS),
                     of(
                             Rules.COMMITTED_ON_MAJORITY,
-                            Aspect.COMMITS,
-                            Aspect.COMPLETE,
-                            Aspect.MEMBERS),
+                            RulePrerequisite.COMMITS,
+                            RulePrerequisite.COMPLETE,
+                            RulePrerequisite.MEMBERS),
                     of(
                             Rules.COMMIT_RULE,
-                            Aspect.COMMITS,
-                            Aspect.ENTRY_TERMS,
-                            Aspect.COMPLETE,
-                            Aspect.MEMBERS),
+                            RulePrerequisite.COMMITS,
+                            RulePrerequisite.ENTRY_TERMS,
+                            RulePrerequisite.COMPLETE,
+                            RulePrerequisite.MEMBERS),
                     of(
                             Rules.LEADER_COMPLETENESS,
-                            Aspect.COMMITS,
-                            Aspect.MEMORY,
-                            Aspect.ENTRY_TERMS),
+                            RulePrerequisite.COMMITS,
+                            RulePrerequisite.MEMORY,
+                            RulePrerequisite.ENTRY_TERMS),
                     of(
                             Rules.STATE_MACHINE_SAFETY,
-                            Aspect.COMMITS,
-                            Aspect.MEMORY,
-                            Aspect.ENTRY_TERMS));
+                            RulePrerequisite.COMMITS,
+                            RulePrerequisite.MEMORY,
+                            RulePrerequisite.ENTRY_TERMS));
 
     private static final Map<Rule, Invariant> BY_RULE =
             ALL.stream().collect(Collectors.toMap(Invariant::rule, Function.identity()));
 
-    private static Invariant of(Rule rule, Aspect... needs) {
+    private static Invariant of(Rule rule, RulePrerequisite... needs) {
         return new Invariant(rule, List.of(needs));
     }
 
-    static List<Aspect> needsOf(Rule rule) {
+    static List<RulePrerequisite> needsOf(Rule rule) {
         return Objects.requireNonNull(BY_RULE.get(rule)).needs;
     }
 

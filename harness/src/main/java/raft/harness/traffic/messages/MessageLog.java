@@ -2,7 +2,7 @@ package raft.harness.traffic.messages;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.cluster.Gist;
+import raft.harness.cluster.RaftFields;
 import raft.harness.support.files.FileFormat;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -42,7 +42,7 @@ public final class MessageLog implements Closeable {
     }
 
     /** Records a message together with its meaning, if that is known. A batch has several. */
-    public void sent(long nowNanos, String message, List<Gist> gists, long... arrivals) {
+    public void sent(long nowNanos, String message, List<RaftFields> gists, long... arrivals) {
         if (out == null) {
             return;
         }

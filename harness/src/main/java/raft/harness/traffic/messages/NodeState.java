@@ -30,8 +30,8 @@ public final class NodeState {
 
     private final String node;
     private final RaftRules rules;
-    private final KnownLog log = new KnownLog();
-    private final SilentSnapshots silent;
+    private final KnownLogSuffix log = new KnownLogSuffix();
+    private final UnreportedSnapshots silent;
     private final Deque<Transition> transitions = new ArrayDeque<>();
     private String role = "";
     private long term;
@@ -69,7 +69,7 @@ public final class NodeState {
     NodeState(String node, RaftRules rules) {
         this.node = node;
         this.rules = rules;
-        this.silent = new SilentSnapshots(node, log, rules);
+        this.silent = new UnreportedSnapshots(node, log, rules);
     }
 
     public String role() {
@@ -226,8 +226,8 @@ public final class NodeState {
     /** Updates the state from a message that this node sent. */
     void sent(Rpc rpc) {
         showsRole(rpc);
-        Rpc request = rpc.kind == Kind.VOTE_ANSWER ? rpc.request : rpc.paired;
-        if (request != null && rpc.isYes() && rpc.kind == Kind.VOTE_ANSWER) {
+        Rpc request = rpc.kind == RpcKind.VOTE_ANSWER ? rpc.request : rpc.paired;
+        if (request != null && rpc.isYes() && rpc.kind == RpcKind.VOTE_ANSWER) {
             votedFor(request, rpc.millis);
         } else if (request != null && rpc.isYes()) {
             follows(request, rpc.millis);
@@ -236,7 +236,7 @@ public final class NodeState {
     }
 
     private void showsRole(Rpc rpc) {
-        if (reports || rpc.kind == Kind.PRE_VOTE || rpc.term < term) {
+        if (reports || rpc.kind == RpcKind.PRE_VOTE || rpc.term < term) {
             return;
         }
         long millis = rpc.millis;

@@ -2,7 +2,7 @@ package raft.harness.traffic.messages;
 
 import raft.harness.cluster.ElectionProgress;
 import raft.harness.cluster.MessageProgress;
-import raft.harness.faults.Cue;
+import raft.harness.faults.MessageTrigger;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Overheard;
 import raft.harness.judge.Suspicion;
@@ -19,7 +19,7 @@ import java.util.function.Function;
  *
  * <p>One {@link RuleCheck} follows the run in the likeliest {@link Dialect}. If the program shows
  * that this dialect is wrong, a new check replays the {@link MessageTrace} and takes over. A breach
- * becomes a violation only through a {@link Retrial}.
+ * becomes a violation only through a {@link ViolationRecheck}.
  *
  * <p>The caller must report a message before anything that it causes. Apart from that, messages may
  * come in any order. Only one thread at a time may call this class.
@@ -29,18 +29,18 @@ public final class RaftMessages {
             Math.min(96 << 20, Runtime.getRuntime().maxMemory() / 16);
     private static final int CORRECTIONS_MAX = 40;
 
-    final GoalCounter goals = new GoalCounter();
+    final CoverageGoalCounter goals = new CoverageGoalCounter();
 
     /** Only the files of a run need them. */
     boolean makesGists = true;
 
     private final Function<Dialect, RuleCheck> checks;
     private final MessageTrace trace;
-    private final Constellations constellations = new Constellations();
-    private final FirstElection firstElection = new FirstElection();
-    private final Gists gists = new Gists();
-    private final StateReports reports = new StateReports();
-    private final Understanding understanding;
+    private final ElectionLogCoverage electionLogCoverage = new ElectionLogCoverage();
+    private final FirstElectionTracker firstElection = new FirstElectionTracker();
+    private final RaftFieldsExtractor raftFieldsExtractor = new RaftFieldsExtractor();
+    private final StateReportCrossCheck reports = new StateReportCrossCheck();
+    private final InterpretationReport interpretationReport;
     private RuleCheck check;
     private int correctionCount;
     private long eventCount;
@@ -48,7 +48,7 @@ public final class RaftMessages {
     private boolean hasHeardPreVote;
 
     // The newest retrial, and how many events and breaches it knew.
-    private Retrial.Result result = Retrial.Result.CLEAN;
+    private ViolationRecheck.Result result = ViolationRecheck.Result.CLEAN;
     private long triedEventCount;
     private int triedBreachCount;
 
@@ -56,16 +56,16 @@ public final class RaftMessages {
      * @param rejectsOnlyMismatches whether the program's protocol says that a follower rejects an
      *     append of its own term only if the logs do not match
      */
-    public RaftMessages(Names names, boolean rejectsOnlyMismatches) {
+    public RaftMessages(UserFieldNames names, boolean rejectsOnlyMismatches) {
         this(names, rejectsOnlyMismatches, TRACE_BYTES_MAX);
     }
 
-    RaftMessages(Names names, boolean rejectsOnlyMismatches, long traceBytesMax) {
-        Glossary glossary = new Glossary(names);
+    RaftMessages(UserFieldNames names, boolean rejectsOnlyMismatches, long traceBytesMax) {
+        FieldNameGlossary glossary = new FieldNameGlossary(names);
         this.checks = dialect -> new RuleCheck(glossary, dialect, rejectsOnlyMismatches);
         this.check = checks.apply(Dialect.PLAIN);
         this.trace = new MessageTrace(traceBytesMax);
-        this.understanding = new Understanding(names, () -> check.reading);
+        this.interpretationReport = new InterpretationReport(names, () -> check.dialectConfidence);
     }
 
     /** Tells something to the present check, and to each one that replays the run. */
@@ -79,18 +79,21 @@ public final class RaftMessages {
 
     /** Notes that a fault begins. */
     public void endCalm() {
-        tell(each -> each.reading.endCalm());
+        tell(each -> each.dialectConfidence.endCalm());
     }
 
     /** Releases a node from its promises at each later restart, because it keeps no state. */
     public void mayForget(ObservedNode node) {
-        tell(each -> each.memories.mayForget(node));
+        tell(each -> each.durabilityExpectations.mayForget(node));
     }
 
     /** Notes that a fault damages or wipes a node's disk. */
     public void damaged(ObservedNode node) {
-        tell(each -> each.memories.mayForget(node));
-        tell(each -> each.reading.stop(Aspect.MEMORY, "a fault damaged the disk of " + node));
+        tell(each -> each.durabilityExpectations.mayForget(node));
+        tell(
+                each ->
+                        each.dialectConfidence.stop(
+                                RulePrerequisite.MEMORY, "a fault damaged the disk of " + node));
     }
 
     /** Notes that a fault lets writes to a disk fail. A follower may then reject any append. */
@@ -99,22 +102,25 @@ public final class RaftMessages {
     }
 
     public void membersChange() {
-        tell(each -> each.reading.stop(Aspect.MEMBERS, "a fault changed the members"));
+        tell(
+                each ->
+                        each.dialectConfidence.stop(
+                                RulePrerequisite.MEMBERS, "a fault changed the members"));
     }
 
     /** Notes that the lab may have missed messages. */
     public void missed(String why) {
-        tell(each -> each.reading.stop(Aspect.COMPLETE, why));
+        tell(each -> each.dialectConfidence.stop(RulePrerequisite.COMPLETE, why));
     }
 
     /** Notes that the lab sees no more messages. Earlier findings stand. */
     public void ended(String why) {
-        tell(each -> each.reading.stop(Aspect.LEADERS, why));
+        tell(each -> each.dialectConfidence.stop(RulePrerequisite.LEADERS, why));
     }
 
     /** Notes that the messages belong to several Rafts. */
     public void severalGroups(String why) {
-        tell(each -> each.reading.doubt(Aspect.LEADERS, why));
+        tell(each -> each.dialectConfidence.doubt(RulePrerequisite.LEADERS, why));
     }
 
     // ---- Messages ----
@@ -126,26 +132,26 @@ public final class RaftMessages {
         said.compactable = said.from.state.compactable();
         trace.sent(said);
         check.sent(said);
-        if (!check.reading.corrections().isEmpty() && mayCorrect()) {
-            adopt(check.reading.corrections());
+        if (!check.dialectConfidence.corrections().isEmpty() && mayCorrect()) {
+            adopt(check.dialectConfidence.corrections());
         }
         said.gists = new ArrayList<>();
         for (Rpc rpc : said.rpcs) {
             if (!rpc.isForAnother) {
-                understanding.see(rpc);
+                interpretationReport.see(rpc);
                 reports.sent(rpc);
                 said.from.state.sent(rpc);
                 goals.sent(rpc);
                 firstElection.sent(said, rpc);
-                hasHeardPreVote |= rpc.cues.contains(Cue.PRE_VOTE);
-                if (firstCandidacyMillis == 0 && rpc.kind == Kind.VOTE_REQUEST) {
+                hasHeardPreVote |= rpc.cues.contains(MessageTrigger.PRE_VOTE);
+                if (firstCandidacyMillis == 0 && rpc.kind == RpcKind.VOTE_REQUEST) {
                     firstCandidacyMillis = said.millis;
                 }
-                if (rpc.cues.contains(Cue.NEW_LEADER)) {
-                    constellations.elected(rpc.from, check.reigns.voters);
+                if (rpc.cues.contains(MessageTrigger.NEW_LEADER)) {
+                    electionLogCoverage.elected(rpc.from, check.leaderTerms.voters);
                 }
                 if (makesGists) {
-                    said.gists.add(gists.of(rpc, check));
+                    said.gists.add(raftFieldsExtractor.of(rpc, check));
                 }
             }
         }
@@ -167,9 +173,9 @@ public final class RaftMessages {
     /** Notes that a node has reported its state. */
     void reported(ObservedNode node) {
         for (Rpc rpc : reports.reported(node)) {
-            Trait.Sort sort = Trait.Sort.of(rpc);
+            MessageTrait.Sort sort = MessageTrait.Sort.of(rpc);
             Map<String, String> marks = rpc.marks;
-            tell(each -> each.census.count(sort, marks, ShapeCensus.Sign.CONTRADICTED));
+            tell(each -> each.census.count(sort, marks, MessageShapeStatistics.Sign.CONTRADICTED));
         }
     }
 
@@ -177,15 +183,15 @@ public final class RaftMessages {
         return trace.isComplete() && correctionCount < CORRECTIONS_MAX;
     }
 
-    private void adopt(Collection<Assumption> corrections) {
+    private void adopt(Collection<DialectAssumption> corrections) {
         Dialect dialect = check.dialect;
-        for (Assumption correction : corrections) {
+        for (DialectAssumption correction : corrections) {
             dialect = dialect.with(correction);
         }
         correctionCount++;
         check = trace.replay(checks.apply(dialect), true);
         // The replay knew less at its beginning than the correction does.
-        check.reading.corrections().clear();
+        check.dialectConfidence.corrections().clear();
     }
 
     // ---- Results ----
@@ -200,7 +206,7 @@ public final class RaftMessages {
      * has grown by half.
      */
     List<Judgment> brokenSoFar() {
-        int breachCount = check.reading.breaches().size();
+        int breachCount = check.dialectConfidence.breaches().size();
         if (breachCount == 0 || reports.isDue()) {
             return List.of();
         }
@@ -210,22 +216,22 @@ public final class RaftMessages {
 
     public MessageProgress progress() {
         return new MessageProgress(
-                understanding.messageCount(),
+                interpretationReport.messageCount(),
                 firstCandidacyMillis,
                 !brokenSoFar().isEmpty(),
                 trace.isNearlyFull(),
-                constellations.seen(),
-                goals.counts(check.reading));
+                electionLogCoverage.seen(),
+                goals.counts(check.dialectConfidence));
     }
 
-    private Retrial.Result retrial() {
+    private ViolationRecheck.Result retrial() {
         while (triedEventCount != eventCount) {
-            triedBreachCount = check.reading.breaches().size();
+            triedBreachCount = check.dialectConfidence.breaches().size();
             result =
                     triedBreachCount == 0
-                            ? Retrial.Result.CLEAN
-                            : new Retrial(trace, checks).of(check, mayCorrect());
-            Assumption correction = result.correction();
+                            ? ViolationRecheck.Result.CLEAN
+                            : new ViolationRecheck(trace, checks).of(check, mayCorrect());
+            DialectAssumption correction = result.correction();
             if (correction == null) {
                 triedEventCount = eventCount;
             } else {
@@ -237,24 +243,25 @@ public final class RaftMessages {
 
     /** Returns whether a majority of these nodes may be no majority of the voters. */
     public boolean mayHaveOtherVoters(Collection<ObservedNode> nodes) {
-        return check.reading.isOn(Aspect.VOTES)
-                && (!check.reading.isOn(Aspect.MEMBERS)
+        return check.dialectConfidence.isOn(RulePrerequisite.VOTES)
+                && (!check.dialectConfidence.isOn(RulePrerequisite.MEMBERS)
                         || !check.entries.unexplained().isEmpty()
                         || nodes.stream()
                                 .anyMatch(
                                         node ->
                                                 !check.hasStood(node)
                                                         && !check.elections.hasVoted(node))
-                        || retrial().assumed().stream().anyMatch(Assumption::concernsVoters));
+                        || retrial().assumed().stream()
+                                .anyMatch(DialectAssumption::concernsVoters));
     }
 
     public ElectionProgress electionProgress() {
         return hasSeenAll() ? firstElection.progress() : ElectionProgress.UNKNOWN;
     }
 
-    /** See {@link Repairs#isUnderWay}. */
+    /** See {@link CatchUpDetector#isUnderWay}. */
     public boolean isRepairing(long nowMillis) {
-        return check.repairs.isUnderWay(nowMillis);
+        return check.catchUpDetector.isUnderWay(nowMillis);
     }
 
     public boolean hasHeardPreVote() {
@@ -263,17 +270,17 @@ public final class RaftMessages {
 
     /** Returns how many nodes have taken part in elections. */
     public int voterCount() {
-        return check.reigns.voters.size();
+        return check.leaderTerms.voters.size();
     }
 
     /** Returns whether no message can have been missed. */
     public boolean hasSeenAll() {
-        return check.reading.isOn(Aspect.COMPLETE);
+        return check.dialectConfidence.isOn(RulePrerequisite.COMPLETE);
     }
 
     /** Returns whether the messages are known to show who leads. */
     public boolean showsLeaders() {
-        return check.reading.isOn(Aspect.LEADERS);
+        return check.dialectConfidence.isOn(RulePrerequisite.LEADERS);
     }
 
     /**
@@ -282,19 +289,19 @@ public final class RaftMessages {
     public Overheard overheard(List<String> encodings, String problem) {
         List<Suspicion> warnings = retrial().warnings();
         List<String> notes =
-                check.dialect.has(Assumption.Habit.OLDER_TERMS)
+                check.dialect.has(DialectAssumption.Habit.OLDER_TERMS)
                         ? List.of(
                                 "Votes carry an older term than their requests. A voter must adopt"
                                         + " the term of the request (§5.1).")
                         : List.of();
         return new Overheard(
-                understanding.summary(encodings, problem, warnings, notes),
+                interpretationReport.summary(encodings, problem, warnings, notes),
                 broken(),
-                understanding.draft());
+                interpretationReport.draft());
     }
 
-    public Understanding understanding() {
-        return understanding;
+    public InterpretationReport understanding() {
+        return interpretationReport;
     }
 
     /** Takes a client's read at this node. It counts only for the coverage. */

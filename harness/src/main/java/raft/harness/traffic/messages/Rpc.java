@@ -2,7 +2,7 @@ package raft.harness.traffic.messages;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.faults.Cue;
+import raft.harness.faults.MessageTrigger;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
@@ -65,7 +65,7 @@ final class Rpc {
      */
     long heardTerm = NONE;
 
-    Kind kind = Kind.OTHER;
+    RpcKind kind = RpcKind.OTHER;
 
     /** The program's own word for the kind, or "". */
     String type = "";
@@ -88,10 +88,10 @@ final class Rpc {
     /** Whether {@link #yes} follows from the type, a missing flag, or flags that disagree. */
     boolean isImplied;
 
-    /** See {@link Assumption.Opaque}. */
+    /** See {@link DialectAssumption.Opaque}. */
     boolean isOpaque;
 
-    /** See {@link Assumption.NoPromise}. */
+    /** See {@link DialectAssumption.NoPromise}. */
     boolean isVoid;
 
     /** Whether raft.names says what kind of message it is. */
@@ -132,10 +132,10 @@ final class Rpc {
     boolean hasRareBulk;
 
     /** The program's word for each field of Raft that it has. */
-    final Map<Name, String> spellings = new EnumMap<>(Name.class);
+    final Map<RaftFieldName, String> spellings = new EnumMap<>(RaftFieldName.class);
 
     /** What a fault may have waited for in it. */
-    final Set<Cue> cues = EnumSet.noneOf(Cue.class);
+    final Set<MessageTrigger> cues = EnumSet.noneOf(MessageTrigger.class);
 
     /** The plain values whose meaning the lab does not know, by path. */
     final Map<String, JsonNode> unexplained = new HashMap<>();
@@ -143,7 +143,10 @@ final class Rpc {
     /** The numbers among the unexplained values, and the index in an answer as it was sent. */
     final Map<String, Long> numbers = new LinkedHashMap<>();
 
-    /** All that could set it apart from other messages of its kind, by path; see {@link Trait}. */
+    /**
+     * All that could set it apart from other messages of its kind, by path; see {@link
+     * MessageTrait}.
+     */
     final Map<String, String> marks = new HashMap<>();
 
     Rpc(Said said, JsonNode body) {
@@ -169,11 +172,11 @@ final class Rpc {
     }
 
     boolean isOfRaft() {
-        return kind != Kind.OTHER;
+        return kind != RpcKind.OTHER;
     }
 
     boolean isAppend() {
-        return kind == Kind.APPEND;
+        return kind == RpcKind.APPEND;
     }
 
     /**
@@ -182,7 +185,7 @@ final class Rpc {
      */
     boolean carriesSnapshot() {
         boolean isBare = prevIndex == NONE && entries.isEmpty();
-        return kind == Kind.SNAPSHOT
+        return kind == RpcKind.SNAPSHOT
                 || (isAppend() && (mentionsSnapshot || (isBare && hasRareBulk)));
     }
 

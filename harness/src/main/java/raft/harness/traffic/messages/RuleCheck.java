@@ -2,8 +2,8 @@ package raft.harness.traffic.messages;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.faults.Cue;
-import raft.harness.traffic.messages.Fields.Field;
+import raft.harness.faults.MessageTrigger;
+import raft.harness.traffic.messages.FieldFlattener.Field;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,9 +20,9 @@ import java.util.Set;
 final class RuleCheck {
     /** What is known about a node as a receiver. */
     private final class Receiver {
-        final AcknowledgedRules acknowledged;
-        final MatchingRule matching = new MatchingRule(reading, reigns);
-        final Map<ObservedNode, Pairing> pairings = new HashMap<>();
+        final AckedEntryRules acknowledged;
+        final LogMatchingRule matching = new LogMatchingRule(dialectConfidence, leaderTerms);
+        final Map<ObservedNode, RequestAnswerPairing> pairings = new HashMap<>();
 
         /** Whether the newest append arrived while the one before had no answer. */
         boolean isBusy;
@@ -31,32 +31,38 @@ final class RuleCheck {
         long heardTerm = Rpc.NONE;
 
         Receiver(ObservedNode node) {
-            acknowledged = new AcknowledgedRules(node, reading, reigns, memories, calibration);
+            acknowledged =
+                    new AckedEntryRules(
+                            node,
+                            dialectConfidence,
+                            leaderTerms,
+                            durabilityExpectations,
+                            calibration);
         }
 
-        Pairing from(ObservedNode sender) {
-            return pairings.computeIfAbsent(sender, _ -> new Pairing());
+        RequestAnswerPairing from(ObservedNode sender) {
+            return pairings.computeIfAbsent(sender, _ -> new RequestAnswerPairing());
         }
     }
 
-    final Names names;
+    final UserFieldNames names;
     final Dialect dialect;
-    final Reading reading = new Reading();
-    final Memories memories = new Memories();
-    final Repairs repairs = new Repairs();
-    final ShapeCensus census = new ShapeCensus();
-    final Reactions reactions = new Reactions(census);
-    final AckNumbers ackNumbers = new AckNumbers();
+    final DialectConfidence dialectConfidence = new DialectConfidence();
+    final DurabilityExpectations durabilityExpectations = new DurabilityExpectations();
+    final CatchUpDetector catchUpDetector = new CatchUpDetector();
+    final MessageShapeStatistics census = new MessageShapeStatistics();
+    final AppendAnswerInference appendAnswerInference = new AppendAnswerInference(census);
+    final MatchIndexInference matchIndexInference = new MatchIndexInference();
     final UnknownMessages unknown;
-    final Vocabulary vocabulary;
-    final Reigns reigns;
-    final Calibration calibration;
+    final RpcParser rpcParser;
+    final LeaderTerms leaderTerms;
+    final LogIndexCalibration calibration;
     final ElectionRules elections;
-    final EntryCensus entries;
-    private final Addresses addresses = new Addresses(reading);
-    private final EntryTerms entryTerms;
-    private final Batches batches;
-    private final Deviations deviations;
+    final ConfigEntryDetector entries;
+    private final NodeIdInference nodeIdInference = new NodeIdInference(dialectConfidence);
+    private final EntryTermInference entryTermInference;
+    private final BatchSplitter batchSplitter;
+    private final ProtocolDeviations deviations;
     private final CommitRules commits;
     private final Map<ObservedNode, Receiver> receivers = new HashMap<>();
 
@@ -67,24 +73,28 @@ final class RuleCheck {
     private boolean mayRefuse;
     private long eventCount;
 
-    RuleCheck(Glossary glossary, Dialect dialect, boolean rejectsOnlyMismatches) {
+    RuleCheck(FieldNameGlossary glossary, Dialect dialect, boolean rejectsOnlyMismatches) {
         this.names = glossary.names;
         this.dialect = dialect;
         this.rejectsOnlyMismatches = rejectsOnlyMismatches;
         Set<String> learners = new HashSet<>();
-        dialect.all(Assumption.Learners.class).forEach(assumed -> learners.addAll(assumed.nodes()));
-        reigns = new Reigns(node -> learners.contains(node) || names.isLearner(node));
-        unknown = new UnknownMessages(glossary, reading);
-        batches = new Batches(glossary);
-        vocabulary = new Vocabulary(glossary, dialect, reading, addresses);
-        deviations = new Deviations(reading, glossary);
-        calibration = new Calibration(reading, dialect);
-        entries = new EntryCensus(names, dialect, reading);
-        entryTerms = new EntryTerms(dialect, reading);
-        elections = new ElectionRules(reading, reigns, memories, dialect);
-        commits = new CommitRules(reading, reigns, calibration, dialect);
-        if (names.assumes(Names.OTHER_QUORUMS)) {
-            reading.stop(Aspect.MEMBERS, Names.FILE + " says that quorums are not majorities");
+        dialect.all(DialectAssumption.Learners.class)
+                .forEach(assumed -> learners.addAll(assumed.nodes()));
+        leaderTerms = new LeaderTerms(node -> learners.contains(node) || names.isLearner(node));
+        unknown = new UnknownMessages(glossary, dialectConfidence);
+        batchSplitter = new BatchSplitter(glossary);
+        rpcParser = new RpcParser(glossary, dialect, dialectConfidence, nodeIdInference);
+        deviations = new ProtocolDeviations(dialectConfidence, glossary);
+        calibration = new LogIndexCalibration(dialectConfidence, dialect);
+        entries = new ConfigEntryDetector(names, dialect, dialectConfidence);
+        entryTermInference = new EntryTermInference(dialect, dialectConfidence);
+        elections =
+                new ElectionRules(dialectConfidence, leaderTerms, durabilityExpectations, dialect);
+        commits = new CommitRules(dialectConfidence, leaderTerms, calibration, dialect);
+        if (names.assumes(UserFieldNames.OTHER_QUORUMS)) {
+            dialectConfidence.stop(
+                    RulePrerequisite.MEMBERS,
+                    UserFieldNames.FILE + " says that quorums are not majorities");
         }
     }
 
@@ -108,11 +118,11 @@ final class RuleCheck {
 
     /** Reads a message on its way, and sets its {@link Said#rpcs}. */
     void sent(Said said) {
-        List<Batches.Part> parts = batches.split(said.label, said.body);
+        List<BatchSplitter.Part> parts = batchSplitter.split(said.label, said.body);
         List<Rpc> asked = said.request == null ? List.of() : said.request.rpcs;
         at(said.from).acknowledged.mayCompact(said.compactable);
         said.rpcs = new ArrayList<>(parts.size());
-        for (Batches.Part part : parts) {
+        for (BatchSplitter.Part part : parts) {
             Rpc rpc = new Rpc(said, part.body());
             // The answers to a batch may be in any order.
             rpc.request = asked.size() == 1 && parts.size() == 1 ? asked.getFirst() : null;
@@ -128,18 +138,18 @@ final class RuleCheck {
         rpc.seenAt = ++eventCount;
         rpc.heardTerm =
                 Math.max(at(rpc.from).heardTerm, ambitions.getOrDefault(rpc.from, Rpc.NONE));
-        vocabulary.read(rpc, fields);
+        rpcParser.read(rpc, fields);
         if (rpc.request == null && !rpc.repliesTo.isEmpty()) {
             Rpc named = at(rpc.from).from(rpc.to).named(rpc);
-            if (named != null && named.kind.answer() != Kind.OTHER && isAnswer(rpc, named)) {
+            if (named != null && named.kind.answer() != RpcKind.OTHER && isAnswer(rpc, named)) {
                 rpc.isAnswer = true;
                 rpc.request = named;
-                vocabulary.read(rpc, fields);
+                rpcParser.read(rpc, fields);
             }
         }
-        if (addresses.isForAnother(rpc)) {
+        if (nodeIdInference.isForAnother(rpc)) {
             rpc.isForAnother = true;
-            rpc.kind = Kind.OTHER;
+            rpc.kind = RpcKind.OTHER;
             rpc.term = Rpc.NONE;
         }
         dialect.apply(rpc);
@@ -157,7 +167,7 @@ final class RuleCheck {
             default -> {}
         }
         noteCue(rpc);
-        if (rpc.request == null && rpc.kind.answer() != Kind.OTHER) {
+        if (rpc.request == null && rpc.kind.answer() != RpcKind.OTHER) {
             at(rpc.to).from(rpc.from).sent(rpc);
         }
     }
@@ -167,10 +177,10 @@ final class RuleCheck {
         if (!rpc.isOpaque) {
             unknown.see(rpc);
         } else if (rpc.hasData
-                || rpc.marks.containsValue(Trait.BULK)
+                || rpc.marks.containsValue(MessageTrait.BULK)
                 || rpc.mentionsSnapshot
                 || UnknownMessages.mayHideMessages(rpc)) {
-            reading.stop(Aspect.COMPLETE, "a message was not understood");
+            dialectConfidence.stop(RulePrerequisite.COMPLETE, "a message was not understood");
         } else if (rpc.term == Rpc.NONE || rpc.term == ambitions.getOrDefault(rpc.to, Rpc.NONE)) {
             mayHaveAcknowledged(rpc, at(rpc.from).from(rpc.to));
             elections.voteArrived(rpc);
@@ -178,21 +188,23 @@ final class RuleCheck {
     }
 
     private static void noteCue(Rpc rpc) {
-        Cue cue =
+        MessageTrigger messageTrigger =
                 switch (rpc.kind) {
-                    case PRE_VOTE -> rpc.isAnswer || rpc.yes != null ? null : Cue.PRE_VOTE;
-                    case VOTE_REQUEST -> Cue.VOTE_REQUEST;
-                    case VOTE_ANSWER -> rpc.isYes() ? Cue.VOTE : null;
-                    case APPEND -> rpc.hasEntries() || rpc.hasData ? Cue.ENTRIES : null;
-                    case APPEND_ANSWER -> Boolean.FALSE.equals(rpc.yes) ? Cue.REJECTION : null;
-                    case SNAPSHOT_ANSWER -> Cue.SNAPSHOT_ANSWER;
+                    case PRE_VOTE ->
+                            rpc.isAnswer || rpc.yes != null ? null : MessageTrigger.PRE_VOTE;
+                    case VOTE_REQUEST -> MessageTrigger.VOTE_REQUEST;
+                    case VOTE_ANSWER -> rpc.isYes() ? MessageTrigger.VOTE : null;
+                    case APPEND -> rpc.hasEntries() || rpc.hasData ? MessageTrigger.ENTRIES : null;
+                    case APPEND_ANSWER ->
+                            Boolean.FALSE.equals(rpc.yes) ? MessageTrigger.REJECTION : null;
+                    case SNAPSHOT_ANSWER -> MessageTrigger.SNAPSHOT_ANSWER;
                     default -> null;
                 };
         if (rpc.carriesSnapshot()) {
-            rpc.cues.add(Cue.SNAPSHOT);
+            rpc.cues.add(MessageTrigger.SNAPSHOT);
         }
-        if (cue != null) {
-            rpc.cues.add(cue);
+        if (messageTrigger != null) {
+            rpc.cues.add(messageTrigger);
         }
     }
 
@@ -201,7 +213,7 @@ final class RuleCheck {
         return !rpc.repliesTo.equals(rpc.id)
                 || rpc.yes != null
                 || rpc.kind == named.kind.answer()
-                || rpc.kind == Kind.OTHER;
+                || rpc.kind == RpcKind.OTHER;
     }
 
     /**
@@ -219,18 +231,18 @@ final class RuleCheck {
     private void arrived(Rpc rpc) {
         rpc.arrivedAt = rpc.arrivedAt == 0 ? ++eventCount : rpc.arrivedAt;
         Receiver receiver = at(rpc.to);
-        if (rpc.kind == Kind.APPEND || rpc.kind == Kind.SNAPSHOT) {
+        if (rpc.kind == RpcKind.APPEND || rpc.kind == RpcKind.SNAPSHOT) {
             receiver.heardTerm = Math.max(receiver.heardTerm, rpc.term);
         }
         switch (rpc.kind) {
             case VOTE_REQUEST -> elections.requestArrived(rpc);
             case VOTE_ANSWER, APPEND_ANSWER -> {
-                boolean mayBeVote = rpc.kind == Kind.VOTE_ANSWER || rpc.mayBeVote;
+                boolean mayBeVote = rpc.kind == RpcKind.VOTE_ANSWER || rpc.mayBeVote;
                 if (mayBeVote && !Boolean.FALSE.equals(rpc.yes)) {
                     elections.voteArrived(rpc);
                 }
-                if (rpc.kind == Kind.APPEND_ANSWER) {
-                    reactions.answerArrived(rpc);
+                if (rpc.kind == RpcKind.APPEND_ANSWER) {
+                    appendAnswerInference.answerArrived(rpc);
                 }
             }
             case APPEND -> appendArrived(rpc, receiver);
@@ -261,60 +273,63 @@ final class RuleCheck {
         }
         ambitions.merge(append.from, append.term, Math::max);
         Rpc candidacy = elections.requestOf(append.from, append.term);
-        Reign reign = reigns.of(append.from, append.term);
-        if (reign == null) {
-            reign = reigns.begin(append);
-            elections.begins(reign);
-            append.cues.add(Cue.NEW_LEADER);
+        LeaderTerm leaderTerm = leaderTerms.of(append.from, append.term);
+        if (leaderTerm == null) {
+            leaderTerm = leaderTerms.begin(append);
+            elections.begins(leaderTerm);
+            append.cues.add(MessageTrigger.NEW_LEADER);
 
             if (candidacy == null
                     && append.prevIndex == Rpc.NONE
                     && append.commit == Rpc.NONE
-                    && reigns.of(append.term).size() > 1) {
+                    && leaderTerms.of(append.term).size() > 1) {
                 deviations.beatsUnelected(append);
             }
         }
         if (append.mayBeDeposed()) {
             return;
         }
-        boolean continuesLog = append.prevIndex == reign.highest && append.prevIndex != Rpc.NONE;
-        if (!reign.learn(append)) {
-            reading.stop(
-                    Aspect.LOGS,
+        boolean continuesLog =
+                append.prevIndex == leaderTerm.highest && append.prevIndex != Rpc.NONE;
+        if (!leaderTerm.learn(append)) {
+            dialectConfidence.stop(
+                    RulePrerequisite.LOGS,
                     "two appends of "
                             + append.from
                             + " in term "
                             + append.term
                             + " contradict each other");
         }
-        if (reigns.of(append.term).getFirst().equals(reign)
-                && (candidacy != null || !reading.isOn(Aspect.VOTES))) {
-            reactions.appends(append, reading.isOn(Aspect.LOGS));
+        if (leaderTerms.of(append.term).getFirst().equals(leaderTerm)
+                && (candidacy != null || !dialectConfidence.isOn(RulePrerequisite.VOTES))) {
+            appendAnswerInference.appends(append, dialectConfidence.isOn(RulePrerequisite.LOGS));
         }
         entries.see(append);
-        entryTerms.see(append);
-        repairs.appends(reign, append);
+        entryTermInference.see(append);
+        catchUpDetector.appends(leaderTerm, append);
         calibration.sawAppend(append);
-        calibration.sawElected(reign, candidacy);
-        if (reign.committing != null && append.commit > reign.committing.commit) {
-            append.cues.add(Cue.COMMIT);
+        calibration.sawElected(leaderTerm, candidacy);
+        if (leaderTerm.committing != null && append.commit > leaderTerm.committing.commit) {
+            append.cues.add(MessageTrigger.COMMIT);
         }
-        commits.appends(reign, append, continuesLog);
+        commits.appends(leaderTerm, append, continuesLog);
         at(append.from).acknowledged.mayCompact(calibration.committedIndex(append));
-        at(append.from).acknowledged.commits(reign, calibration.committedIndex(append), append);
+        at(append.from)
+                .acknowledged
+                .commits(leaderTerm, calibration.committedIndex(append), append);
     }
 
     private void appendArrived(Rpc append, Receiver receiver) {
-        Reign reign = reigns.of(append.from, append.term);
-        if (reign != null) {
-            reign.delivered.merge(append.to, append.end(), Math::max);
+        LeaderTerm leaderTerm = leaderTerms.of(append.from, append.term);
+        if (leaderTerm != null) {
+            leaderTerm.delivered.merge(append.to, append.end(), Math::max);
         }
-        if (append.prevIndex == Rpc.NONE && !append.entries.isEmpty() && reign != null) {
+        if (append.prevIndex == Rpc.NONE && !append.entries.isEmpty() && leaderTerm != null) {
             // The first append may name no previous entry.
-            reign.delivered.merge(append.to, (long) append.entries.size(), Math::max);
+            leaderTerm.delivered.merge(append.to, (long) append.entries.size(), Math::max);
         }
-        if (append.entries.isMissingNode() && append.hasData && reign != null) {
-            reign.delivered.put(append.to, Long.MAX_VALUE);
+        if (append.entries.isMissingNode() && append.hasData && leaderTerm != null) {
+            leaderTerm.delivered.put(append.to, Long.MAX_VALUE);
             receiver.matching.mayHaveUpTo(Long.MAX_VALUE);
         }
         receiver.isBusy = receiver.newestAppend != null && !receiver.newestAppend.isAnswered;
@@ -338,16 +353,16 @@ final class RuleCheck {
         if (ambitions.getOrDefault(rpc.from, Rpc.NONE) < term || term == Rpc.NONE) {
             return; // Its sender does not lead that term.
         }
-        Reign reign = reigns.of(rpc.from, term);
+        LeaderTerm leaderTerm = leaderTerms.of(rpc.from, term);
         receiver.acknowledged.reached(rpc, term);
         receiver.acknowledged.mayCompact(commits.highest());
         receiver.matching.mayHaveUpTo(Math.max(commits.highest(), rpc.entries.size()));
-        if (rpc.kind != Kind.APPEND && rpc.term != Rpc.NONE && reign != null) {
-            receiver.matching.mayHaveUpTo(rpc.mentionsSnapshot ? Rpc.NONE : reign.highest);
+        if (rpc.kind != RpcKind.APPEND && rpc.term != Rpc.NONE && leaderTerm != null) {
+            receiver.matching.mayHaveUpTo(rpc.mentionsSnapshot ? Rpc.NONE : leaderTerm.highest);
         }
-        if (rpc.kind == Kind.SNAPSHOT && reign != null) {
+        if (rpc.kind == RpcKind.SNAPSHOT && leaderTerm != null) {
             // A faulty leader's snapshot may hold uncommitted entries. Its follower is innocent.
-            receiver.matching.mayHaveUpTo(reign.highest);
+            receiver.matching.mayHaveUpTo(leaderTerm.highest);
             receiver.matching.snapshotArrived();
         }
         if (rpc.term != Rpc.NONE && rpc.request == null) {
@@ -357,9 +372,9 @@ final class RuleCheck {
 
     private void answers(Rpc answer) {
         Receiver follower = at(answer.from);
-        Pairing pairing = follower.from(answer.to);
+        RequestAnswerPairing pairing = follower.from(answer.to);
         List<Rpc> requests = pairing.answered(answer);
-        if (answer.kind == Kind.APPEND_ANSWER && !Boolean.FALSE.equals(answer.yes)) {
+        if (answer.kind == RpcKind.APPEND_ANSWER && !Boolean.FALSE.equals(answer.yes)) {
             mayHaveAcknowledged(answer, pairing);
         }
         Rpc matched = requests.isEmpty() ? pairing.matched(answer) : null;
@@ -368,12 +383,12 @@ final class RuleCheck {
             boolean wasAlone = !follower.isBusy && request.equals(follower.newestAppend);
             request.isAnswered = true;
             answer.paired = request;
-            Reign reign = reigns.of(request.from, request.term);
-            if (reign == null || answer.yes == null || answer.isVoid) {
+            LeaderTerm leaderTerm = leaderTerms.of(request.from, request.term);
+            if (leaderTerm == null || answer.yes == null || answer.isVoid) {
                 continue;
             }
             if (answer.isYes()) {
-                accepts(reign, request, answer, requests.size() == 1);
+                accepts(leaderTerm, request, answer, requests.size() == 1);
             } else if (!request.mayBeDeposed()) {
                 calibration.sawRefusal(request, answer);
                 boolean meansMismatch = rejectsOnlyMismatches && !census.givesReason(answer);
@@ -385,27 +400,29 @@ final class RuleCheck {
     }
 
     /** Gives the leader the benefit of every doubt about what a success acknowledges. */
-    private void mayHaveAcknowledged(Rpc answer, Pairing pairing) {
+    private void mayHaveAcknowledged(Rpc answer, RequestAnswerPairing pairing) {
         Rpc request = answer.request;
         long term = request != null ? request.term : answer.term;
-        Reign reign = reigns.of(answer.to, term);
-        if (reign == null || (request == null && dialect.has(Assumption.Habit.OLDER_TERMS))) {
-            reign = reigns.of(answer.to, ambitions.getOrDefault(answer.to, Rpc.NONE));
+        LeaderTerm leaderTerm = leaderTerms.of(answer.to, term);
+        if (leaderTerm == null
+                || (request == null && dialect.has(DialectAssumption.Habit.OLDER_TERMS))) {
+            leaderTerm = leaderTerms.of(answer.to, ambitions.getOrDefault(answer.to, Rpc.NONE));
         }
-        if (reign == null || (term != Rpc.NONE && term != reign.term && request != null)) {
+        if (leaderTerm == null
+                || (term != Rpc.NONE && term != leaderTerm.term && request != null)) {
             return;
         }
-        long index = reign.delivered.getOrDefault(answer.from, Rpc.NONE);
+        long index = leaderTerm.delivered.getOrDefault(answer.from, Rpc.NONE);
         long matched = dialect.knowsMatchIndex() ? answer.match : pairing.matchedIndex(answer);
         if (matched != Rpc.NONE) {
             index = Math.min(index, matched);
         } else if (request != null && request.prevIndex != Rpc.NONE && answer.match == Rpc.NONE) {
             index = request.end();
         }
-        commits.acknowledged(reign, answer.from, index);
+        commits.acknowledged(leaderTerm, answer.from, index);
     }
 
-    private void accepts(Reign reign, Rpc request, Rpc answer, boolean isOwnAnswer) {
+    private void accepts(LeaderTerm leaderTerm, Rpc request, Rpc answer, boolean isOwnAnswer) {
         if (answer.term != Rpc.NONE && answer.term > request.term) {
             return; // The term tells the leader that it is deposed, whatever the flag says.
         }
@@ -413,7 +430,7 @@ final class RuleCheck {
             return;
         }
         if (request.hasEntries() && isOwnAnswer) {
-            ackNumbers.see(request, answer);
+            matchIndexInference.see(request, answer);
         }
         long index = dialect.acknowledgedIndex(request, answer);
         if (index < request.end() && index <= request.prevIndex) {
@@ -424,7 +441,7 @@ final class RuleCheck {
         }
         Receiver follower = at(answer.from);
         if (request.hasEntries()) {
-            answer.cues.add(Cue.ACKNOWLEDGEMENT);
+            answer.cues.add(MessageTrigger.ACKNOWLEDGEMENT);
         }
         calibration.sawSuccess(request);
         deviations.follows(request);
@@ -432,7 +449,7 @@ final class RuleCheck {
             elections.agrees(request, answer);
         }
         follower.matching.accepts(request, answer, follower.acknowledged.compactable());
-        follower.acknowledged.accepts(reign, request, index, answer);
+        follower.acknowledged.accepts(leaderTerm, request, index, answer);
         if (index == request.end()) {
             answer.accepted.add(request);
         }

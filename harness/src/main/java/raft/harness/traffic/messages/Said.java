@@ -4,8 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.clients.program.Message;
 import raft.harness.cluster.Completion;
-import raft.harness.cluster.Gist;
-import raft.harness.faults.Cue;
+import raft.harness.cluster.RaftFields;
+import raft.harness.faults.MessageTrigger;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -51,7 +51,7 @@ public final class Said {
     /** What the lab reads in it; empty until the rules have seen it. */
     List<Rpc> rpcs = List.of();
 
-    List<Gist> gists = List.of();
+    List<RaftFields> gists = List.of();
 
     MessageTrace.@Nullable Sending sending;
 
@@ -149,12 +149,13 @@ public final class Said {
     }
 
     /** Returns what to tell a run that waits for these cues. A new leader is always told. */
-    public List<Completion.Heard> heard(Set<Cue> awaited) {
+    public List<Completion.Heard> heard(Set<MessageTrigger> awaited) {
         List<Completion.Heard> heard = new ArrayList<>();
         for (Rpc rpc : rpcs) {
-            for (Cue cue : rpc.cues) {
-                if (cue == Cue.NEW_LEADER || awaited.contains(cue)) {
-                    heard.add(new Completion.Heard(cue, from.name, to.name, rpc.term));
+            for (MessageTrigger messageTrigger : rpc.cues) {
+                if (messageTrigger == MessageTrigger.NEW_LEADER
+                        || awaited.contains(messageTrigger)) {
+                    heard.add(new Completion.Heard(messageTrigger, from.name, to.name, rpc.term));
                 }
             }
         }
@@ -174,7 +175,7 @@ public final class Said {
             json.putObject("body")
                     .put(
                             "content",
-                            rpcs.stream().map(Quotes::of).collect(Collectors.joining(", ")));
+                            rpcs.stream().map(MessageQuotes::of).collect(Collectors.joining(", ")));
         } else {
             json.putRawValue("body", new RawValue(whole));
         }
@@ -182,7 +183,7 @@ public final class Said {
     }
 
     /** Returns what each of its parts means, once the rules have seen it. */
-    public List<Gist> gists() {
+    public List<RaftFields> gists() {
         return gists;
     }
 }

@@ -13,29 +13,30 @@ final class UnknownMessages {
     private static final Pattern NESTED =
             Pattern.compile("(?i)prev_?log|granted|append_?entries|request_?vote");
 
-    private final Set<Trait> traits = new LinkedHashSet<>();
+    private final Set<MessageTrait> traits = new LinkedHashSet<>();
 
-    private final Glossary glossary;
-    private final Reading reading;
+    private final FieldNameGlossary glossary;
+    private final DialectConfidence dialectConfidence;
 
-    UnknownMessages(Glossary glossary, Reading reading) {
+    UnknownMessages(FieldNameGlossary glossary, DialectConfidence dialectConfidence) {
         this.glossary = glossary;
-        this.reading = reading;
+        this.dialectConfidence = dialectConfidence;
     }
 
     void see(Rpc rpc) {
-        String type = rpc.marks.get(Trait.TYPE);
+        String type = rpc.marks.get(MessageTrait.TYPE);
         if (type == null || rpc.isNamedByUser || rpc.isVoid || traits.size() == TYPES_MAX) {
             return;
         }
-        Trait trait = new Trait(Trait.Sort.of(rpc), Trait.TYPE, type, false);
+        MessageTrait trait =
+                new MessageTrait(MessageTrait.Sort.of(rpc), MessageTrait.TYPE, type, false);
         if (!traits.contains(trait) && (mayBeOfRaft(rpc) || mayHideMessages(rpc))) {
             traits.add(trait);
-            if (glossary.words(rpc.type).topic() == Kind.APPEND || mayHideMessages(rpc)) {
-                reading.stop(
-                        Aspect.TRACEABLE_LOGS,
+            if (glossary.words(rpc.type).topic() == RpcKind.APPEND || mayHideMessages(rpc)) {
+                dialectConfidence.stop(
+                        RulePrerequisite.TRACEABLE_LOGS,
                         "the lab does not understand messages of the type '%s'; give their kind in %s"
-                                .formatted(type, Names.FILE));
+                                .formatted(type, UserFieldNames.FILE));
             }
         }
     }
@@ -49,11 +50,11 @@ final class UnknownMessages {
     static boolean mayHideMessages(Rpc rpc) {
         return (!rpc.isForClients
                         && rpc.type.matches("(?i).*(batch|bundle|zip|compress|pack|chunk|frag).*"))
-                || (rpc.marks.containsValue(Trait.BULK)
+                || (rpc.marks.containsValue(MessageTrait.BULK)
                         && NESTED.matcher(rpc.body.toString()).find());
     }
 
-    Set<Trait> traits() {
+    Set<MessageTrait> traits() {
         return traits;
     }
 }

@@ -1,7 +1,7 @@
 /**
  * Reads the messages of a user's program: what they show about each node, and which of Raft's rules
  * they break. Nothing here starts a process or changes a run. Start reading at {@link
- * raft.harness.traffic.messages.Observer}.
+ * raft.harness.traffic.messages.ClusterObserver}.
  */
 @NullMarked
 package raft.harness.traffic.messages;

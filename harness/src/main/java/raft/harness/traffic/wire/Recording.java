@@ -1,7 +1,7 @@
 package raft.harness.traffic.wire;
 
-import raft.harness.cluster.Gist;
 import raft.harness.cluster.MessageProgress;
+import raft.harness.cluster.RaftFields;
 import raft.harness.traffic.messages.MessageLog;
 import raft.harness.traffic.messages.Said;
 
@@ -25,10 +25,10 @@ final class Recording implements Closeable {
     static final class Line {
         private final long nanos;
         private final String text;
-        private final List<Gist> gists;
+        private final List<RaftFields> gists;
         private long[] arrivals = {};
 
-        private Line(long nanos, String text, List<Gist> gists) {
+        private Line(long nanos, String text, List<RaftFields> gists) {
             this.nanos = nanos;
             this.gists = gists;
             this.text = text;

@@ -6,7 +6,7 @@ import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Link;
-import raft.harness.plan.links.Fate;
+import raft.harness.plan.links.HeldMessageFate;
 import raft.harness.plan.links.LinkFaults;
 import raft.harness.traffic.decode.Backlog;
 
@@ -146,12 +146,12 @@ final class Transit {
         }
         Set<Long> holders = new HashSet<>();
         for (Active one : active.values()) {
-            Fate fate = fate(one, parcel, nowNanos);
-            if (isDatagram && fate == Fate.LOST) {
+            HeldMessageFate fate = fate(one, parcel, nowNanos);
+            if (isDatagram && fate == HeldMessageFate.LOST) {
                 return;
-            } else if (fate == Fate.HELD || fate == Fate.LOST) {
+            } else if (fate == HeldMessageFate.HELD || fate == HeldMessageFate.LOST) {
                 holders.add(one.fault.id());
-            } else if (isDatagram && fate == Fate.COPIED) {
+            } else if (isDatagram && fate == HeldMessageFate.COPIED) {
                 add(new Waiting(parcel, new HashSet<>(Set.of(one.fault.id())), nowNanos), nowNanos);
             }
         }
@@ -165,19 +165,21 @@ final class Transit {
         }
     }
 
-    private Fate fate(Active one, Parcel parcel, long nowNanos) {
+    private HeldMessageFate fate(Active one, Parcel parcel, long nowNanos) {
         FaultAction action = one.fault.action();
         if (!LinkFaults.linksOf(action).contains(parcel.link)) {
-            return Fate.PASSED;
+            return HeldMessageFate.PASSED;
         }
         if (action instanceof FaultAction.PacketHold hold) {
-            Fate fate = Fate.of(hold, nowNanos - one.sinceNanos, parcel.type, parcel.link.from());
-            if (fate != Fate.PASSED) {
+            HeldMessageFate fate =
+                    HeldMessageFate.of(
+                            hold, nowNanos - one.sinceNanos, parcel.type, parcel.link.from());
+            if (fate != HeldMessageFate.PASSED) {
                 links.countAffected(one.fault);
             }
             return fate;
         }
-        return action instanceof FaultAction.Cut ? Fate.LOST : Fate.PASSED;
+        return action instanceof FaultAction.Cut ? HeldMessageFate.LOST : HeldMessageFate.PASSED;
     }
 
     private void add(Waiting one, long nowNanos) {

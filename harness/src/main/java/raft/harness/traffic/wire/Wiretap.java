@@ -15,9 +15,9 @@ import raft.harness.real.host.Carrier;
 import raft.harness.real.host.Eavesdropper;
 import raft.harness.real.host.Shell;
 import raft.harness.traffic.decode.Decoders;
-import raft.harness.traffic.messages.Names;
 import raft.harness.traffic.messages.ObservedNode;
 import raft.harness.traffic.messages.RaftMessages;
+import raft.harness.traffic.messages.UserFieldNames;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -60,7 +60,7 @@ public final class Wiretap implements Eavesdropper {
      * @param isToldRoles whether the user has given the lab another way to the nodes' roles
      */
     public Wiretap(
-            Names names,
+            UserFieldNames names,
             Decoders decoders,
             Path runFolder,
             BooleanSupplier isToldRoles,

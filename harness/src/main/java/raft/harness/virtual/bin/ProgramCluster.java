@@ -19,8 +19,8 @@ import raft.harness.cluster.MessageView;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Transition;
 import raft.harness.faults.ActiveFault;
-import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
+import raft.harness.faults.MessageTrigger;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Overheard;
 import raft.harness.judge.RaftRules;
@@ -29,9 +29,9 @@ import raft.harness.judge.SelfChecking;
 import raft.harness.judge.Traces;
 import raft.harness.plan.Keyed;
 import raft.harness.plan.Keyed.Purpose;
+import raft.harness.traffic.messages.ClusterObserver;
 import raft.harness.traffic.messages.MessageLog;
-import raft.harness.traffic.messages.Names;
-import raft.harness.traffic.messages.Observer;
+import raft.harness.traffic.messages.UserFieldNames;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -49,7 +49,7 @@ import java.util.function.Consumer;
 /**
  * A cluster of processes that speak Maelstrom's protocol. This class keeps the nodes and the
  * agenda, and passes each event to the part that handles it: {@link ProgramNetwork}, {@link
- * ClientRequests} or {@link ProcessFaults}. An {@link Observer} follows what the nodes do.
+ * ClientRequests} or {@link ProcessFaults}. A {@link ClusterObserver} follows what the nodes do.
  *
  * <p>All future events wait in one agenda. The subclasses define the time: {@link RealTimeCluster}
  * uses the real clock, {@link StepCluster} jumps from event to event.
@@ -69,7 +69,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking, Over
     private final TreeMap<String, ProgramNode> nodesByName = new TreeMap<>();
     final RaftRules rules =
             new RaftRules((rule, words) -> Judgment.violation(rule, words).at(utcMillis()));
-    final Observer observer;
+    final ClusterObserver observer;
     final ProgramNetwork network;
     private final ClientRequests clients;
     private final ProcessFaults processFaults = new ProcessFaults(this);
@@ -100,11 +100,11 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking, Over
             nodesByName.put(name, node);
         }
         this.observer =
-                new Observer(
+                new ClusterObserver(
                         nodes,
                         rules,
                         settings.abilities().disk(),
-                        Names.find(settings.program().folders()),
+                        UserFieldNames.find(settings.program().folders()),
                         this::elected);
         observer.setRecorded(settings.isRecorded());
         this.clients = new ClientRequests(this, messages);
@@ -254,7 +254,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking, Over
         return broken.equals(Judgment.VALID) ? rules.broken() : List.of(broken);
     }
 
-    /** See {@link Observer#verdict}. */
+    /** See {@link ClusterObserver#verdict}. */
     final void judgeMessages(boolean isFinal) {
         if (broken.equals(Judgment.VALID)) {
             broken = observer.verdict(isFinal);
@@ -385,7 +385,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking, Over
     }
 
     @Override
-    public void await(Set<Cue> cues) {
+    public void await(Set<MessageTrigger> cues) {
         network.await(cues);
     }
 

@@ -8,16 +8,16 @@ import raft.harness.clients.program.Services;
 import raft.harness.cluster.Completion;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.CoverageGoal;
-import raft.harness.faults.Cue;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Link;
+import raft.harness.faults.MessageTrigger;
 import raft.harness.plan.Keyed;
 import raft.harness.plan.Keyed.Purpose;
 import raft.harness.plan.links.HeldMessages;
 import raft.harness.plan.links.LinkFaults;
+import raft.harness.traffic.messages.ClusterObserver;
 import raft.harness.traffic.messages.MessageLog;
-import raft.harness.traffic.messages.Observer;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -43,7 +43,7 @@ final class ProgramNetwork {
 
     private final ProgramCluster cluster;
     private final ProgramSettings settings;
-    private final Observer observer;
+    private final ClusterObserver observer;
     private final ClientRequests clients;
     private final MessageLog messages;
     private final Services services = new Services();
@@ -57,7 +57,7 @@ final class ProgramNetwork {
     private final Deque<Runnable> stopped = new ArrayDeque<>();
 
     /** Null unless the run's plan waits for messages. */
-    private @Nullable Set<Cue> awaited;
+    private @Nullable Set<MessageTrigger> awaited;
 
     private long messageCount;
     private boolean staysQuiet;
@@ -148,7 +148,7 @@ final class ProgramNetwork {
     }
 
     /** See {@link raft.harness.cluster.Cluster#await}. */
-    void await(Set<Cue> cues) {
+    void await(Set<MessageTrigger> cues) {
         awaited = cues;
     }
 

@@ -14,7 +14,7 @@ import raft.harness.plan.Keyed.Purpose;
 import raft.harness.plan.coverage.Coverage;
 import raft.harness.support.files.OutputTimes;
 import raft.harness.traffic.messages.NodeState;
-import raft.harness.traffic.messages.StepRules;
+import raft.harness.traffic.messages.ReportedStateRules;
 import raft.harness.virtual.sim.Steppable;
 
 import tools.jackson.databind.JsonNode;
@@ -44,7 +44,7 @@ public class StepCluster extends ProgramCluster implements Steppable {
     private static final long SETTLING_NANOS = 2_000_000_000;
 
     private final List<Seat> seats = new ArrayList<>();
-    private final StepRules stepRules;
+    private final ReportedStateRules reportedStateRules;
     private final Machines machines = new VirtualMachines(this);
     private long nowNanos;
     private long eventCount;
@@ -87,7 +87,7 @@ public class StepCluster extends ProgramCluster implements Steppable {
             throws IOException {
         super(settings, remarks);
         this.digest = Keyed.mix(settings.seed());
-        this.stepRules = new StepRules(nodes, rules, settings.chapter());
+        this.reportedStateRules = new ReportedStateRules(nodes, rules, settings.chapter());
         for (ProgramNode node : nodes) {
             Path log = NodeProcess.log(settings.folder(), node.name());
             seats.add(
@@ -135,13 +135,13 @@ public class StepCluster extends ProgramCluster implements Steppable {
 
     @Override
     void start(ProgramNode node) {
-        StepRules.Kept kept = StepRules.kept(node);
+        ReportedStateRules.Kept kept = ReportedStateRules.kept(node);
         node.started(nowNanos / MILLI);
         Seat seat = seat(node);
         seat.running = true;
         take(node, seat.steps.start(init(node).message().line()));
         if (seat.mustRecover) {
-            stepRules.restarted(node, kept);
+            reportedStateRules.restarted(node, kept);
         }
         seat.mustRecover = settings.abilities().disk();
     }
@@ -163,11 +163,12 @@ public class StepCluster extends ProgramCluster implements Steppable {
         observer.received(message);
         node.state().handles(message);
         long now = nowNanos / MILLI;
-        StepRules.Before before = StepRules.before(node, seat.wakeMillis, observer.writtenCount());
+        ReportedStateRules.Before before =
+                ReportedStateRules.before(node, seat.wakeMillis, observer.writtenCount());
         take(node, seat.steps.step(message.at(clockMillis(node))));
         if (seat.running) {
             Message received = message.from().equals(Message.LAB) ? null : message;
-            stepRules.stepped(
+            reportedStateRules.stepped(
                     node, before, received, seat.wakeMillis, observer.writtenCount(), now);
         }
     }
@@ -464,7 +465,7 @@ public class StepCluster extends ProgramCluster implements Steppable {
         while (poll(end) != null) {
             // Late answers do not matter any more.
         }
-        stepRules.settled();
+        reportedStateRules.settled();
     }
 
     // ---- Step by step ----

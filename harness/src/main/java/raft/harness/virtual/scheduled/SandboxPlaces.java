@@ -10,7 +10,7 @@ import raft.harness.real.docker.engine.SandboxProgram;
 import raft.harness.real.host.NodeFiles;
 import raft.harness.real.host.Shell;
 import raft.harness.real.host.Tool;
-import raft.harness.real.netns.Hindrances;
+import raft.harness.real.netns.DiskLimits;
 import raft.harness.real.netns.LocalHosts;
 import raft.harness.support.files.ShellWords;
 
@@ -47,7 +47,7 @@ public final class SandboxPlaces extends Places {
     private final SandboxClient client;
     private final long diskBytes;
     private final List<Place> all = new ArrayList<>();
-    private final Map<String, Hindrances> hindrances = new LinkedHashMap<>();
+    private final Map<String, DiskLimits> hindrances = new LinkedHashMap<>();
 
     /**
      * Starts the container, and makes the hosts.
@@ -131,7 +131,7 @@ public final class SandboxPlaces extends Places {
                         ContainerLaunch.DEPTH,
                         sandbox.shell(),
                         files(service)));
-        hindrances.put(name, new Hindrances(name, () -> isFull(name), this::reasonFor, log));
+        hindrances.put(name, new DiskLimits(name, () -> isFull(name), this::reasonFor, log));
     }
 
     /** Returns the ID of a process in the new host. */
@@ -187,7 +187,7 @@ public final class SandboxPlaces extends Places {
             return sandbox.shell()
                     .run(
                             "[ $(free_bytes %s) -lt %d ]"
-                                    .formatted(ShellWords.quoted(name), Hindrances.FULL_BYTES),
+                                    .formatted(ShellWords.quoted(name), DiskLimits.FULL_BYTES),
                             COMMAND_MILLIS)
                     .ok();
         } catch (IOException e) {
@@ -196,8 +196,8 @@ public final class SandboxPlaces extends Places {
     }
 
     /** A container has the other limits in real time too. */
-    private String reasonFor(Hindrances.Limit limit) {
-        return limit != Hindrances.Limit.FULL
+    private String reasonFor(DiskLimits.Limit limit) {
+        return limit != DiskLimits.Limit.FULL
                 ? ""
                 : "it has no room for more files: in virtual time, each node may write "
                         + (diskBytes >> 20)
@@ -298,7 +298,7 @@ public final class SandboxPlaces extends Places {
 
     @Override
     ClusterReport withHindrances(ClusterReport report, List<Exit> exits) {
-        return Hindrances.addTo(report, List.copyOf(hindrances.values()), exits);
+        return DiskLimits.addTo(report, List.copyOf(hindrances.values()), exits);
     }
 
     @Override

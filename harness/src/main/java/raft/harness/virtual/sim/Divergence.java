@@ -1,6 +1,6 @@
 package raft.harness.virtual.sim;
 
-import raft.harness.plan.NodeChoice;
+import raft.harness.plan.NodeImplementation;
 
 /** The reasons why a replay has other events than its original, each with its remedy. */
 public final class Divergence {
@@ -10,7 +10,7 @@ public final class Divergence {
     private Divergence() {}
 
     /** Describes a replay whose nodes were selected with other options. */
-    static String ofOtherNodes(NodeChoice original) {
+    static String ofOtherNodes(NodeImplementation original) {
         return START
                 + (original.words().isEmpty()
                         ? "that one tested the lab's own node, so leave out --bin and --bug"

@@ -4,9 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryWriter;
 import raft.harness.clients.program.ProgramFiles;
-import raft.harness.explain.report.Explained;
+import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.explain.report.FaultFile;
-import raft.harness.explain.report.Parameters;
+import raft.harness.explain.report.RunParameters;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.judge.RunRecord;
 import raft.harness.run.JudgedRun;
@@ -45,7 +45,7 @@ public final class RecordedReplay implements Closeable {
      *
      * @return null if it has no violation
      */
-    public @Nullable Explained explain(SimRun.Result run) throws IOException {
+    public @Nullable DiagnosedRun explain(SimRun.Result run) throws IOException {
         JudgedRun judged = run.judged();
         if (judged == null || !run.failed()) {
             return null;
@@ -68,12 +68,12 @@ public final class RecordedReplay implements Closeable {
                         "cluster",
                         program == null ? "sim" : "bin",
                         "source",
-                        Parameters.Source.here(arguments)));
+                        RunParameters.Source.here(arguments)));
         save(
                 SavedRun.RESULTS,
                 FileFormat.RESULTS,
                 RunResults.ofMemory(judged, folder, run.messages()));
-        return Explained.of(folder);
+        return DiagnosedRun.of(folder);
     }
 
     private void save(String name, FileFormat format, Object content) throws IOException {

@@ -9,7 +9,7 @@ import raft.harness.explain.report.SavedRun;
 import raft.harness.faults.PlannedFault;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
-import raft.harness.plan.NodeChoice;
+import raft.harness.plan.NodeImplementation;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.SimOptions;
@@ -187,7 +187,7 @@ public final class ScenarioFile {
                     showed.path("rule").asString(""),
                     showed.path("digest").stringValue(null),
                     nodes.isObject()
-                            ? new NodeChoice(
+                            ? new NodeImplementation(
                                     nodes.path("bin").stringValue(null),
                                     nodes.path("bug").stringValue(null))
                             : null,

@@ -8,7 +8,7 @@ import raft.harness.clients.program.ProgramFiles;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rules;
-import raft.harness.plan.NodeChoice;
+import raft.harness.plan.NodeImplementation;
 import raft.harness.plan.Simulation;
 
 /**
@@ -28,7 +28,7 @@ public record Showed(
         String verdict,
         String rule,
         @Nullable String digest,
-        @Nullable NodeChoice nodes,
+        @Nullable NodeImplementation nodes,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String program,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable FindingSignature signature) {
     /** Stands for the simulation if the program ran in real time. */
@@ -38,7 +38,7 @@ public record Showed(
     public static final Showed NOTHING = new Showed("", "", "", null, null, null, null);
 
     /** Returns the result of a run of this simulation. */
-    public static Showed of(SimRun.Result result, NodeChoice nodes) {
+    public static Showed of(SimRun.Result result, NodeImplementation nodes) {
         return new Showed(
                 Simulation.name(),
                 result.judgment().outcome().label(),
@@ -79,7 +79,7 @@ public record Showed(
      * @return one sentence with cause and remedy; "" if the runs are the same, or if there is no
      *     {@link #digest}
      */
-    public String difference(SimRun.Result replay, NodeChoice used) {
+    public String difference(SimRun.Result replay, NodeImplementation used) {
         // The digest of our own node's run does not cover the answers to clients.
         boolean lostFailure = Rules.named(rule).isOfHistory() && !replay.failed();
         if (digest == null || (digest.equals(Long.toHexString(replay.digest())) && !lostFailure)) {

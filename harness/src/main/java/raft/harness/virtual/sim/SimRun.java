@@ -7,7 +7,7 @@ import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.TxnStep;
-import raft.harness.explain.why.Signatures;
+import raft.harness.explain.why.ViolationSignatures;
 import raft.harness.judge.Evidence;
 import raft.harness.judge.FaultTotals;
 import raft.harness.judge.FindingSignature;
@@ -184,7 +184,8 @@ public final class SimRun {
                 brokenAfterwards && unsafe,
                 overheard == null ? null : overheard.reading(),
                 verdict.isViolation()
-                        ? Signatures.of(List.of(verdict), judged.onlyStaleReads()).getFirst()
+                        ? ViolationSignatures.of(List.of(verdict), judged.onlyStaleReads())
+                                .getFirst()
                         : null,
                 FaultTotals.of(record),
                 judged);

@@ -35,7 +35,7 @@ final class SavedRunTest {
                 damaged(Results.class, damage).put("verdict", "violation").toString());
         Files.writeString(
                 folder.resolve(SavedRun.TEST),
-                damaged(Parameters.class, damage).put("seed", 5).toString());
+                damaged(RunParameters.class, damage).put("seed", 5).toString());
         Files.writeString(folder.resolve(SavedRun.FAULTS), damage);
 
         SavedRun run = new SavedRun(folder);

@@ -3,8 +3,8 @@ package raft.harness.explain.why;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.Value;
 import raft.harness.cluster.FileChange;
-import raft.harness.cluster.Gist;
-import raft.harness.cluster.Gist.Kind;
+import raft.harness.cluster.RaftFields;
+import raft.harness.cluster.RaftFields.Kind;
 import raft.harness.faults.FaultEffect;
 import raft.harness.judge.Rule;
 
@@ -20,20 +20,20 @@ import java.util.stream.Stream;
 /** Builds the facts of a run, event by event. Each takes a millisecond. */
 final class RunFacts {
     static final long SECOND = 1_000_000_000;
-    static final Facts.Links ALL_LINKS =
-            new Facts.Links(List.of(), Long.MAX_VALUE, Long.MIN_VALUE, Long.MAX_VALUE);
+    static final RecordedFacts.Links ALL_LINKS =
+            new RecordedFacts.Links(List.of(), Long.MAX_VALUE, Long.MIN_VALUE, Long.MAX_VALUE);
 
-    final List<Sent> messages = new ArrayList<>();
+    final List<SentMessage> messages = new ArrayList<>();
     final List<FileChange> fileChanges = new ArrayList<>();
-    final List<Experiment> experiments = new ArrayList<>();
-    Facts.Links links = ALL_LINKS;
-    Project project;
+    final List<ReplayExperiment> experiments = new ArrayList<>();
+    RecordedFacts.Links links = ALL_LINKS;
+    SourceProject project;
     long now;
 
     private final List<HistoryEvent> events = new ArrayList<>();
     private final List<FaultSpan> faults = new ArrayList<>();
-    private final List<Facts.Printed> output = new ArrayList<>();
-    private final TreeMap<String, List<Role>> roles = new TreeMap<>();
+    private final List<RecordedFacts.Printed> output = new ArrayList<>();
+    private final TreeMap<String, List<ObservedRole>> roles = new TreeMap<>();
 
     RunFacts(String... nodes) {
         Stream.of(nodes).forEach(node -> roles.put(node, List.of()));
@@ -45,7 +45,7 @@ final class RunFacts {
     }
 
     /**
-     * @param fields those of a {@link Gist} in JSON, with single quotes
+     * @param fields those of a {@link RaftFields} in JSON, with single quotes
      */
     void send(String from, String to, Kind kind, String fields) {
         String json =
@@ -53,19 +53,19 @@ final class RunFacts {
                         .formatted(messages.size(), kind, fields);
         long nanos = tick();
         messages.add(
-                new Sent(
+                new SentMessage(
                         nanos,
                         nanos,
                         from,
                         to,
                         kind == Kind.OTHER ? "Ping" + from : kind.name(),
                         "",
-                        JsonMapper.shared().readValue(json.replace('\'', '"'), Gist.class)));
+                        JsonMapper.shared().readValue(json.replace('\'', '"'), RaftFields.class)));
     }
 
     /** Answers the last message. */
     void answer(Kind kind, boolean yes) {
-        Sent request = messages.getLast();
+        SentMessage request = messages.getLast();
         send(
                 request.to(),
                 request.from(),
@@ -118,7 +118,7 @@ final class RunFacts {
     }
 
     void print(String node, String text) {
-        output.add(new Facts.Printed(tick(), node, text));
+        output.add(new RecordedFacts.Printed(tick(), node, text));
     }
 
     void cutPower(String node) {
@@ -145,8 +145,8 @@ final class RunFacts {
                         effect));
     }
 
-    Facts facts(Failure... failures) {
-        return new Facts(
+    RecordedFacts facts(DetectedFailure... failures) {
+        return new RecordedFacts(
                 List.of(failures),
                 events,
                 List.of(),
@@ -163,13 +163,16 @@ final class RunFacts {
                 links,
                 fileChanges,
                 experiments,
-                new Facts.Coverage(true, false, true, true, true, false),
+                new RecordedFacts.Coverage(true, false, true, true, true, false),
                 project);
     }
 
     /** Explains a rule that a node breaks now. */
     Diagnosis explain(Rule rule, String node, Long... proof) {
-        return new Inquiry(facts(new Failure(rule, "broken", node, tick(), now, List.of(proof))))
+        return new DiagnosisBuilder(
+                        facts(
+                                new DetectedFailure(
+                                        rule, "broken", node, tick(), now, List.of(proof))))
                 .diagnosis();
     }
 }

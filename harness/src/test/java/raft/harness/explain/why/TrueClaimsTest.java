@@ -17,7 +17,7 @@ import raft.harness.cluster.Completion;
 import raft.harness.cluster.Inspection;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.ScaledClock;
-import raft.harness.explain.report.Explained;
+import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.explain.report.Results;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.faults.ActiveFault;
@@ -282,7 +282,7 @@ final class TrueClaimsTest {
     private static void checkEveryMoment(Results results, TrueRecord truth) throws IOException {
         var run = new SavedRun(Path.of(results.run()));
         HistoryIndex history = HistoryIndex.open(run.history());
-        Facts facts = Explained.facts(run, history, history.header(), null, List.of());
+        RecordedFacts facts = DiagnosedRun.facts(run, history, history.header(), null, List.of());
         // A wrong answer can only come from a node that answers.
         for (int i = 0; i < history.size(); i += 3) {
             HistoryEvent answer = history.event(i);
@@ -294,14 +294,14 @@ final class TrueClaimsTest {
             long to = answer.timeNanos();
             long from = Math.max(0, to - 700_000_000);
             truth.check(
-                    Situation.of(facts.roles(), facts.faults(), answer.node(), to),
+                    WrongAnswerContext.of(facts.roles(), facts.faults(), answer.node(), to),
                     from / 1e9,
                     to / 1e9);
             FaultSpan ending = facts.ending(answer.node(), from, to);
             truth.check(ending == null ? "" : ending.words() + ".", from / 1e9, to / 1e9);
-            Surroundings.of(
+            FailureContext.of(
                             facts,
-                            new Failure(Rules.NONE, "", answer.node(), from, to, List.of()),
+                            new DetectedFailure(Rules.NONE, "", answer.node(), from, to, List.of()),
                             null)
                     .forEach(words -> truth.check(words, from / 1e9, to / 1e9));
         }

@@ -51,26 +51,28 @@ final class EpisodeGoalsTest {
      */
     static List<Episode> episodes() {
         return Stream.concat(
-                        Episodes.ALL.stream()
+                        EpisodeCatalogue.ALL.stream()
                                 .filter(
                                         one ->
-                                                !(one instanceof Outline)
+                                                !(one instanceof InterruptedOperation)
                                                         && Collections.disjoint(
                                                                 one.needs().faults(),
-                                                                Episodes.FAULTS_OF_SOCKETS)),
-                        Episodes.SERIES.stream()
+                                                                EpisodeCatalogue
+                                                                        .FAULTS_OF_SOCKETS)),
+                        EpisodeCatalogue.SERIES.stream()
                                 .filter(series -> !series.name().startsWith("crash_in"))
                                 .map(EpisodeGoalsTest::sample))
                 .distinct()
                 .toList();
     }
 
-    private static Episode sample(Episodes.Series series) {
+    private static Episode sample(EpisodeCatalogue.Series series) {
         return series.episodes().stream()
                 .filter(
                         one ->
-                                !(one instanceof Outline outline)
-                                        || outline.phase == outline.operation.phases.getLast())
+                                !(one instanceof InterruptedOperation interruptedOperation)
+                                        || interruptedOperation.phase
+                                                == interruptedOperation.operation.phases.getLast())
                 .findFirst()
                 .orElseThrow();
     }

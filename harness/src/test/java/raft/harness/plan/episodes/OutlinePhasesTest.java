@@ -10,9 +10,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import raft.harness.cluster.Completion;
 import raft.harness.faults.ActiveFault;
-import raft.harness.faults.Cue;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultPlan;
+import raft.harness.faults.MessageTrigger;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.RunRecord;
 import raft.harness.plan.ScenarioGenerator;
@@ -42,7 +42,7 @@ final class OutlinePhasesTest {
     /**
      * The nodes at the start of a fault, and the message that was sent at that instant, or null.
      */
-    private record Moment(FaultAction action, List<NodeView> nodes, Cue cue) {
+    private record Moment(FaultAction action, List<NodeView> nodes, MessageTrigger cue) {
         NodeView leader() {
             return nodes.stream()
                     .filter(node -> node.role().equals("leader"))
@@ -68,7 +68,7 @@ final class OutlinePhasesTest {
 
     private static final class Camera {
         final Map<Integer, Moment> byFault = new TreeMap<>();
-        private Cue cue;
+        private MessageTrigger messageTrigger;
 
         SimulatedCluster watch(SimulatedCluster started) {
             Steppable cluster = (Steppable) started;
@@ -79,7 +79,7 @@ final class OutlinePhasesTest {
                             (_, method, arguments) -> {
                                 Object result = method.invoke(cluster, arguments);
                                 if (method.getName().equals("poll")) {
-                                    cue =
+                                    messageTrigger =
                                             result instanceof Completion.Heard heard
                                                     ? heard.cue()
                                                     : null;
@@ -92,7 +92,7 @@ final class OutlinePhasesTest {
                                                     cluster.nodes().stream()
                                                             .map(cluster::view)
                                                             .toList(),
-                                                    cue));
+                                                    messageTrigger));
                                 }
                                 return result;
                             });
@@ -100,18 +100,18 @@ final class OutlinePhasesTest {
     }
 
     /** Returns one outline for each phase of each operation. A hit of the peer disturbs least. */
-    static Stream<Outline> phases() {
-        Map<List<Object>, Outline> chosen = new LinkedHashMap<>();
-        for (Episode episode : Episodes.ALL) {
-            if (episode instanceof Outline outline
-                    && !(outline.interruption instanceof CrashPointInterruption)) {
+    static Stream<InterruptedOperation> phases() {
+        Map<List<Object>, InterruptedOperation> chosen = new LinkedHashMap<>();
+        for (Episode episode : EpisodeCatalogue.ALL) {
+            if (episode instanceof InterruptedOperation interruptedOperation
+                    && !(interruptedOperation.interruption instanceof CrashPointInterruption)) {
                 chosen.merge(
-                        List.of(outline.operation, outline.phase),
-                        outline,
+                        List.of(interruptedOperation.operation, interruptedOperation.phase),
+                        interruptedOperation,
                         (old, next) ->
                                 old.hitsLeader()
                                                 && !next.hitsLeader()
-                                                && !next.has(Interruption.Effect.RESTARTS)
+                                                && !next.has(OperationInterruption.Effect.RESTARTS)
                                         ? next
                                         : old);
             }
@@ -130,16 +130,22 @@ final class OutlinePhasesTest {
 
     @ParameterizedTest
     @MethodSource("phases")
-    void anOperationIsHitAtItsPhase(Outline outline) {
-        assertThat(IntStream.rangeClosed(1, SEEDS_MAX).anyMatch(seed -> hitsPhase(outline, seed)))
-                .as("%s", outline)
+    void anOperationIsHitAtItsPhase(InterruptedOperation interruptedOperation) {
+        assertThat(
+                        IntStream.rangeClosed(1, SEEDS_MAX)
+                                .anyMatch(seed -> hitsPhase(interruptedOperation, seed)))
+                .as("%s", interruptedOperation)
                 .isTrue();
     }
 
     @Test
     void threeDifferentLogsMustElectALeader() {
         Moment split =
-                play(StormPlanner.repeating(new ThreeLogs(), 1, RUNS.largest(), 0), 1).get(3);
+                play(
+                                EpisodeChainPlanner.repeating(
+                                        new UnequalLogsElection(), 1, RUNS.largest(), 0),
+                                1)
+                        .get(3);
 
         assertThat(split.nodes.stream().map(NodeView::lastIndex).sorted().limit(3))
                 .doesNotHaveDuplicates();
@@ -149,7 +155,10 @@ final class OutlinePhasesTest {
     @ValueSource(booleans = {false, true})
     void oneLaggardHasCaughtUpWhenTheLeaderGoes(boolean crashes) {
         var moments =
-                play(StormPlanner.repeating(new RelayedCatchUp(crashes), 1, RUNS.largest(), 0), 1);
+                play(
+                        EpisodeChainPlanner.repeating(
+                                new RelayedCatchUp(crashes), 1, RUNS.largest(), 0),
+                        1);
         long missed = moments.get(2).max(NodeView::lastIndex);
 
         assertThat(moments.get(4).nodes).filteredOn(node -> node.lastIndex() <= missed).hasSize(1);
@@ -167,19 +176,21 @@ final class OutlinePhasesTest {
         return camera.byFault;
     }
 
-    private static boolean hitsPhase(Outline outline, int seed) {
-        OutlineFaults faults = new OutlineFaults(outline, new PlanBuilder(seed, RUNS.largest()));
+    private static boolean hitsPhase(InterruptedOperation interruptedOperation, int seed) {
+        InterruptedOperationFaults faults =
+                new InterruptedOperationFaults(
+                        interruptedOperation, new PlanBuilder(seed, RUNS.largest()));
         faults.plan.startMillis = 2_000;
-        outline.write(faults);
+        interruptedOperation.write(faults);
         Map<Integer, Moment> moments = play(faults.plan.build(), seed);
         Moment hit = moments.get(faults.hit);
         Moment start = moments.get(faults.changes.isEmpty() ? 1 : faults.changes.getLast());
-        if (outline.operation instanceof DoubleRemovalOperation) {
+        if (interruptedOperation.operation instanceof DoubleRemovalOperation) {
             start = moments.get(faults.peer);
         }
         NodeView before = start.leader();
         NodeView leader = hit.now(before);
-        return switch (outline.phase) {
+        return switch (interruptedOperation.phase) {
             case UNSENT ->
                     faults.hit < faults.peer
                             && start.action instanceof FaultAction.AdminRequest request
@@ -192,17 +203,17 @@ final class OutlinePhasesTest {
                                             .filter(node -> node.lastTerm() > before.term())
                                             .count()
                                     == 1;
-            case FIRST_ROUND -> round(outline.operation, before, hit) == 1;
-            case SECOND_ROUND -> round(outline.operation, before, hit) == 2;
-            case DONE -> isDone(outline.operation, start, hit);
-            default -> hit.cue == outline.phase.cue;
+            case FIRST_ROUND -> round(interruptedOperation.operation, before, hit) == 1;
+            case SECOND_ROUND -> round(interruptedOperation.operation, before, hit) == 2;
+            case DONE -> isDone(interruptedOperation.operation, start, hit);
+            default -> hit.cue == interruptedOperation.phase.messageTrigger;
         };
     }
 
     /** Returns 0 before a change and after its end. Our node has no joint consensus. */
     private static int round(RaftOperation operation, NodeView before, Moment hit) {
         NodeView leader = hit.now(before);
-        if (operation instanceof TransferOperation) {
+        if (operation instanceof LeaderTransferOperation) {
             // The leader replicates its whole log, and then tells the peer to begin an election.
             return leader.term() > before.term()
                     ? 0
@@ -212,7 +223,7 @@ final class OutlinePhasesTest {
         if (index == before.configurationIndex()) {
             return 0;
         }
-        if (operation instanceof AdditionOperation) {
+        if (operation instanceof AddMemberOperation) {
             // The learner catches up, and is then promoted.
             boolean isOver = leader.learners().isEmpty() && leader.commitIndex() >= index;
             return isOver ? 0 : hit.min(NodeView::lastIndex) <= before.lastIndex() ? 1 : 2;
@@ -226,12 +237,12 @@ final class OutlinePhasesTest {
         boolean isCommitted = leader.commitIndex() >= leader.configurationIndex();
         return switch (operation) {
             case RemovalOperation _ -> isCommitted && leader.voters().size() == 4;
-            case AdditionOperation _ ->
+            case AddMemberOperation _ ->
                     isCommitted
                             && start.leader().voters().size() == 4
                             && leader.voters().size() == 5;
-            case RepairOperation _ -> hit.now(start.leader()).lastTerm() > start.leader().term();
-            case SnapshotOperation _, SnapshotOverTailOperation _ ->
+            case LogRepairOperation _ -> hit.now(start.leader()).lastTerm() > start.leader().term();
+            case SnapshotOperation _, SnapshotOverStaleLogOperation _ ->
                     hit.min(NodeView::snapshotIndex) > start.max(NodeView::lastIndex);
             default -> leader.commitIndex() > start.leader().lastIndex();
         };

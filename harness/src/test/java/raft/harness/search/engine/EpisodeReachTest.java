@@ -20,10 +20,10 @@ import raft.harness.plan.ScenarioGenerator;
 import raft.harness.plan.SimOptions;
 import raft.harness.plan.episodes.ClusterCapabilities;
 import raft.harness.plan.episodes.Episode;
-import raft.harness.plan.episodes.EpisodeAgenda;
-import raft.harness.plan.episodes.Episodes;
+import raft.harness.plan.episodes.EpisodeCatalogue;
+import raft.harness.plan.episodes.EpisodeChainPlanner;
+import raft.harness.plan.episodes.EpisodeSelector;
 import raft.harness.plan.episodes.OutlinePosition;
-import raft.harness.plan.episodes.StormPlanner;
 import raft.harness.search.Deadline;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.TestSubjects;
@@ -44,7 +44,7 @@ import java.util.stream.LongStream;
 /** The default search must play every episode that its subject can play. */
 @Tag("slow")
 final class EpisodeReachTest {
-    private static final Set<FaultKind> ALL = Episodes.faultsInRealTime();
+    private static final Set<FaultKind> ALL = EpisodeCatalogue.faultsInRealTime();
     private static final Set<FaultKind> WITHOUT_OPERATOR =
             Sets.filter(
                     ALL,
@@ -69,17 +69,17 @@ final class EpisodeReachTest {
     @MethodSource("subjects")
     void inRealTime(Set<FaultKind> faults, boolean hearsRaft, @TempDir Path root) {
         var agenda =
-                new EpisodeAgenda(
+                new EpisodeSelector(
                         1,
                         LongStream.range(0, 200).iterator(),
                         new OutlinePosition(1, 1, 1, Map.of()),
                         true);
         SearchOptions options = new SearchOptions.Builder(root).build(List.of(), Set.of());
-        var rota = new ClusterRota(0);
+        var rota = new ClusterShapeRotation(0);
         var goals = new GoalCounts();
         for (var shape = rota.first(); agenda.hasNextStorm(); shape = rota.next()) {
             var feed =
-                    new StormFeed(
+                    new EpisodeFeeder(
                             shape,
                             options,
                             agenda,
@@ -87,7 +87,7 @@ final class EpisodeReachTest {
                             Set.of(),
                             _ -> false,
                             SearchBudget.fixed(Deadline.after(Duration.ofHours(1))),
-                            new Ingredients(options, _ -> {}),
+                            new SupportedStoreFeatures(options, _ -> {}),
                             ExecutionMode.REAL);
             var progress =
                     new ClusterProgress(
@@ -108,10 +108,11 @@ final class EpisodeReachTest {
         }
 
         ClusterCapabilities five = cluster(5, faults, hearsRaft);
-        assertThat(Episodes.possibleOn(five))
+        assertThat(EpisodeCatalogue.possibleOn(five))
                 // Such an episode needs a clock that races, but fast clocks can only slow down.
                 .filteredOn(one -> !one.needs().faults().contains(FaultKind.CLOCK_DRIFT))
-                .filteredOn(one -> !StormPlanner.repeating(one, 1, five, 0).faults().isEmpty())
+                .filteredOn(
+                        one -> !EpisodeChainPlanner.repeating(one, 1, five, 0).faults().isEmpty())
                 .hasSizeGreaterThan(50)
                 .filteredOn(one -> !agenda.coverage().played().contains(one))
                 .isEmpty();
@@ -132,7 +133,7 @@ final class EpisodeReachTest {
                                 0,
                                 ProgramRuns.SEARCH_MILLIS,
                                 Scenario.REGISTER);
-        Set<Episode> played = new HashSet<>(Episodes.weightedFor(storms.largest()));
+        Set<Episode> played = new HashSet<>(EpisodeCatalogue.weightedFor(storms.largest()));
 
         LongStream.rangeClosed(1, Search.USUAL_COUNT)
                 .mapToObj(storms::tour)
@@ -140,6 +141,6 @@ final class EpisodeReachTest {
                 .forEach(tour -> played.addAll(tour.episodes().values()));
 
         assertThat(played)
-                .containsExactlyInAnyOrderElementsOf(Episodes.possibleOn(storms.largest()));
+                .containsExactlyInAnyOrderElementsOf(EpisodeCatalogue.possibleOn(storms.largest()));
     }
 }

@@ -9,19 +9,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import raft.harness.cluster.ExecutionMode;
-import raft.harness.explain.why.Experiment;
+import raft.harness.explain.why.ReplayExperiment;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.PlannedFault;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
 import raft.harness.search.CampaignFolder;
-import raft.harness.search.ClusterResults;
 import raft.harness.search.Deadline;
+import raft.harness.search.EpisodeScript;
 import raft.harness.search.Finding;
-import raft.harness.search.Playback;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.Transcript;
+import raft.harness.search.WarmSearchResults;
 import raft.harness.search.warm.FakeRunner;
 import raft.harness.search.warm.FakeScheduler;
 import raft.harness.support.files.FileFormat;
@@ -44,7 +44,7 @@ final class ScheduledSearchTest {
     private FakeRunner real;
     private FakeScheduler scheduler;
 
-    private ClusterResults search(BiConsumer<FakeScheduler.Played, ObjectNode> bugs)
+    private WarmSearchResults search(BiConsumer<FakeScheduler.Played, ObjectNode> bugs)
             throws Exception {
         Path runs = Files.createDirectories(root.resolve("runs"));
         real = new FakeRunner(runs, (_, _) -> {});
@@ -86,7 +86,7 @@ final class ScheduledSearchTest {
 
     @Test
     void nodesWhoseRunRepeatsStayInVirtualTime() throws Exception {
-        ClusterResults results = search((_, _) -> {});
+        WarmSearchResults results = search((_, _) -> {});
 
         assertThat(results.statistics().mode()).isEqualTo(ExecutionMode.SCHEDULED);
         assertThat(results.statistics().stormCount()).isEqualTo(4);
@@ -96,7 +96,7 @@ final class ScheduledSearchTest {
 
     @Test
     void nodesWhoseReplayDiffersGetRealTime() throws Exception {
-        ClusterResults results =
+        WarmSearchResults results =
                 search((run, saved) -> saved.put("operations", run.isReplay() ? 2 : 1));
 
         assertThat(results.statistics().mode()).isEqualTo(ExecutionMode.REAL);
@@ -107,7 +107,7 @@ final class ScheduledSearchTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 2})
     void anErrorOfTheSchedulerAccusesNobodyAndLeadsToRealTime(int faultCount) throws Exception {
-        ClusterResults results =
+        WarmSearchResults results =
                 search(
                         (run, saved) -> {
                             if (run.kinds().size() >= faultCount) {
@@ -130,7 +130,7 @@ final class ScheduledSearchTest {
                 search(
                                 (run, saved) -> {
                                     boolean isLucky =
-                                            run.seed() > Playback.FIRST_COUNTED_SEED
+                                            run.seed() > EpisodeScript.FIRST_COUNTED_SEED
                                                     && run.seed() % 2 == 0;
                                     if (run.kinds().contains(FaultKind.PARTITION_ONE) && !isLucky) {
                                         breaks(Rules.ONE_VOTE, saved);
@@ -143,14 +143,14 @@ final class ScheduledSearchTest {
         assertThat(kinds(finding)).containsExactly(FaultKind.PARTITION_ONE);
         assertThat(List.of(finding.failedCount(), finding.runCount())).containsExactly(25, 50);
         assertThat(experiments(finding))
-                .extracting(Experiment::kind, Experiment::hasFailed)
-                .containsExactly(tuple(Experiment.Kind.WITHOUT_FAULT, false));
+                .extracting(ReplayExperiment::kind, ReplayExperiment::hasFailed)
+                .containsExactly(tuple(ReplayExperiment.Kind.WITHOUT_FAULT, false));
         assertThat(real.runs).isEmpty();
     }
 
     @Test
     void aFindingCountsAlthoughItsReplayPasses() throws Exception {
-        ClusterResults results =
+        WarmSearchResults results =
                 search(
                         (run, saved) -> {
                             if (run.kinds().contains(FaultKind.PARTITION_ONE) && !run.isReplay()) {
@@ -177,11 +177,11 @@ final class ScheduledSearchTest {
 
         assertThat(kinds(finding)).containsExactly(FaultKind.KILL_ONE);
         assertThat(experiments(finding))
-                .contains(new Experiment(Experiment.Kind.REAL_TIME, "", false, ""));
+                .contains(new ReplayExperiment(ReplayExperiment.Kind.REAL_TIME, "", false, ""));
     }
 
-    private static List<Experiment> experiments(Finding finding) throws IOException {
+    private static List<ReplayExperiment> experiments(Finding finding) throws IOException {
         return FileFormat.EXPERIMENT_LINES.readLines(
-                finding.run().folder().resolve(Experiment.FILE), Experiment.class);
+                finding.run().folder().resolve(ReplayExperiment.FILE), ReplayExperiment.class);
     }
 }

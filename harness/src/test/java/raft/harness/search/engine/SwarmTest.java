@@ -15,13 +15,13 @@ import raft.harness.faults.GoalCounts;
 import raft.harness.faults.PlannedFault;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.episodes.ClusterCapabilities;
-import raft.harness.plan.episodes.EpisodeAgenda;
+import raft.harness.plan.episodes.EpisodeSelector;
 import raft.harness.plan.episodes.OutlinePosition;
 import raft.harness.search.Deadline;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.warm.ClusterProgress;
 import raft.harness.search.warm.FakeRunner;
-import raft.harness.search.warm.Ingredient;
+import raft.harness.search.warm.OptionalStoreFeature;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -44,23 +44,23 @@ final class SwarmTest {
      * @param fails the ingredient whose writes get no answer, or null
      * @param startSeconds how slow the machine is
      */
-    private List<Scenario> search(int stormCount, Ingredient fails, double startSeconds) {
+    private List<Scenario> search(int stormCount, OptionalStoreFeature fails, double startSeconds) {
         var builder = new SearchOptions.Builder(root);
         builder.namesSeed = true;
         builder.count = stormCount;
         SearchOptions options = builder.build(List.of(), Set.of());
         var agenda =
-                new EpisodeAgenda(
+                new EpisodeSelector(
                         1,
                         LongStream.range(0, stormCount).iterator(),
                         new OutlinePosition(1, 1, 1, Map.of()),
                         true);
-        var rota = new ClusterRota(0);
-        var ingredients = new Ingredients(options, notices::add);
+        var rota = new ClusterShapeRotation(0);
+        var supportedStoreFeatures = new SupportedStoreFeatures(options, notices::add);
         List<Scenario> played = new ArrayList<>();
         for (var shape = rota.first(); agenda.hasNextStorm(); shape = rota.next()) {
             var feed =
-                    new StormFeed(
+                    new EpisodeFeeder(
                             shape,
                             options,
                             agenda,
@@ -68,7 +68,7 @@ final class SwarmTest {
                             Set.of(),
                             _ -> false,
                             SearchBudget.fixed(Deadline.NEVER),
-                            ingredients,
+                            supportedStoreFeatures,
                             ExecutionMode.SCHEDULED);
             var cluster =
                     new ClusterCapabilities(
@@ -88,15 +88,16 @@ final class SwarmTest {
                             startSeconds < 1,
                             startSeconds > 1,
                             ExecutionMode.SCHEDULED,
-                            Set.of(Ingredient.values()),
+                            Set.of(OptionalStoreFeature.values()),
                             true);
             for (Scenario next = feed.next(progress); next != null; next = feed.next(progress)) {
                 played.add(next);
-                feed.recorded(write(Value.of("3_64kB"), fails == Ingredient.LARGE_VALUES));
-                feed.recorded(write(Value.NIL, fails == Ingredient.DELETES));
+                feed.recorded(
+                        write(Value.of("3_64kB"), fails == OptionalStoreFeature.LARGE_VALUES));
+                feed.recorded(write(Value.NIL, fails == OptionalStoreFeature.DELETES));
             }
             if (feed.trial != null) {
-                ingredients.leaveOut(feed.trial);
+                supportedStoreFeatures.leaveOut(feed.trial);
             }
         }
         return played;
@@ -189,7 +190,7 @@ final class SwarmTest {
 
     @Test
     void anIngredientThatFailsItsTrialIsLeftOutWithOneLine() {
-        assertThat(search(20, Ingredient.LARGE_VALUES, 0))
+        assertThat(search(20, OptionalStoreFeature.LARGE_VALUES, 0))
                 .filteredOn(one -> one.workload().contains("kb="))
                 .singleElement()
                 .satisfies(trial -> assertThat(trial.plan().faults()).isEmpty());

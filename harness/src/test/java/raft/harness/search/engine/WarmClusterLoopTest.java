@@ -20,7 +20,6 @@ import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
 import raft.harness.plan.Scenario;
 import raft.harness.search.CampaignFolder;
-import raft.harness.search.ClusterResults;
 import raft.harness.search.Deadline;
 import raft.harness.search.Finding;
 import raft.harness.search.RunHandle;
@@ -32,9 +31,10 @@ import raft.harness.search.SearchOptions;
 import raft.harness.search.SearchStatistics;
 import raft.harness.search.SearchTotals;
 import raft.harness.search.TestSubjects;
-import raft.harness.search.replay.ReplayWords;
+import raft.harness.search.WarmSearchResults;
+import raft.harness.search.replay.ReplaySummary;
+import raft.harness.search.warm.ClusterRunner;
 import raft.harness.search.warm.FakeRunner;
-import raft.harness.search.warm.Runner;
 import raft.harness.subject.Subject;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -93,12 +93,14 @@ final class WarmClusterLoopTest {
         }
     }
 
-    private ClusterResults search(BiConsumer<FakeRunner.Played, ObjectNode> bugs) throws Exception {
+    private WarmSearchResults search(BiConsumer<FakeRunner.Played, ObjectNode> bugs)
+            throws Exception {
         runner = new FakeRunner(folder, bugs);
         return search(runner, 6, Duration.ofHours(1));
     }
 
-    private ClusterResults search(Runner nodes, int count, Duration budget) throws Exception {
+    private WarmSearchResults search(ClusterRunner nodes, int count, Duration budget)
+            throws Exception {
         var options = new SearchOptions.Builder(root);
         options.count = count;
         options.jobs = 1;
@@ -127,12 +129,12 @@ final class WarmClusterLoopTest {
                 search, search.failures().getFirst(), runner.subject(), usualOptions());
     }
 
-    private String retry(SavedFailure saved, Runner nodes) throws Exception {
+    private String retry(SavedFailure saved, ClusterRunner nodes) throws Exception {
         Deadline far = Deadline.after(Duration.ofHours(1));
         CampaignFolder search = CampaignFolder.newestFirst(root).getFirst();
         try (var loop =
                 new WarmClusterLoop(nodes, null, 3, usualOptions(), search, new Listener())) {
-            return new ReplayWords(loop.retry(saved, far, far)).inSearch();
+            return new ReplaySummary(loop.retry(saved, far, far)).inSearch();
         }
     }
 
@@ -156,7 +158,7 @@ final class WarmClusterLoopTest {
     @Test
     void whatHappensOnlyWithFastClocksAccusesNobody() throws Exception {
         for (Rule rule : List.of(Rules.CRASH, Rules.LIVENESS, Rules.LINEARIZABILITY)) {
-            ClusterResults totals =
+            WarmSearchResults totals =
                     search(
                             (run, results) -> {
                                 if (run.faultCount() == 0) {
@@ -176,7 +178,7 @@ final class WarmClusterLoopTest {
 
     @Test
     void aCrashThatHappensAgainAtTrueSpeedCounts() throws Exception {
-        ClusterResults totals =
+        WarmSearchResults totals =
                 search(
                         (run, results) -> {
                             if (run.has(FaultKind.PACKETS_LATE_IN)) {
@@ -189,7 +191,7 @@ final class WarmClusterLoopTest {
 
     @Test
     void aBrokenRuleCountsAtAnySpeedAndItsPlanIsShrunk() throws Exception {
-        ClusterResults totals =
+        WarmSearchResults totals =
                 search(
                         (run, results) -> {
                             if (run.isFast() && run.has(FaultKind.PACKETS_LATE_OUT)) {
@@ -210,7 +212,7 @@ final class WarmClusterLoopTest {
 
     @Test
     void aShrunkLostWriteIsSavedAlthoughItsFirstRunIsDeleted() throws Exception {
-        ClusterResults totals =
+        WarmSearchResults totals =
                 search(
                         (run, results) -> {
                             if (run.has(FaultKind.PACKETS_LATE_OUT)) {
@@ -230,7 +232,7 @@ final class WarmClusterLoopTest {
 
     @Test
     void shallowFindingsAreWaivedAndTheMostSeriousComesFirst() throws Exception {
-        ClusterResults totals =
+        WarmSearchResults totals =
                 search(
                         (run, results) -> {
                             if (!run.conditions().waived().contains(Promise.FRESH_READS)) {
@@ -251,7 +253,7 @@ final class WarmClusterLoopTest {
 
     @Test
     void restartsGoOnUnlessANodeHasForgottenSomething() throws Exception {
-        ClusterResults totals =
+        WarmSearchResults totals =
                 search(
                         (run, results) -> {
                             if (run.has(FaultKind.KILL_ONE)) {
@@ -328,10 +330,10 @@ final class WarmClusterLoopTest {
 
     @Test
     void aFailedClusterIsKeptAndTheSearchGoesOn() throws Exception {
-        ClusterResults totals =
+        WarmSearchResults totals =
                 search(
                         (run, results) -> {
-                            if (run.conditions().has(Runner.Condition.DISK_FAULTS)) {
+                            if (run.conditions().has(ClusterRunner.Condition.DISK_FAULTS)) {
                                 results.put("verdict", "error").withArray("reasons").add("late");
                             }
                         });
@@ -354,7 +356,7 @@ final class WarmClusterLoopTest {
 
     @Test
     void aStallIsReportedOnceAndWaivesNothing() throws Exception {
-        ClusterResults totals =
+        WarmSearchResults totals =
                 search(
                         (run, results) -> {
                             if (run.faultCount() > 0) {
@@ -368,7 +370,7 @@ final class WarmClusterLoopTest {
     @Test
     void aStopKeepsTheFinding() throws Exception {
         stopsAtFirstLine = true;
-        ClusterResults totals =
+        WarmSearchResults totals =
                 search(
                         (run, results) -> {
                             if (run.faultCount() > 5) {
@@ -399,8 +401,8 @@ final class WarmClusterLoopTest {
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void theBudgetEndsASearchWhoseNodesNeverAnswer() throws Exception {
-        Runner hanging =
-                new Runner() {
+        ClusterRunner hanging =
+                new ClusterRunner() {
                     @Override
                     public RunResult run(
                             Scenario first,
@@ -449,7 +451,7 @@ final class WarmClusterLoopTest {
 
     @Test
     void aPlanThatFailsOnlyIfItIsRepeatedSaysSo() throws Exception {
-        ClusterResults totals =
+        WarmSearchResults totals =
                 search(
                         (run, results) -> {
                             if (run.faultCount() > 5) {
@@ -476,7 +478,7 @@ final class WarmClusterLoopTest {
 
     @Test
     void aRuleThatWasOnOnlyInReplaysIsUnchecked() throws Exception {
-        ClusterResults totals =
+        WarmSearchResults totals =
                 search(
                         (run, results) -> {
                             if (run.isFast() && run.faultCount() > 0) {
@@ -502,7 +504,7 @@ final class WarmClusterLoopTest {
         SavedFailure saved = savedFailure();
         assertThat(saved.scenarios().getFirst().plan().faults()).hasSize(1);
 
-        Runner harder =
+        ClusterRunner harder =
                 new FakeRunner(
                         Files.createDirectory(root.resolve("later")),
                         (run, results) -> {
@@ -525,7 +527,7 @@ final class WarmClusterLoopTest {
                     }
                 });
         SavedFailure saved = savedFailure();
-        Runner fixed =
+        ClusterRunner fixed =
                 new FakeRunner(
                         Files.createDirectory(root.resolve("later")),
                         (run, results) -> {
@@ -541,7 +543,7 @@ final class WarmClusterLoopTest {
 
     @Test
     void aBugWithRareCircumstancesHidesNoOther() throws Exception {
-        ClusterResults totals =
+        WarmSearchResults totals =
                 search(
                         (run, results) -> {
                             if (run.has(FaultKind.CLOCK_DRIFT)

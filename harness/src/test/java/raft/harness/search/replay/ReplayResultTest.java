@@ -42,15 +42,15 @@ final class ReplayResultTest {
     private UnaryOperator<ReplayQuota> limit = quota -> quota;
     private final AtomicInteger playedCount = new AtomicInteger();
 
-    private static ReplayRun passes(Variation variation) {
+    private static ReplayRun passes(RunVariation variation) {
         return new ReplayRun(variation, Outcome.VALID, List.of(), true, true, null, "");
     }
 
-    private static ReplayRun fails(Variation variation, FindingSignature finding) {
+    private static ReplayRun fails(RunVariation variation, FindingSignature finding) {
         return new ReplayRun(variation, Outcome.VIOLATION, List.of(finding), true, false, null, "");
     }
 
-    private ReplayResult replay(Function<Variation, ReplayRun> runs) throws Exception {
+    private ReplayResult replay(Function<RunVariation, ReplayRun> runs) throws Exception {
         PlanPlayer player =
                 new PlanPlayer() {
                     @Override
@@ -59,7 +59,7 @@ final class ReplayResultTest {
                     }
 
                     @Override
-                    public ReplayRun play(Variation variation, RunHandle handle) {
+                    public ReplayRun play(RunVariation variation, RunHandle handle) {
                         playedCount.incrementAndGet();
                         return runs.apply(variation);
                     }
@@ -81,7 +81,7 @@ final class ReplayResultTest {
     private static void assertEnds(ReplayResult result, ReplayResult.Kind kind, int status) {
         assertThat(result.kind()).isEqualTo(kind);
         assertThat(result.outcome().exitStatus()).isEqualTo(status);
-        assertThat(new ReplayWords(result).lastLine())
+        assertThat(new ReplaySummary(result).lastLine())
                 .startsWith(kind.heading() + ": ")
                 .hasSizeLessThanOrEqualTo(80);
     }
@@ -104,7 +104,9 @@ final class ReplayResultTest {
         assertEnds(result, ReplayResult.Kind.FIXED, 0);
         assertThat(List.of(result.passCount(), result.nearbyCount()))
                 .containsExactly(passes, nearby);
-        assertThat(String.join(" ", new ReplayWords(result).details()).contains("was not measured"))
+        assertThat(
+                        String.join(" ", new ReplaySummary(result).details())
+                                .contains("was not measured"))
                 .isEqualTo(runs == 0);
     }
 
@@ -140,14 +142,18 @@ final class ReplayResultTest {
         ReplayResult result = replay(ReplayResultTest::passes);
 
         assertEnds(result, ReplayResult.Kind.NOT_SHOWN, 0);
-        assertThat(new ReplayWords(result).details())
+        assertThat(new ReplaySummary(result).details())
                 .anyMatch(line -> line.contains("raise --budget"));
     }
 
     @Test
     void halfAFixComesBackWithANearbyPlan() throws Exception {
         ReplayResult result =
-                replay(run -> run.equals(Variation.nearby(20)) ? fails(run, SAVED) : passes(run));
+                replay(
+                        run ->
+                                run.equals(RunVariation.nearby(20))
+                                        ? fails(run, SAVED)
+                                        : passes(run));
 
         assertEnds(result, ReplayResult.Kind.CAME_BACK, 1);
         assertThat(result.chiefRate().wasMeasured())

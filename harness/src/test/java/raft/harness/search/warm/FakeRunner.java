@@ -5,7 +5,7 @@ import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryWriter;
 import raft.harness.cluster.ExecutionMode;
 import raft.harness.explain.report.Results;
-import raft.harness.explain.why.Signatures;
+import raft.harness.explain.why.ViolationSignatures;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.GoalCounts;
 import raft.harness.judge.FindingSignature;
@@ -36,8 +36,9 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /** Nodes that only pretend to run. A cluster plays episodes until its results have a flaw. */
-public final class FakeRunner implements Runner {
-    public static final Calibration CALIBRATION = new Calibration(1_000, 100, 2, Load.USUAL, false);
+public final class FakeRunner implements ClusterRunner {
+    public static final MeasuredTimers CALIBRATION =
+            new MeasuredTimers(1_000, 100, 2, Load.USUAL, false);
     private static final JsonMapper JSON =
             JsonMapper.builder()
                     .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
@@ -49,7 +50,7 @@ public final class FakeRunner implements Runner {
         }
 
         public boolean isFast() {
-            return !conditions.has(Runner.Condition.TRUE_SPEED);
+            return !conditions.has(ClusterRunner.Condition.TRUE_SPEED);
         }
 
         public int faultCount() {
@@ -155,7 +156,8 @@ public final class FakeRunner implements Runner {
         boolean hasOnlyWrongAnswer =
                 results.has("explanation") && results.path("brokenRules").isEmpty();
         return results.path("verdict").asString().equals("valid")
-                || (hasOnlyWrongAnswer && !conditions.has(Runner.Condition.ENDS_AT_WRONG_ANSWER));
+                || (hasOnlyWrongAnswer
+                        && !conditions.has(ClusterRunner.Condition.ENDS_AT_WRONG_ANSWER));
     }
 
     private static List<FindingSignature> signatures(ObjectNode results) {
@@ -168,7 +170,7 @@ public final class FakeRunner implements Runner {
         if (results.has("explanation")) {
             violations.add(Judgment.violation(Rules.LINEARIZABILITY, ""));
         }
-        return Signatures.of(
+        return ViolationSignatures.of(
                 violations,
                 results.has("onlyStaleReads") ? results.get("onlyStaleReads").asBoolean() : null);
     }

@@ -12,7 +12,7 @@ import raft.harness.plan.NodeEnvironment;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.Reproducer;
 import raft.harness.plan.Scenario;
-import raft.harness.search.Playback;
+import raft.harness.search.EpisodeScript;
 import raft.harness.search.RunHandle;
 import raft.harness.search.RunResult;
 import raft.harness.search.TestSubjects;
@@ -30,7 +30,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /** Like {@link FakeRunner}, in virtual time: each run saves the episodes that repeat it. */
-public final class FakeScheduler implements ScheduledRunner {
+public final class FakeScheduler implements VirtualTimeRunner {
     /**
      * What a cluster has played so far.
      *
@@ -59,14 +59,14 @@ public final class FakeScheduler implements ScheduledRunner {
     }
 
     @Override
-    public RunResult play(Playback playback, Conditions conditions, RunHandle handle)
+    public RunResult play(EpisodeScript episodeScript, Conditions conditions, RunHandle handle)
             throws IOException {
         replayCount.incrementAndGet();
-        Iterator<Scenario> episodes = playback.scenarios().iterator();
+        Iterator<Scenario> episodes = episodeScript.scenarios().iterator();
         return run(
                 episodes.next(),
                 _ -> Iterators.getNext(episodes, null),
-                playback,
+                episodeScript,
                 conditions,
                 handle);
     }
@@ -74,14 +74,15 @@ public final class FakeScheduler implements ScheduledRunner {
     private RunResult run(
             Scenario first,
             EpisodeSource more,
-            Playback playback,
+            EpisodeScript episodeScript,
             Conditions conditions,
             RunHandle handle)
             throws IOException {
         var nodes =
                 new FakeRunner(
                         folder,
-                        (run, results) -> bugs.accept(played(run.scenario(), playback), results));
+                        (run, results) ->
+                                bugs.accept(played(run.scenario(), episodeScript), results));
         nodes.mode = ExecutionMode.SCHEDULED;
         List<Scenario> episodes = new ArrayList<>(List.of(first));
         EpisodeSource noted =
@@ -99,8 +100,8 @@ public final class FakeScheduler implements ScheduledRunner {
         return run;
     }
 
-    private static Played played(Scenario scenario, Playback playback) {
-        Intervention experiment = playback == null ? null : playback.intervention();
+    private static Played played(Scenario scenario, EpisodeScript episodeScript) {
+        Intervention experiment = episodeScript == null ? null : episodeScript.intervention();
         List<FaultKind> kinds =
                 scenario.plan().faults().stream()
                         .filter(
@@ -109,7 +110,7 @@ public final class FakeScheduler implements ScheduledRunner {
                                                 .equals(experiment))
                         .map(PlannedFault::kind)
                         .toList();
-        return new Played(scenario.options().seed(), kinds, playback != null);
+        return new Played(scenario.options().seed(), kinds, episodeScript != null);
     }
 
     @Override
@@ -118,7 +119,7 @@ public final class FakeScheduler implements ScheduledRunner {
     }
 
     @Override
-    public ScheduledRunner inEnvironment(NodeEnvironment saved) {
+    public VirtualTimeRunner inEnvironment(NodeEnvironment saved) {
         return this;
     }
 

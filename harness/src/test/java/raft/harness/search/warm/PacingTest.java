@@ -17,8 +17,8 @@ final class PacingTest {
     private static final long ELECTION_NANOS = 1_000_000_000;
 
     private final WriteLatencies writes = new WriteLatencies();
-    private final SpeedController controller =
-            new SpeedController(FakeRunner.CALIBRATION, writes, 1, 1, 3);
+    private final ClockSpeedController controller =
+            new ClockSpeedController(FakeRunner.CALIBRATION, writes, 1, 1, 3);
     private double now;
 
     /** Returns the speed at which nodes settle whose writes take this much true time. */
@@ -47,8 +47,9 @@ final class PacingTest {
 
     @Test
     void aShortHeartbeatLimitsTheSpeedOfALongElection() {
-        assertThat(new Calibration(6_000, 30, 2, Load.USUAL, false).speedMax()).isEqualTo(15);
-        assertThat(new Calibration(6_000, 2_000, 2, Load.USUAL, false).speedMax()).isEqualTo(100);
+        assertThat(new MeasuredTimers(6_000, 30, 2, Load.USUAL, false).speedMax()).isEqualTo(15);
+        assertThat(new MeasuredTimers(6_000, 2_000, 2, Load.USUAL, false).speedMax())
+                .isEqualTo(100);
     }
 
     @Test
@@ -71,7 +72,7 @@ final class PacingTest {
     @Test
     void onlyIdleNodesAreMeasuredWithFastClocks() {
         ScaledClock clock = ScaledClock.adjustable(1);
-        IdleAccelerator accelerator = new IdleAccelerator(clock);
+        IdleClockAccelerator accelerator = new IdleClockAccelerator(clock);
         Collections.nCopies(20, 1.5).forEach(accelerator::saw);
         assertThat(clock.topSpeed()).isOne();
         Collections.nCopies(20, 0.1).forEach(accelerator::saw);
@@ -83,7 +84,7 @@ final class PacingTest {
     @Test
     void shortTimersAreNotMeasuredWithFastClocks() {
         ScaledClock clock = ScaledClock.adjustable(1);
-        IdleAccelerator accelerator = new IdleAccelerator(clock);
+        IdleClockAccelerator accelerator = new IdleClockAccelerator(clock);
         Collections.nCopies(32, 0.1).forEach(accelerator::saw);
         assertThat(clock.speed()).as("nodes that get nowhere have true time again").isOne();
         accelerator.sawMessages(100);
@@ -93,23 +94,23 @@ final class PacingTest {
 
     @Test
     void oneOddElectionDoesNotDecideTheTimers() {
-        assertThat(Calibrator.usualElection(List.of(40L, 600L, 700L))).isEqualTo(600);
-        assertThat(Calibrator.usualElection(List.of(500L, 600L, 3_000L))).isEqualTo(600);
+        assertThat(TimerCalibrator.usualElection(List.of(40L, 600L, 700L))).isEqualTo(600);
+        assertThat(TimerCalibrator.usualElection(List.of(500L, 600L, 3_000L))).isEqualTo(600);
     }
 
     @Test
     void splitVotesDoNotStretchTheElection() {
-        var split = new Calibrator.Election(2_500, 2);
-        var plain = new Calibrator.Election(1_100, 1);
+        var split = new TimerCalibrator.Election(2_500, 2);
+        var plain = new TimerCalibrator.Election(1_100, 1);
 
-        assertThat(Calibrator.withoutSplitVotes(List.of(split, plain, split)))
+        assertThat(TimerCalibrator.withoutSplitVotes(List.of(split, plain, split)))
                 .containsExactly(1_100L);
-        assertThat(Calibrator.withoutSplitVotes(List.of(split))).containsExactly(2_500L);
+        assertThat(TimerCalibrator.withoutSplitVotes(List.of(split))).containsExactly(2_500L);
     }
 
     @Test
     void aSlowRestartUsesUpTheRationAndAQuickOneDoesNot() {
-        ClusterCosts costs = new ClusterCosts(10);
+        ClusterTimeCosts costs = new ClusterTimeCosts(10);
         costs.look(10.2, true, 5);
         costs.look(10.3, false, 5);
         assertThat(costs.affordsRestart()).isTrue();

@@ -41,10 +41,10 @@ final class WarmClusterTest {
         SearchOptions options = new SearchOptions.Builder(root).build(List.of(), Set.of());
         Scenario empty = WarmScenarios.emptyCluster(1, 3, options);
         asked.clear();
-        Runner.EpisodeSource episodes =
+        ClusterRunner.EpisodeSource episodes =
                 progress -> {
                     asked.add(progress);
-                    Calibration measured = progress.calibration();
+                    MeasuredTimers measured = progress.calibration();
                     long election = measured.electionMillis();
                     PlannedFault cut =
                             new PlannedFault(
@@ -61,7 +61,8 @@ final class WarmClusterTest {
                                     new FaultPlan(List.of(cut), true, election),
                                     measured.load(10, false));
                 };
-        return runner.run(empty, episodes, Runner.Conditions.untilBrokenRule(Set.of()), handle);
+        return runner.run(
+                empty, episodes, ClusterRunner.Conditions.untilBrokenRule(Set.of()), handle);
     }
 
     @Test
@@ -69,7 +70,7 @@ final class WarmClusterTest {
         ProcessRunner runner = runner(null);
 
         RunResult first = play(runner, 2, new RunHandle());
-        Calibration measured = asked.getFirst().calibration();
+        MeasuredTimers measured = asked.getFirst().calibration();
         assertThat(measured.isElectionGuessed()).isFalse();
         assertThat(measured.electionMillis()).isBetween(100L, 3_000L);
         assertThat(first.scenario().plan().faults()).hasSizeGreaterThan(2);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 import raft.harness.clients.program.Message;
-import raft.harness.cluster.Gist;
+import raft.harness.cluster.RaftFields;
 import raft.harness.faults.CoverageGoal;
 import raft.harness.judge.RaftRules;
 
@@ -17,8 +17,8 @@ final class HardSituationsTest {
     private final RaftRules rules = new RaftRules();
     private final ObservedNode n1 = new ObservedNode("n1", 0, rules);
     private final ObservedNode n2 = new ObservedNode("n2", 1, rules);
-    private final Observer observer =
-            new Observer(List.of(n1, n2), rules, true, Names.NONE, () -> {});
+    private final ClusterObserver observer =
+            new ClusterObserver(List.of(n1, n2), rules, true, UserFieldNames.NONE, () -> {});
 
     private static Message message(String from, String to, String fields) {
         return Message.of(
@@ -99,6 +99,6 @@ final class HardSituationsTest {
         Said part = scene.say(1, 2, append, ",'serialized':['H4sIAAAA',true,false]");
 
         assertThat(scene.messages.progress().goals().count(CoverageGoal.SNAPSHOT)).isOne();
-        assertThat(part.gists().getFirst().kind()).isEqualTo(Gist.Kind.SNAPSHOT);
+        assertThat(part.gists().getFirst().kind()).isEqualTo(RaftFields.Kind.SNAPSHOT);
     }
 }

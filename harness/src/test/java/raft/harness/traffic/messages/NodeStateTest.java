@@ -24,7 +24,8 @@ final class NodeStateTest {
     private final RaftRules rules = new RaftRules();
     private final ObservedNode leader = new ObservedNode("n1", 0, rules);
     private final ObservedNode follower = new ObservedNode("n2", 1, rules);
-    private final StepRules steps = new StepRules(List.of(leader, follower), rules, null);
+    private final ReportedStateRules steps =
+            new ReportedStateRules(List.of(leader, follower), rules, null);
 
     private static ObjectNode json(String fields) {
         return (ObjectNode) Message.JSON.readTree("{" + fields.replace('\'', '"') + "}");
@@ -32,7 +33,7 @@ final class NodeStateTest {
 
     private void step(String input, String report) {
         Message message = Message.of("n1", "n2", json(input));
-        StepRules.Before before = StepRules.before(follower, 0, 0);
+        ReportedStateRules.Before before = ReportedStateRules.before(follower, 0, 0);
         follower.state.handles(message);
         follower.state.reported(json(report), 0);
         steps.stepped(follower, before, message, 0, 0, 0);

@@ -74,7 +74,7 @@ final class RandomDialect {
 
     /** Shows a recording to the lab. As with --bin, the first violation may end the run. */
     Overheard play(RecordedRaft recording) {
-        RaftMessages messages = new RaftMessages(Names.NONE, isOfBin);
+        RaftMessages messages = new RaftMessages(UserFieldNames.NONE, isOfBin);
         List<ObservedNode> nodes =
                 IntStream.range(0, recording.size)
                         .mapToObj(i -> new ObservedNode("n" + (i + 1), i, new RaftRules()))

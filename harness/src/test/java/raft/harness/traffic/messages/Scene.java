@@ -38,7 +38,9 @@ final class Scene {
         try {
             messages =
                     new RaftMessages(
-                            Names.parse(names, "test"), rejectsOnlyMismatches, traceBytesMax);
+                            UserFieldNames.parse(names, "test"),
+                            rejectsOnlyMismatches,
+                            traceBytesMax);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

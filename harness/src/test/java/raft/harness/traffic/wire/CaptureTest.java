@@ -10,9 +10,9 @@ import raft.harness.clients.program.Message;
 import raft.harness.judge.RaftRules;
 import raft.harness.traffic.decode.Decoders;
 import raft.harness.traffic.messages.MessageLog;
-import raft.harness.traffic.messages.Names;
 import raft.harness.traffic.messages.ObservedNode;
 import raft.harness.traffic.messages.RaftMessages;
+import raft.harness.traffic.messages.UserFieldNames;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -33,7 +33,7 @@ class CaptureTest {
 
     @TempDir Path folder;
 
-    private final RaftMessages messages = new RaftMessages(Names.NONE, false);
+    private final RaftMessages messages = new RaftMessages(UserFieldNames.NONE, false);
     private final List<Tap> taps = new ArrayList<>();
     private Recording recording;
     private Capture capture;

@@ -7,7 +7,7 @@ import com.google.common.collect.Maps;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import raft.harness.explain.report.Parameters;
+import raft.harness.explain.report.RunParameters;
 import raft.harness.plan.NodeEnvironment;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -97,10 +97,10 @@ final class RestoredEnvironmentTest {
                 .endsWith("1)");
     }
 
-    private static Parameters versions(String lab) {
-        var command = new Parameters.Command(List.of(), null, List.of());
-        return Parameters.ofSession(
-                new Parameters.Origin(
+    private static RunParameters versions(String lab) {
+        var command = new RunParameters.Command(List.of(), null, List.of());
+        return RunParameters.ofSession(
+                new RunParameters.Origin(
                         "r",
                         "virtual",
                         "s",

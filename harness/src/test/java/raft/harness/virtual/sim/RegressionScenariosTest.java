@@ -21,7 +21,7 @@ import raft.harness.plan.Scenario;
 import raft.harness.plan.SimOptions;
 import raft.harness.plan.coverage.Coverage;
 import raft.harness.plan.coverage.CoverageSummary;
-import raft.harness.plan.coverage.Exemption;
+import raft.harness.plan.coverage.KnownLimitExemption;
 import raft.harness.plan.coverage.Sometimes;
 import raft.harness.run.PlantedBug;
 
@@ -99,7 +99,7 @@ final class RegressionScenariosTest {
 
     @ParameterizedTest
     @EnumSource
-    void manualDescribesEachExemption(Exemption exemption) {
+    void manualDescribesEachExemption(KnownLimitExemption exemption) {
         assertThat(Path.of("../docs/limitations.md"))
                 .content()
                 .contains("`" + exemption.label() + "`");

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.commons.support.AnnotationSupport;
 
-import raft.harness.explain.report.Explained;
+import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.explain.report.Results;
 import raft.harness.explain.report.SavedRun;
 
@@ -60,10 +60,10 @@ public final class ClaimAudit implements InvocationInterceptor {
         if (Files.isRegularFile(folder.resolve(SavedRun.RESULTS))
                 && Files.isRegularFile(folder.resolve(SavedRun.HISTORY))) {
             Results results = new SavedRun(folder).results();
-            Explained explained =
-                    results.verdict().equals("violation") ? Explained.of(folder) : null;
-            if (explained != null) {
-                new RawRun(folder).check(explained.diagnosis(), results.stuckNodes());
+            DiagnosedRun diagnosedRun =
+                    results.verdict().equals("violation") ? DiagnosedRun.of(folder) : null;
+            if (diagnosedRun != null) {
+                new RawRun(folder).check(diagnosedRun.diagnosis(), results.stuckNodes());
             }
             return;
         }

@@ -1,6 +1,6 @@
 package raft.shell.bench;
 
-import raft.harness.explain.report.Explained;
+import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.explain.report.NodeLogLines;
 import raft.harness.explain.why.Diagnosis;
 
@@ -34,9 +34,9 @@ record Blame(
      */
     static Blame of(Mistake mistake, Path source, Path run) throws IOException {
         String program = Files.readString(source);
-        Explained explained = Explained.of(run);
-        Diagnosis.WrongStep step = explained == null ? null : explained.diagnosis().step();
-        if (explained == null || step == null) {
+        DiagnosedRun diagnosedRun = DiagnosedRun.of(run);
+        Diagnosis.WrongStep step = diagnosedRun == null ? null : diagnosedRun.diagnosis().step();
+        if (diagnosedRun == null || step == null) {
             return new Blame(false, false, false, false, 0, "no step");
         }
         long untilNanos = Math.round((step.seconds() + SLACK_SECONDS) * 1e9);
@@ -45,7 +45,7 @@ record Blame(
                         .filter(line -> line.text().contains(Mistake.WITNESS))
                         .map(NodeLogLines.Line::node)
                         .collect(Collectors.toSet());
-        List<Diagnosis.Pointer> pointers = explained.diagnosis().pointers();
+        List<Diagnosis.Pointer> pointers = diagnosedRun.diagnosis().pointers();
         List<String> lines = program.lines().toList();
         // The witness may stand inside a text of several lines.
         int at = program.indexOf(mistake.line());

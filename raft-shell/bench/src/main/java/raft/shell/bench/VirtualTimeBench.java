@@ -9,8 +9,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
+import raft.harness.explain.report.ReplayDivergence;
 import raft.harness.explain.report.Results;
-import raft.harness.explain.report.RunDifference;
 import raft.harness.explain.report.SavedRun;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
@@ -164,7 +164,7 @@ final class VirtualTimeBench implements Callable<Integer> {
             } finally {
                 load.forEach(Thread::interrupt);
             }
-            sameCount += RunDifference.of(runs.getFirst(), runs.getLast()) == null ? 1 : 0;
+            sameCount += ReplayDivergence.of(runs.getFirst(), runs.getLast()) == null ? 1 : 0;
         }
         Results first = runs.getFirst().results();
         print(

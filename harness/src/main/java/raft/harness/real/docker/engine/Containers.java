@@ -192,7 +192,7 @@ public final class Containers implements AutoCloseable {
                 deployment.start(
                         site,
                         fittings.areNeeded()
-                                ? Drafts.fit(engine, deployment, site, fittings)
+                                ? ContainerDrafts.fit(engine, deployment, site, fittings)
                                 : Map.of());
             } catch (IOException e) {
                 throw new EngineException(String.valueOf(e.getMessage()), e);

@@ -9,8 +9,8 @@ import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.TxnStep;
 import raft.checker.model.Models;
-import raft.harness.cluster.Chronicle;
 import raft.harness.cluster.Completion;
+import raft.harness.cluster.HistoryEventFactory;
 import raft.harness.judge.Evidence;
 import raft.harness.judge.Judge;
 import raft.harness.judge.Judges;
@@ -157,7 +157,7 @@ public record Journey(
     private static final class Clients implements Travel.Listener {
         private final List<HistoryEvent> events = new ArrayList<>();
         private final Set<Long> open = new HashSet<>();
-        private final Chronicle chronicle = new Chronicle();
+        private final HistoryEventFactory historyEventFactory = new HistoryEventFactory();
 
         @Override
         public void restarted() {
@@ -168,7 +168,7 @@ public record Journey(
         public void decided(Decision decision) {
             if (decision.act() instanceof Act.Invoke(var asked)) {
                 open.add(asked.process());
-                events.add(chronicle.invoked(asked, decision.timeNanos()));
+                events.add(historyEventFactory.invoked(asked, decision.timeNanos()));
             }
         }
 
@@ -177,7 +177,7 @@ public record Journey(
             if (completion instanceof Completion.Operation ended
                     && open.remove(ended.invocation().process())) {
                 // The checker uses only the order of the events, so the time does not matter.
-                events.add(chronicle.ended(ended, 0));
+                events.add(historyEventFactory.ended(ended, 0));
             }
         }
 

@@ -32,7 +32,7 @@ final class Ballots {
     private static final int GRANTED = 4;
 
     private final SimCluster world;
-    private final Watch watch;
+    private final SimInvariants simInvariants;
     private final int nodeCount;
 
     /** Each candidate's request for votes, by term, then by the candidate's number. */
@@ -84,9 +84,9 @@ final class Ballots {
         }
     }
 
-    Ballots(SimCluster world, Watch watch, int nodeCount) {
+    Ballots(SimCluster world, SimInvariants simInvariants, int nodeCount) {
         this.world = world;
-        this.watch = watch;
+        this.simInvariants = simInvariants;
         this.nodeCount = nodeCount;
     }
 
@@ -122,7 +122,7 @@ final class Ballots {
         logMayHaveChanged(node);
         // Only a voter, or a node whose removal is not committed yet, may start an election.
         if (standsWithoutVote) {
-            watch.broken(
+            simInvariants.broken(
                     Rules.ELECTION_OF_VOTERS,
                     node,
                     "starts an election, but is not a voter: the members are "
@@ -134,7 +134,7 @@ final class Ballots {
         if (mustRefuse
                 && (memory.term != termBefore
                         || !Objects.equals(memory.votedFor, votedForBefore))) {
-            watch.broken(
+            simInvariants.broken(
                     Rules.NO_DISRUPTION,
                     node,
                     "voted or changed its term (term "
@@ -154,7 +154,7 @@ final class Ballots {
                 node.shadow.leaderHeard(raft.term(), localNanos);
             }
             if (message.term() > raft.term() && !mayBeRefused(message)) {
-                watch.broken(
+                simInvariants.broken(
                         Rules.TERMS,
                         node,
                         "stays in term " + raft.term() + " although it received " + message);
@@ -199,7 +199,7 @@ final class Ballots {
                 && life.raft.role() == RoleName.CANDIDATE
                 && !replaced
                 && !LogEnd.of(request).equals(LogEnd.of(memory))) {
-            watch.broken(
+            simInvariants.broken(
                     Rules.UP_TO_DATE,
                     candidate,
                     "claims in a vote request that its log ends at index "
@@ -223,7 +223,7 @@ final class Ballots {
         Message.VoteRequest request =
                 ofTerm == null ? null : ofTerm[world.nodeNamed(candidate.name()).number];
         if (request == null || LogEnd.of(request).isBehind(log)) {
-            watch.brokenBy(
+            simInvariants.brokenBy(
                     Rules.UP_TO_DATE,
                     voter.id.name(),
                     request == null
@@ -245,7 +245,7 @@ final class Ballots {
             world.census.reached(Sometimes.VOTE_DURING_REPAIR);
             if (lost.compareTo(new raft.core.LogEnd(request.lastLogTerm(), request.lastLogIndex()))
                     > 0) {
-                watch.broken(
+                simInvariants.broken(
                         Rules.UP_TO_DATE,
                         voter,
                         "votes for "
@@ -273,7 +273,7 @@ final class Ballots {
                 && !request.handedOver()
                 && voter.shadow.leaderHeardTerm >= 0
                 && silentNanos < world.options.electionTimeoutNanos()) {
-            watch.broken(
+            simInvariants.broken(
                     Rules.LEASE,
                     voter,
                     "votes in term "
@@ -291,7 +291,7 @@ final class Ballots {
         int place = place(world.nodeNamed(candidate.name()).number, voter.number);
         byte[] ofTerm = preVotes(prospectiveTerm);
         if (ofTerm[place] == MUST_REFUSE) {
-            watch.broken(
+            simInvariants.broken(
                     Rules.PRE_VOTE,
                     voter,
                     "would vote for "
@@ -337,7 +337,7 @@ final class Ballots {
                     node.shadow.voteGrantedLocalNanos > Long.MIN_VALUE
                             && local - node.shadow.voteGrantedLocalNanos < timeout;
             if (heard || voted) {
-                watch.broken(
+                simInvariants.broken(
                         Rules.ELECTION_TIMER,
                         node,
                         "starts an election less than an election timeout after it "
@@ -377,7 +377,7 @@ final class Ballots {
             count += granted || number == node.number ? 1 : 0;
         }
         if (count <= voters.size() / 2) {
-            watch.broken(
+            simInvariants.broken(
                     Rules.PRE_VOTE,
                     node,
                     "becomes a candidate in term "

@@ -5,7 +5,7 @@ import raft.core.Message;
 import raft.harness.plan.coverage.Coverage;
 import raft.harness.plan.coverage.Coverage.Logs;
 import raft.harness.plan.coverage.Coverage.Term;
-import raft.harness.plan.coverage.Exemption;
+import raft.harness.plan.coverage.KnownLimitExemption;
 import raft.harness.plan.coverage.Sometimes;
 
 import java.util.List;
@@ -30,7 +30,7 @@ final class Census {
         coverage.reached(situation);
     }
 
-    void used(Exemption exemption) {
+    void used(KnownLimitExemption exemption) {
         coverage.used(exemption);
     }
 

@@ -109,7 +109,7 @@ final class Changes {
             switch (write) {
                 case LogWrite.Append(List<Entry> entries) -> {
                     for (Entry entry : entries) {
-                        LogLine line = Meddling.line(entry);
+                        LogLine line = StepControl.line(entry);
                         add("log", line.index() + "/" + line.term(), line.words());
                     }
                 }

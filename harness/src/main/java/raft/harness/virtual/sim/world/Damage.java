@@ -7,7 +7,7 @@ import raft.core.NodeId;
 import raft.core.Recovered;
 import raft.harness.faults.DamagedLogs;
 import raft.harness.judge.Rules;
-import raft.harness.plan.coverage.Exemption;
+import raft.harness.plan.coverage.KnownLimitExemption;
 import raft.harness.plan.coverage.Sometimes;
 import raft.storage.CorruptLogException;
 import raft.storage.Wal;
@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
  *
  * <p>It must survive if a majority of the logs stays intact. It must also survive if one intact
  * voter has every entry that the rest of a majority may have acknowledged. Without such a voter, no
- * Raft could tell whether a committed entry is missing. All other damage that is left out is an
- * {@link Exemption} too.
+ * Raft could tell whether a committed entry is missing. All other damage that is left out is a
+ * {@link KnownLimitExemption} too.
  */
 final class Damage {
     private final SimCluster world;
@@ -63,7 +63,7 @@ final class Damage {
                         "would refuse to start, although its mark is intact: " + e.getMessage());
             }
             world.census.reached(Sometimes.DAMAGE_REFUSED);
-            return exempt(Exemption.UNREADABLE_MARK);
+            return exempt(KnownLimitExemption.UNREADABLE_MARK);
         } catch (IOException | RuntimeException e) {
             world.watch.broken(Rules.RECOVERY, node, "would fail to read its damaged log: " + e);
             return null;
@@ -71,7 +71,7 @@ final class Damage {
         if (node.disk.isMarkLate()
                 && !isOneBit(node.disk, copy)
                 && !node.shadow.isCoveredBy(trial)) {
-            return exempt(Exemption.ERASED_RECORDS);
+            return exempt(KnownLimitExemption.ERASED_RECORDS);
         }
         return allowed(
                 node,
@@ -116,7 +116,7 @@ final class Damage {
         long newest = world.watch.membersIndex();
         if (world.nodeList().stream()
                 .anyMatch(one -> !one.isUnused() && !one.knowsMembers(newest))) {
-            return exempt(Exemption.EMPTY_DISK);
+            return exempt(KnownLimitExemption.EMPTY_DISK);
         }
         return allowed(node, Sometimes.DISK_LOST_AFTER_DROPPED_CHANGE, () -> false, loss);
     }
@@ -131,14 +131,14 @@ final class Damage {
             Supplier<String> work) {
         if (world.nodeList().stream()
                 .anyMatch(one -> one.life != null && one.life.loop.hasUnreadAdminRequest())) {
-            return exempt(Exemption.PENDING_CHANGE);
+            return exempt(KnownLimitExemption.PENDING_CHANGE);
         }
         boolean hasDroppedChange =
                 world.nodeList().stream()
                         .anyMatch(one -> one.shadow.hasMembersOverruledBy(node.shadow));
         String done = damagedLogs.damage(node.id.name(), configurations(), anyway, work);
         if (done == null) {
-            return exempt(Exemption.DAMAGED_MAJORITY);
+            return exempt(KnownLimitExemption.DAMAGED_MAJORITY);
         }
         if (hasDroppedChange) {
             world.census.reached(afterDroppedChange);
@@ -146,7 +146,7 @@ final class Damage {
         return done;
     }
 
-    private @Nullable String exempt(Exemption exemption) {
+    private @Nullable String exempt(KnownLimitExemption exemption) {
         world.census.used(exemption);
         return null;
     }

@@ -6,7 +6,7 @@ import raft.core.Raft;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.Link;
 import raft.harness.judge.Rules;
-import raft.harness.plan.coverage.Exemption;
+import raft.harness.plan.coverage.KnownLimitExemption;
 import raft.harness.plan.coverage.Sometimes;
 
 import java.util.Collections;
@@ -92,7 +92,7 @@ final class LiveMajority {
                             + Liveness.RECOVERY_TIMEOUTS
                             + " election timeouts");
         } else {
-            world.census.used(Exemption.DAMAGED_MAJORITY);
+            world.census.used(KnownLimitExemption.DAMAGED_MAJORITY);
         }
         return true;
     }

@@ -35,14 +35,14 @@ final class Liveness {
 
     private final SimCluster world;
     private final SimOptions options;
-    private final Watch watch;
+    private final SimInvariants simInvariants;
     private final List<SimNode> nodes;
     private long operationCount;
 
     Liveness(SimCluster world) {
         this.world = world;
         this.options = world.options;
-        this.watch = world.watch;
+        this.simInvariants = world.watch;
         this.nodes = world.nodeList();
     }
 
@@ -70,7 +70,7 @@ final class Liveness {
         long term = highestTerm();
         world.waitFor(STEADY_TIMEOUTS * timeout, () -> highestTerm() > term);
         if (highestTerm() > term) {
-            watch.broken(
+            simInvariants.broken(
                     Rules.LIVENESS,
                     "the term of a healthy cluster went from " + term + " to " + highestTerm());
             return;
@@ -84,7 +84,7 @@ final class Liveness {
                             ? null
                             : node.life.server.waitingFor(RECOVERY_TIMEOUTS * timeout);
             if (forgotten != null && !node.isPaused()) {
-                watch.broken(Rules.ANSWERS, node, "never answers " + forgotten);
+                simInvariants.broken(Rules.ANSWERS, node, "never answers " + forgotten);
                 return;
             }
         }
@@ -144,7 +144,7 @@ final class Liveness {
         }
         new LeaderChurn(world, Keyed.part(draw, 1)).play(leader);
         LiveMajority majority = new LiveMajority(world, List.of());
-        while (watch.holds() && !majority.isDecided()) {
+        while (simInvariants.holds() && !majority.isDecided()) {
             world.waitFor(LiveMajority.CHECK_EVERY_NANOS, () -> false);
         }
         world.healAll();
@@ -197,8 +197,8 @@ final class Liveness {
             world.waitFor(
                     RECOVERY_TIMEOUTS * options.electionTimeoutNanos(), () -> answer[0] != null);
             if (!(answer[0] instanceof Reply.Ok)) {
-                if (watch.holds()) {
-                    watch.broken(
+                if (simInvariants.holds()) {
+                    simInvariants.broken(
                             Rules.LIVENESS,
                             "a healthy cluster answers "
                                     + request
@@ -232,18 +232,19 @@ final class Liveness {
     }
 
     private void liveness(String what, int timeoutCount) {
-        if (watch.holds()) {
-            watch.broken(Rules.LIVENESS, what + " within " + timeoutCount + " election timeouts");
+        if (simInvariants.holds()) {
+            simInvariants.broken(
+                    Rules.LIVENESS, what + " within " + timeoutCount + " election timeouts");
         }
     }
 
     private boolean serves() {
         for (String f : List.of("write", "read", "cas")) {
-            if (watch.holds() && !serves(f)) {
+            if (simInvariants.holds() && !serves(f)) {
                 liveness("no " + f + " succeeded", RECOVERY_TIMEOUTS);
             }
         }
-        return watch.holds();
+        return simInvariants.holds();
     }
 
     private boolean serves(String f) {
@@ -254,7 +255,7 @@ final class Liveness {
                         .map(up -> up.id.name())
                         .findFirst()
                         .orElse("");
-        while (watch.holds() && world.nowNanos() < deadline) {
+        while (simInvariants.holds() && world.nowNanos() < deadline) {
             long number = --operationCount;
             Value value =
                     switch (f) {
@@ -272,7 +273,7 @@ final class Liveness {
                             value,
                             options.electionTimeoutNanos());
             world.invoke(invocation);
-            while (watch.holds() && world.nowNanos() < deadline) {
+            while (simInvariants.holds() && world.nowNanos() < deadline) {
                 Completion completion = world.poll(deadline);
                 if (completion instanceof Completion.Operation ended
                         && ended.invocation().equals(invocation)) {

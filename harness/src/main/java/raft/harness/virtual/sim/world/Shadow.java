@@ -208,14 +208,14 @@ final class Shadow {
      * (thesis §4.1).
      */
     @SuppressWarnings("ReferenceEquality") // Comparing references is cheap, and enough here.
-    void goesBy(Configuration members, Watch watch, SimNode node) {
+    void goesBy(Configuration members, SimInvariants simInvariants, SimNode node) {
         List<NodeId> voters = voters();
         if (members != compared || voters != comparedVoters) {
             compared = members;
             comparedVoters = voters;
             // A node that waits to be added does not know any members.
             if (!members.equals(Configuration.NONE) && !members.voters().equals(voters)) {
-                watch.broken(
+                simInvariants.broken(
                         Rules.CONFIGURATIONS,
                         node,
                         "uses the voters "
@@ -405,9 +405,9 @@ final class Shadow {
         leadsSinceNanos = -1;
     }
 
-    void handedOver(List<LogWrite> writes, Watch watch, SimNode node) {
+    void handedOver(List<LogWrite> writes, SimInvariants simInvariants, SimNode node) {
         for (LogWrite write : writes) {
-            watch.writes(node, memory, write);
+            simInvariants.writes(node, memory, write);
             memory.write(write);
         }
     }

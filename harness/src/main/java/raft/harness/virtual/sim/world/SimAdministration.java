@@ -14,7 +14,7 @@ import raft.harness.faults.DamagedLogs;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultOutcome.Status;
-import raft.harness.plan.coverage.Exemption;
+import raft.harness.plan.coverage.KnownLimitExemption;
 import raft.harness.plan.coverage.Sometimes;
 
 import java.util.ArrayList;
@@ -210,7 +210,7 @@ final class SimAdministration {
             if (!whyNot.isEmpty()) {
                 if (world.nodeList().stream().anyMatch(SimNode::hasLostDisk)) {
                     world.census.reached(Sometimes.REMOVAL_BESIDE_LOST_DISK);
-                    world.census.used(Exemption.DAMAGED_MAJORITY);
+                    world.census.used(KnownLimitExemption.DAMAGED_MAJORITY);
                 }
                 return outcome(Status.SKIPPED, whyNot);
             }
@@ -376,7 +376,7 @@ final class SimAdministration {
                     return outcome(Status.SKIPPED, "another fault is adding or removing " + name);
                 }
                 if (!world.damage.isEmpty()) {
-                    world.census.used(Exemption.DAMAGED_MAJORITY);
+                    world.census.used(KnownLimitExemption.DAMAGED_MAJORITY);
                     return outcome(Status.SKIPPED, name + " was skipped: " + DamagedLogs.TOO_MANY);
                 }
                 node.claimed = true;

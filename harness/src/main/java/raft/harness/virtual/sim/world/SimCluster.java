@@ -11,8 +11,8 @@ import raft.harness.cluster.Invocation;
 import raft.harness.cluster.LogWindow;
 import raft.harness.cluster.MessageView;
 import raft.harness.faults.ActiveFault;
-import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
+import raft.harness.faults.MessageTrigger;
 import raft.harness.judge.Judgment;
 import raft.harness.plan.Keyed;
 import raft.harness.plan.Keyed.Purpose;
@@ -50,7 +50,7 @@ public final class SimCluster implements Steppable {
     final Damage damage = new Damage(this);
     final SimUpkeep upkeep = new SimUpkeep(this);
     final SimMembership membership;
-    final Watch watch;
+    final SimInvariants watch;
     final SimClients clients;
     final SimNetwork network;
     final SimSupervisor supervisor;
@@ -61,7 +61,7 @@ public final class SimCluster implements Steppable {
     private final Map<String, SimNode> nodesByName = new HashMap<>();
     private final ArrayDeque<Completion> completions = new ArrayDeque<>();
     private final LoneClient loneClient = new LoneClient(this);
-    private final Meddling meddling = new Meddling(this);
+    private final StepControl stepControl = new StepControl(this);
     private final SimCues cues = new SimCues(completions::addLast);
     private final EventDigest digest;
     private boolean quiet;
@@ -72,7 +72,7 @@ public final class SimCluster implements Steppable {
         // One extra node stays unused until a fault adds it to the cluster.
         int total = options.nodeCount() + options.upkeep().spareCount() + 1;
         this.membership = new SimMembership(this, options.nodeCount());
-        this.watch = new Watch(this);
+        this.watch = new SimInvariants(this);
         this.clients = new SimClients(this);
         this.network = new SimNetwork(this, cues, total);
         this.supervisor = new SimSupervisor(this, total);
@@ -154,7 +154,7 @@ public final class SimCluster implements Steppable {
     }
 
     @Override
-    public void await(Set<Cue> awaited) {
+    public void await(Set<MessageTrigger> awaited) {
         cues.await(awaited);
     }
 
@@ -244,7 +244,7 @@ public final class SimCluster implements Steppable {
         while (watch.holds() && time.nextNanos() <= deadlineNanos) {
             Happening next = time.takeNext();
             long before = eventCount();
-            Occurrence words = meddling.occurrence(next);
+            Occurrence words = stepControl.occurrence(next);
             happen(next);
             if (eventCount() > before) {
                 return words;
@@ -263,22 +263,22 @@ public final class SimCluster implements Steppable {
 
     @Override
     public List<Occurrence> pending() {
-        return meddling.pending();
+        return stepControl.pending();
     }
 
     @Override
     public NodeView view(String node) {
-        return meddling.view(nodeNamed(node));
+        return stepControl.view(nodeNamed(node));
     }
 
     @Override
     public LogWindow log(String node, long fromIndex, int count) {
-        return Meddling.log(nodeNamed(node), fromIndex, count);
+        return StepControl.log(nodeNamed(node), fromIndex, count);
     }
 
     @Override
     public boolean hasten(long sequence) {
-        Happening due = meddling.makeDue(sequence);
+        Happening due = stepControl.makeDue(sequence);
         if (due == null) {
             return false;
         }
@@ -288,22 +288,22 @@ public final class SimCluster implements Steppable {
 
     @Override
     public boolean drop(long sequence) {
-        return meddling.drop(sequence);
+        return stepControl.drop(sequence);
     }
 
     @Override
     public boolean duplicate(long sequence) {
-        return meddling.duplicate(sequence);
+        return stepControl.duplicate(sequence);
     }
 
     @Override
     public boolean delay(long sequence, long nanos) {
-        return meddling.delay(sequence, nanos);
+        return stepControl.delay(sequence, nanos);
     }
 
     @Override
     public boolean failSync(long sequence, long faultId) {
-        return meddling.failSync(sequence, faultId);
+        return stepControl.failSync(sequence, faultId);
     }
 
     // ---- For the other classes of the simulation ----

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.core.Message;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.MessageView;
-import raft.harness.faults.Cue;
+import raft.harness.faults.MessageTrigger;
 
 import java.util.List;
 import java.util.Set;
@@ -18,7 +18,7 @@ final class SimCues implements MessageView {
     private final Set<Integer> installing = new TreeSet<>();
 
     private final Consumer<Completion> run;
-    private @Nullable Set<Cue> awaited;
+    private @Nullable Set<MessageTrigger> awaited;
     private long leaderTerm;
     private long commitIndex;
 
@@ -40,7 +40,7 @@ final class SimCues implements MessageView {
         return true;
     }
 
-    void await(Set<Cue> cues) {
+    void await(Set<MessageTrigger> cues) {
         awaited = cues;
     }
 
@@ -48,37 +48,39 @@ final class SimCues implements MessageView {
         if (awaited == null) {
             return;
         }
-        for (Cue cue : cuesOf(from, to, message)) {
-            if (cue == Cue.NEW_LEADER || awaited.contains(cue)) {
-                run.accept(new Completion.Heard(cue, from.id.name(), to.id.name(), message.term()));
+        for (MessageTrigger messageTrigger : cuesOf(from, to, message)) {
+            if (messageTrigger == MessageTrigger.NEW_LEADER || awaited.contains(messageTrigger)) {
+                run.accept(
+                        new Completion.Heard(
+                                messageTrigger, from.id.name(), to.id.name(), message.term()));
             }
         }
     }
 
-    private List<Cue> cuesOf(SimNode from, SimNode to, Message message) {
+    private List<MessageTrigger> cuesOf(SimNode from, SimNode to, Message message) {
         return switch (message) {
-            case Message.VoteRequest _ -> List.of(Cue.VOTE_REQUEST);
-            case Message.VoteReply vote when vote.granted() -> List.of(Cue.VOTE);
+            case Message.VoteRequest _ -> List.of(MessageTrigger.VOTE_REQUEST);
+            case Message.VoteReply vote when vote.granted() -> List.of(MessageTrigger.VOTE);
             case Message.AppendEntries append when append.term() > leaderTerm -> {
                 leaderTerm = append.term();
-                yield List.of(Cue.NEW_LEADER);
+                yield List.of(MessageTrigger.NEW_LEADER);
             }
             case Message.AppendEntries append when append.leaderCommit() > commitIndex -> {
                 commitIndex = append.leaderCommit();
-                yield List.of(Cue.COMMIT, Cue.ENTRIES);
+                yield List.of(MessageTrigger.COMMIT, MessageTrigger.ENTRIES);
             }
-            case Message.AppendEntries _ -> List.of(Cue.ENTRIES);
+            case Message.AppendEntries _ -> List.of(MessageTrigger.ENTRIES);
             case Message.AppendAccepted _ ->
                     List.of(
                             installing.remove(from.number)
-                                    ? Cue.SNAPSHOT_ANSWER
-                                    : Cue.ACKNOWLEDGEMENT);
-            case Message.AppendRejected _ -> List.of(Cue.REJECTION);
+                                    ? MessageTrigger.SNAPSHOT_ANSWER
+                                    : MessageTrigger.ACKNOWLEDGEMENT);
+            case Message.AppendRejected _ -> List.of(MessageTrigger.REJECTION);
             case Message.InstallSnapshot _ -> {
                 installing.add(to.number);
-                yield List.of(Cue.SNAPSHOT);
+                yield List.of(MessageTrigger.SNAPSHOT);
             }
-            case Message.SnapshotReply _ -> List.of(Cue.SNAPSHOT_ANSWER);
+            case Message.SnapshotReply _ -> List.of(MessageTrigger.SNAPSHOT_ANSWER);
             default -> List.of();
         };
     }

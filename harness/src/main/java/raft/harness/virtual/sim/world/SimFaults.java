@@ -15,7 +15,7 @@ import raft.harness.judge.Rules;
 import raft.harness.plan.Keyed;
 import raft.harness.plan.Keyed.Purpose;
 import raft.harness.plan.SimulatedFaults;
-import raft.harness.plan.coverage.Exemption;
+import raft.harness.plan.coverage.KnownLimitExemption;
 import raft.harness.plan.coverage.Sometimes;
 import raft.harness.plan.links.HeldMessages;
 import raft.harness.plan.links.LinkFaults;
@@ -180,7 +180,10 @@ final class SimFaults {
         FaultAction action = change.fault.action();
         boolean endangersLease = action instanceof FaultAction.ClockDrift && world.leasesAreOn();
         if (change.injected && (endangersLease || action instanceof FaultAction.OldFile)) {
-            world.census.used(endangersLease ? Exemption.LEASE_DRIFT : Exemption.OLDER_COPY);
+            world.census.used(
+                    endangersLease
+                            ? KnownLimitExemption.LEASE_DRIFT
+                            : KnownLimitExemption.OLDER_COPY);
         }
         return endangersLease
                 ? "leases are on, and a clock that drifts could make them unsafe"

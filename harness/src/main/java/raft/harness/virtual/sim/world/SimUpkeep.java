@@ -11,7 +11,7 @@ import raft.core.Effect.RoleName;
 import raft.core.NodeId;
 import raft.harness.plan.Keyed;
 import raft.harness.plan.Keyed.Purpose;
-import raft.harness.plan.coverage.Exemption;
+import raft.harness.plan.coverage.KnownLimitExemption;
 import raft.harness.plan.coverage.Sometimes;
 
 import java.util.ArrayList;
@@ -343,7 +343,7 @@ final class SimUpkeep {
             leader.ask(change, Bytes.EMPTY, client);
             changeBegins(leader, change);
         } else {
-            world.census.used(Exemption.DAMAGED_MAJORITY);
+            world.census.used(KnownLimitExemption.DAMAGED_MAJORITY);
         }
     }
 

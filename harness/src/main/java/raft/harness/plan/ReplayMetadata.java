@@ -1,0 +1,36 @@
+package raft.harness.plan;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/**
+ * The facts about the original run that are saved with a fault plan, so that a copy of the plan can
+ * be replayed anywhere.
+ *
+ * @param program the checksum of the tested program
+ * @param options the checksum of the options that name it
+ * @param history the checksum of the history, if the scheduler can repeat it; otherwise null
+ * @param rate how often the plan has failed; a {@link Reproducer} has its own count
+ * @param test null unless it was a test without a scenario
+ * @param environment null unless the scheduler ran the nodes
+ * @param replayOf the run or file that this run has replayed, relative to its folder; or null
+ */
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record ReplayMetadata(
+        String program,
+        @Nullable String options,
+        @Nullable String history,
+        FailureRate rate,
+        List<String> waived,
+        @Nullable SavedTestSettings test,
+        @Nullable NodeEnvironment environment,
+        @Nullable String replayOf) {
+
+    /** Returns false if an edit of the file has spoiled it. */
+    boolean isWhole() {
+        return program != null && waived != null && rate != null && rate.isPossible();
+    }
+}

@@ -1,0 +1,65 @@
+package raft.harness.plan.episodes;
+
+import java.util.List;
+
+/**
+ * Estimates how much a node must miss before it needs a snapshot to catch up. It learns from
+ * earlier attempts.
+ */
+public final class SnapshotThresholdEstimator {
+    /**
+     * If a node has missed this many writes without getting a snapshot, the search gives up on
+     * them.
+     */
+    public static final int MAX = 640;
+
+    static final NodeAbsence FIRST_GUESS = NodeAbsence.ofWrites(40);
+
+    /** Without readable messages, nothing corrects the guess. */
+    static final NodeAbsence BLIND_GUESS = NodeAbsence.ofWrites(160);
+
+    /** The cheapest comes first. The last is also for stores that compact their logs on a timer. */
+    private static final List<NodeAbsence> WAYS =
+            List.of(
+                    FIRST_GUESS,
+                    BLIND_GUESS,
+                    new NodeAbsence(BLIND_GUESS.writes(), 0, 0, true),
+                    NodeAbsence.ofWrites(MAX),
+                    new NodeAbsence(MAX, 0, 15, true));
+
+    /** An interruption may prevent a snapshot, so a way that has worked gets this many tries. */
+    private static final int MISSES_MAX = 3;
+
+    private int way;
+    private int missCount;
+    private boolean hasSeenSnapshot;
+    private boolean hasMissedLongest;
+
+    NodeAbsence absence() {
+        return WAYS.get(way);
+    }
+
+    /** Takes the result of an absence. Returns whether it should be repeated in another way. */
+    boolean tried(NodeAbsence absence, boolean sawSnapshot) {
+        hasSeenSnapshot |= sawSnapshot;
+        if (!absence.equals(absence())) {
+            return false;
+        }
+        missCount = sawSnapshot ? 0 : missCount + 1;
+        if (missCount < (hasSeenSnapshot ? MISSES_MAX : 1)) {
+            return false;
+        }
+        missCount = 0;
+        hasMissedLongest |= way == WAYS.size() - 1;
+        way = Math.min(way + 1, WAYS.size() - 1);
+        return !hasMissedLongest;
+    }
+
+    boolean hasSeenSnapshot() {
+        return hasSeenSnapshot;
+    }
+
+    boolean isOutOfReach() {
+        return hasMissedLongest && !hasSeenSnapshot;
+    }
+}

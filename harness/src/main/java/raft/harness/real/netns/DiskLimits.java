@@ -1,0 +1,149 @@
+package raft.harness.real.netns;
+
+import raft.harness.clients.program.NodeProcess;
+import raft.harness.cluster.ClusterReport;
+import raft.harness.cluster.Exit;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Detects whether a node has run into a limit that the lab set for its files, such as a full or
+ * read-only disk.
+ */
+public final class DiskLimits {
+    /** With less free space than this, a write has probably failed. */
+    public static final long FULL_BYTES = 64L << 10;
+
+    /** Enough for a long stack trace below the line with the cause. */
+    private static final int TAIL_BYTES = 8_192;
+
+    private final String node;
+    private final BooleanSupplier isFull;
+    private final Function<Limit, String> reasons;
+    private final Path log;
+    private volatile boolean wasFull;
+
+    /** The C library's words for ENOSPC, EOVERFLOW and EROFS. Most languages use them. */
+    public enum Limit {
+        FULL("no space left on device"),
+        FOREIGN_OWNER("value too large for defined data type"),
+        READ_ONLY("read-only file system");
+
+        private final String words;
+
+        Limit(String words) {
+            this.words = words;
+        }
+    }
+
+    /**
+     * @param reasons says why the node has a limit, and the remedy; "" if that limit is not the
+     *     lab's
+     */
+    public DiskLimits(
+            String node, BooleanSupplier isFull, Function<Limit, String> reasons, Path log) {
+        this.node = node;
+        this.isFull = isFull;
+        this.reasons = reasons;
+        this.log = log;
+    }
+
+    /** Adds the limits of the lab that nodes have met. */
+    public static ClusterReport addTo(
+            ClusterReport report, List<DiskLimits> nodes, List<Exit> exits) {
+        return report.plus(
+                nodes.stream().flatMap(node -> node.fatal(exits)),
+                nodes.stream().flatMap(node -> node.warning(exits)));
+    }
+
+    /** See {@link raft.harness.real.host.Hosts#whatItSaid}. */
+    public String lastWords() {
+        List<String> lines =
+                NodeProcess.tail(log, 0, log.toFile().length())
+                        .lines()
+                        .filter(line -> !line.isBlank())
+                        .toList();
+        String last = lines.isEmpty() ? "" : NodeProcess.cause(lines).strip();
+        String hindrance = inLog();
+        return (last.isEmpty() ? "; it printed nothing" : "; its last log line: " + last)
+                + " (log: "
+                + log
+                + ")"
+                + (hindrance.isEmpty() ? "" : "; " + hindrance);
+    }
+
+    /** Call this often, because a disk may be full for only a moment. */
+    void lookAtDisk() {
+        if (isFull.getAsBoolean()) {
+            wasFull = true;
+        }
+    }
+
+    /** Returns a sentence if the node has filled its disk, or has ended at a limit. */
+    private Stream<String> fatal(List<Exit> exits) {
+        lookAtDisk();
+        return sentence(
+                wasFull
+                        ? Stream.of(reasons.apply(Limit.FULL))
+                        : exits.stream()
+                                .filter(exit -> exit.node().equals(node) && !exit.provoked())
+                                .map(exit -> inLastWords(exit)));
+    }
+
+    /**
+     * Returns a sentence if the node has only complained. That is no excuse, because many start
+     * scripts try to write in /sys and do not need to.
+     */
+    private Stream<String> warning(List<Exit> exits) {
+        return fatal(exits).findAny().isPresent() ? Stream.empty() : sentence(Stream.of(inLog()));
+    }
+
+    private Stream<String> sentence(Stream<String> found) {
+        return found.filter(reason -> !reason.isEmpty())
+                .limit(1)
+                .map(reason -> node + " met a limit of the lab, because " + reason);
+    }
+
+    /** Returns the first limit that the node's output names, and the remedy; or "". */
+    private String inLog() {
+        try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
+            return lines.map(this::inText)
+                    .filter(reason -> !reason.isEmpty())
+                    .findFirst()
+                    .orElse("");
+        } catch (IOException | UncheckedIOException e) {
+            return "";
+        }
+    }
+
+    private String inLastWords(Exit exit) {
+        try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {
+            long start = Math.max(exit.logFrom(), exit.logTo() - TAIL_BYTES);
+            byte[] bytes = new byte[(int) Math.max(0, exit.logTo() - start)];
+            file.seek(start);
+            file.readFully(bytes);
+            return inText(new String(bytes, StandardCharsets.ISO_8859_1));
+        } catch (IOException e) {
+            return "";
+        }
+    }
+
+    private String inText(String output) {
+        String text = output.toLowerCase(Locale.ROOT);
+        return Stream.of(Limit.values())
+                .filter(limit -> text.contains(limit.words))
+                .map(reasons)
+                .findFirst()
+                .orElse("");
+    }
+}

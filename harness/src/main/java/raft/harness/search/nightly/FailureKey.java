@@ -1,0 +1,63 @@
+package raft.harness.search.nightly;
+
+import raft.harness.judge.FindingSignature;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The key of a failure, which is equal for the same failure in another test or nightly run. An
+ * inconclusive test is not a failure.
+ */
+sealed interface FailureKey {
+    /** Returns what is wrong, in a few words. */
+    String title();
+
+    /** Returns whether an earlier night has had this failure under that key. */
+    default boolean repeats(FailureKey earlier) {
+        return equals(earlier);
+    }
+
+    /**
+     * A violation, which is the same in every {@link Cell}.
+     *
+     * @param preconditions the rare circumstances under which a search has found it
+     */
+    record Violation(FindingSignature signature, List<String> preconditions) implements FailureKey {
+        @Override
+        public String title() {
+            return signature.words(preconditions);
+        }
+
+        /** Replays may have shown by now that a precondition was not needed. */
+        @Override
+        public boolean repeats(FailureKey earlier) {
+            return earlier instanceof Violation(FindingSignature then, List<String> needed)
+                    && signature.equals(then)
+                    && needed.containsAll(preconditions);
+        }
+    }
+
+    /**
+     * A test that could not run, or a violation of an older night, which has no signature.
+     *
+     * @param combination {@link Cell#id}; "" for a finding of a search
+     */
+    record Named(String combination, String title) implements FailureKey {}
+
+    /** Returns each failure with the tests that found it. New failures come first. */
+    static Map<FailureKey, List<NightRun>> byFailure(List<NightRun> runs) {
+        Map<FailureKey, List<NightRun>> found = new LinkedHashMap<>();
+        for (boolean known : new boolean[] {false, true}) {
+            for (NightRun run : runs) {
+                FailureKey failure = run.failure();
+                if (failure != null && run.known() == known) {
+                    found.computeIfAbsent(failure, _ -> new ArrayList<>()).add(run);
+                }
+            }
+        }
+        return found;
+    }
+}

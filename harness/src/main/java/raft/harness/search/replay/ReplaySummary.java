@@ -1,0 +1,280 @@
+package raft.harness.search.replay;
+
+import raft.checker.history.Value;
+import raft.harness.explain.report.ReplayDivergence;
+import raft.harness.explain.report.SavedRun;
+import raft.harness.judge.FindingSignature;
+import raft.harness.judge.Outcome;
+import raft.harness.plan.FailureRate;
+import raft.harness.plan.NodeEnvironment;
+import raft.harness.search.RunResult;
+import raft.harness.subject.ProgramDigest;
+import raft.harness.virtual.sim.Divergence;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** Tells the user what a replay has shown. */
+public record ReplaySummary(ReplayResult result) {
+
+    private static final int VARIABLES_SHOWN_MAX = 4;
+
+    /** Returns the sentences that lead to the result. */
+    public List<String> details() throws IOException {
+        return Stream.of(likeness(), counts(), caveat(), otherFinding())
+                .filter(sentence -> !sentence.isEmpty())
+                .toList();
+    }
+
+    /** Returns what became of the failure, for a search that has replayed it first. */
+    public String inSearch() {
+        ReplayRun shown = result.shown();
+        if (shown != null) {
+            return shown.isCertain() ? "came back" : "came back, but with fast clocks";
+        }
+        ReplayRun other = result.firstViolation();
+        return (result.passCount() > 0 ? "did not come back this time" : "could not be checked")
+                + (other == null
+                        ? ""
+                        : ". Another finding showed: " + other.signatures().getFirst().words());
+    }
+
+    /** Returns how the runs compare with the original, for a search that has replayed it. */
+    public String evidence() throws IOException {
+        return (likeness() + " " + counts()).strip();
+    }
+
+    /** Returns the result in one short line. */
+    public String lastLine() {
+        String reason =
+                switch (result.kind()) {
+                    case CAME_BACK -> cameBack(Objects.requireNonNull(result.shown()));
+                    case FIXED ->
+                            result.other() == null
+                                    ? change()
+                                            + ", and the finding showed in none of "
+                                            + result.runs().size()
+                                            + " runs"
+                                    : "the saved finding is gone, but another one has shown";
+                    case DIVERGED -> "this is not the original run, so it says nothing about a fix";
+                    case NOT_SHOWN -> whyNotShown();
+                };
+        return result.kind().heading() + ": " + reason + ".";
+    }
+
+    /** Names only the first file, and not its folders. */
+    private String change() {
+        ProgramChange change = result.baseline.change();
+        if (!change.isCertain()) {
+            return "the plan has passed";
+        }
+        String first = change.parts().stream().findFirst().orElse("the program");
+        if (first.equals(ProgramDigest.OPTIONS)) {
+            return "the options have changed";
+        }
+        return (first.contains(" ") ? "the program" : first.substring(first.lastIndexOf('/') + 1))
+                + " has changed";
+    }
+
+    private String cameBack(ReplayRun shown) {
+        String although = result.baseline.change().isCertain() ? ", although " + change() : "";
+        if (shown.variation().isExact() && result.likeness == ReplayBaseline.Likeness.SAME) {
+            return "in exactly the original run" + although;
+        }
+        return "in run "
+                + (result.runs().indexOf(shown) + 1)
+                + (shown.variation().kind() == RunVariation.Kind.NEARBY
+                        ? ", with a nearby plan"
+                        : "")
+                + although;
+    }
+
+    private String whyNotShown() {
+        if (!result.baseline.hasFailed()) {
+            return result.outcome() == Outcome.VIOLATION
+                    ? "the original had no finding, but this replay has one"
+                    : "the original had no finding to look for";
+        }
+        if (result.other() != null) {
+            return "another finding has shown instead";
+        }
+        if (result.passCount() == 0) {
+            return "no run could have shown the finding";
+        }
+        String passes =
+                result.passCount()
+                        + (result.passCount() == 1 ? " pass shows" : " passes show")
+                        + " no fix";
+        return switch (result.baseline.change().state()) {
+            case CHANGED -> change() + ", but " + passes;
+            case UNCHANGED -> "the program is unchanged, so the bug is still there";
+            case UNKNOWN -> passes;
+        };
+    }
+
+    private String likeness() throws IOException {
+        if (result.baseline.isOfOtherSimulation() && !result.baseline.change().isCertain()) {
+            return Divergence.ofOtherSimulation();
+        }
+        return switch (result.likeness) {
+            case UNKNOWN -> "";
+            case SAME ->
+                    (result.baseline.original() == null
+                                    ? "This replay has the same history as the original run."
+                                    : "This replay has the same history and messages as the"
+                                            + " original run.")
+                            + restoration();
+            case DIFFERENT -> {
+                ReplayDivergence difference = result.baseline.difference(result.exact());
+                yield Divergence.START
+                        + cause()
+                        + (difference == null ? "" : " " + difference.words());
+            }
+        };
+    }
+
+    private String restoration() {
+        if (result.exact().variation().kind() != RunVariation.Kind.RESTORED) {
+            return "";
+        }
+        String variables = otherVariables();
+        return " For that, the nodes got the date, paths and variables of that run."
+                + (variables.isEmpty()
+                        ? ""
+                        : " Today's environment differs in "
+                                + variables
+                                + ". To change a variable on purpose, use --env in raft.options.");
+    }
+
+    private String cause() {
+        if (result.baseline.change().isCertain()) {
+            return result.baseline.change().words() + ".";
+        }
+        if (!result.baseline.otherImages().isEmpty()) {
+            return "an image differs, so load the one of that run, or test again.";
+        }
+        String variables = otherVariables();
+        String version =
+                Stream.of(otherInterpreter(), otherVersion())
+                        .filter(one -> !one.isEmpty())
+                        .findFirst()
+                        .orElse("");
+        if (!version.isEmpty()) {
+            return "that one ran with " + version + ", so use that version, or test again.";
+        }
+        if (!variables.isEmpty()) {
+            return "the program may need another value of "
+                    + variables
+                    + ", so use the environment of that run.";
+        }
+        return result.mode().runsInMemory()
+                ? "the program is not deterministic, or a file outside the project has changed;"
+                        + " 'sim replay --check' tells which."
+                : "a file outside the project is different, or the program reads something that the"
+                        + " scheduler does not control; see docs/virtual-time.md.";
+    }
+
+    private String otherInterpreter() {
+        NodeEnvironment then = result.baseline.then();
+        NodeEnvironment today = result.baseline.today();
+        return then == null || today == null
+                ? ""
+                : then.interpreters().stream()
+                        .filter(one -> !today.interpreters().contains(one))
+                        .map(Value::shortened)
+                        .findFirst()
+                        .orElse("");
+    }
+
+    private String otherVariables() {
+        NodeEnvironment then = result.baseline.then();
+        NodeEnvironment today = result.baseline.today();
+        List<String> names =
+                then == null || today == null
+                        ? List.of()
+                        : then.otherVariables(today).stream().map(Value::shortened).toList();
+        String more =
+                names.size() > VARIABLES_SHOWN_MAX
+                        ? " and " + (names.size() - VARIABLES_SHOWN_MAX) + " more"
+                        : "";
+        return String.join(", ", names.subList(0, Math.min(names.size(), VARIABLES_SHOWN_MAX)))
+                + more;
+    }
+
+    /**
+     * Returns the original's version of the lab, of Java or of the system, if today's is another
+     * one.
+     */
+    private String otherVersion() {
+        SavedRun original = result.baseline.original();
+        RunResult replay = result.exact().saved();
+        return original == null || replay == null
+                ? ""
+                : original.parameters().otherVersion(new SavedRun(replay.folder()).parameters());
+    }
+
+    private String counts() {
+        if (!result.baseline.hasFailed() || result.shown() != null || result.passCount() == 0) {
+            return "";
+        }
+        FailureRate before = result.baseline.rate();
+        String now = "in 0 of %d runs now".formatted(result.passCount());
+        String plain =
+                before.runs() > 0
+                        ? "The plan failed in %d of %d runs before, and %s."
+                                .formatted(before.failures(), before.runs(), now)
+                        : "The plan failed " + now + ".";
+        return plain
+                + (result.nearbyCount() == 0
+                        ? ""
+                        : " The finding did not show in %d runs with other times and nodes either."
+                                .formatted(result.nearbyCount()));
+    }
+
+    private String caveat() {
+        if (!result.baseline.hasFailed() || result.shown() != null || result.passCount() == 0) {
+            return "";
+        }
+        FailureRate before = result.baseline.rate();
+        ReplayQuota quota = result.quota;
+        if (result.kind() == ReplayResult.Kind.FIXED) {
+            return before.wasMeasured()
+                    ? ""
+                    : "Its old rate was not measured, so a failure may remain that is rarer than 1 in %d runs."
+                            .formatted(before.period(quota.assumedPeriod()));
+        }
+        if (result.baseline.change().state() == ProgramChange.State.UNCHANGED) {
+            return "The lab sees no change in the program; docs/replay.md says which files count.";
+        }
+        if (result.other() != null) {
+            return "";
+        }
+        if (result.passCount() >= quota.passesNeeded()
+                && result.nearbyCount() >= quota.nearbyNeeded()) {
+            return "The saved file does not say which program failed, or how often.";
+        }
+        String remedy =
+                quota.passesNeeded() > quota.runsMax()
+                        ? "give it a long --budget, or search again"
+                        : quota.budget() != null
+                                ? "raise --budget, or leave it out"
+                                : result.wasStopped
+                                        ? "let it finish"
+                                        : "give it a --budget for more runs";
+        return "That does not show a fix, which needs %d passes and %d nearby runs; %s."
+                .formatted(quota.passesNeeded(), quota.nearbyNeeded(), remedy);
+    }
+
+    private String otherFinding() {
+        FindingSignature saved = result.baseline.finding();
+        ReplayRun suspected = result.firstViolation();
+        if (suspected != null && result.outcome() != Outcome.VIOLATION) {
+            return "Not counted: %s with fast clocks; 'raft search' tries that at normal speed."
+                    .formatted(suspected.signatures().getFirst().words());
+        }
+        ReplayRun other = result.shown() == null ? result.other() : null;
+        return saved == null || other == null ? "" : saved.otherFinding(other.signatures());
+    }
+}

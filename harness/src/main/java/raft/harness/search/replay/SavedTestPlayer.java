@@ -1,0 +1,138 @@
+package raft.harness.search.replay;
+
+import com.google.common.collect.Sets;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.cluster.ExecutionMode;
+import raft.harness.explain.report.Results;
+import raft.harness.faults.FaultPlan;
+import raft.harness.judge.Outcome;
+import raft.harness.plan.RequestedSettings;
+import raft.harness.plan.RunPolicy;
+import raft.harness.plan.SavedTestSettings;
+import raft.harness.plan.Scenario;
+import raft.harness.plan.Settings;
+import raft.harness.plan.SimOptions;
+import raft.harness.search.RunHandle;
+import raft.harness.search.RunResult;
+import raft.harness.search.SavedFailure;
+import raft.harness.search.SearchListener;
+import raft.harness.search.SubjectRun;
+import raft.harness.subject.Subject;
+import raft.harness.support.files.FileTools;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/** Plays a saved test with its own settings. Each run is saved. */
+final class SavedTestPlayer implements PlanPlayer {
+
+    private final Subject subject;
+    private final SavedFailure source;
+    private final Settings settings;
+    private final @Nullable Scenario scenario;
+    private final ReplayOptions options;
+    private final SearchListener listener;
+    private final Set<String> runIds = Sets.newConcurrentHashSet();
+
+    /**
+     * @param scenario null unless the lab delivers the nodes' messages
+     */
+    SavedTestPlayer(
+            Subject subject,
+            SavedFailure source,
+            Settings settings,
+            @Nullable Scenario scenario,
+            ReplayOptions options,
+            SearchListener listener) {
+        this.subject = subject;
+        this.source = source;
+        this.settings = settings;
+        this.scenario = scenario;
+        this.options = options;
+        this.listener = listener;
+    }
+
+    @Override
+    public ExecutionMode mode() {
+        return subject.mode();
+    }
+
+    @Override
+    public @Nullable ReplayRun play(RunVariation variation, RunHandle handle)
+            throws IOException, InterruptedException {
+        Subject nodes =
+                variation.kind() == RunVariation.Kind.RESTORED
+                        ? subject.inEnvironment(Objects.requireNonNull(source.environment()))
+                        : subject;
+        Settings varied = settings(variation);
+        List<String> members = settings.members();
+        SimOptions simulation =
+                scenario == null
+                        ? SimOptions.defaults(varied.seed(), members.size()).withNames(members)
+                        : scenario.options().withSeed(varied.seed());
+        var run =
+                SubjectRun.planned(
+                        nodes,
+                        varied,
+                        simulation,
+                        variation.isExact() ? source.scenarioFile() : null,
+                        options.context());
+        var supervision = new SubjectRun.Supervision(options.root());
+        supervision.progress = variation.equals(RunVariation.EXACT) ? listener::tell : _ -> {};
+        supervision.stopRequested = handle::isAborted;
+        RunPolicy policy =
+                nodes.policyFor(varied)
+                        .with(
+                                RunPolicy.Trait.OWNS_PLAN,
+                                !variation.isExact() && varied.plan() != null);
+        SavedTestSettings original = source.settings();
+        if (original != null && !original.selfTest()) {
+            policy = policy.with(RunPolicy.Trait.TESTS_CLIENT, false);
+        }
+        Results results =
+                run.run(
+                        policy,
+                        setup -> {
+                            runIds.add(setup.runId());
+                            try (var _ = run.hasScenario() ? null : handle.starting.enter()) {
+                                return nodes.start(setup);
+                            }
+                        },
+                        supervision);
+        if (handle.isAborted()) {
+            FileTools.deleteTree(Path.of(results.run()));
+            return null;
+        }
+        RunResult saved =
+                RunResult.ofTest(run.played(results), varied.asked().waived(), results, mode());
+        return ReplayRun.of(variation, saved, saved.outcome() == Outcome.VALID);
+    }
+
+    private Settings settings(RunVariation variation) {
+        FaultPlan plan = settings.plan();
+        RequestedSettings requestedSettings =
+                variation.isExact() || plan == null
+                        ? settings.asked()
+                        : settings.asked().withPlan(variation.plans(1).apply(plan), null);
+        return Settings.of(
+                requestedSettings,
+                subject.policy(),
+                settings.members(),
+                settings.seed() + variation.number());
+    }
+
+    @Override
+    public String progress() {
+        return "";
+    }
+
+    @Override
+    public void close() {
+        subject.cleanUp(runIds);
+    }
+}

@@ -1,0 +1,168 @@
+package raft.harness.search.triage;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.explain.report.Results;
+import raft.harness.faults.FaultPlan;
+import raft.harness.faults.PlannedFault;
+import raft.harness.judge.FindingKind;
+import raft.harness.plan.Scenario;
+import raft.harness.search.Deadline;
+import raft.harness.search.Finding;
+import raft.harness.search.PlanParts;
+import raft.harness.search.RunPool;
+import raft.harness.search.RunResult;
+import raft.harness.search.WarmSearchResults;
+import raft.harness.search.warm.ClusterPool;
+import raft.harness.search.warm.MeasuredTimers;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Checks whether a violation that showed with fast clocks or in virtual time also shows at normal
+ * speed, on new clusters. Such clusters need much time and little of the processor, so they run
+ * beside the search, and beside each other if they start cheaply.
+ */
+final class RealTimeConfirmation {
+    /** How long the faults of a run may go on. */
+    private static final int ELECTIONS = 15;
+
+    private static final Duration TIME_MIN = Duration.ofSeconds(20);
+
+    /** A run ends at its time limit, or at the finding. */
+    private static final int ROUNDS = 8;
+
+    private static final int RUNS_MAX = 3;
+
+    final Finding suspicion;
+    final Deadline deadline;
+    private final ClusterPool pool;
+    private final Deque<Scenario> waiting;
+    private final List<RunPool.Job> jobs = new ArrayList<>();
+    private @Nullable Finding confirmed;
+    private boolean wasTried;
+    private boolean hasPassed;
+    private final Consumer<Finding> others;
+
+    /**
+     * @param patience how long the whole plan may go on, for a bug that needs a long past; zero to
+     *     try only its last episodes
+     * @param others receives what the runs show instead
+     */
+    RealTimeConfirmation(
+            Finding suspicion, ClusterPool pool, Duration patience, Consumer<Finding> others)
+            throws IOException {
+        this.others = others;
+        this.suspicion = suspicion;
+        this.pool = pool;
+        long electionMillis = suspicion.run().scenario().plan().electionMillis();
+        Duration time =
+                Collections.max(List.of(TIME_MIN, Duration.ofMillis(ELECTIONS * electionMillis)));
+        List<Scenario> candidates = candidates(time, patience);
+        // A plan from virtual time is already shrunk, so only the whole of it is worth a run.
+        this.waiting = new ArrayDeque<>(isSimulated() ? PlanParts.last(candidates, 1) : candidates);
+        // The second span is for the start and for the final reads.
+        this.deadline =
+                Deadline.after(
+                        Collections.max(List.of(time, patience))
+                                .plus(time)
+                                .plusMillis(FaultPlan.stallMillis(electionMillis)));
+    }
+
+    private boolean isSimulated() {
+        return suspicion.run().mode().usesScheduler();
+    }
+
+    private List<Scenario> candidates(Duration time, Duration patience) throws IOException {
+        Scenario whole = suspicion.run().scenario();
+        List<List<PlannedFault>> episodes = suspicion.episodes();
+        if (episodes.isEmpty()) {
+            return List.of(whole.with(FaultPlan.NONE).lasting(time.toNanos()));
+        }
+        boolean isStall = suspicion.kind() == FindingKind.STALL;
+        // Nodes that only answer late have not stalled.
+        Scenario base =
+                isStall
+                        ? whole.with(
+                                MeasuredTimers.patient(whole.load(), whole.plan().electionMillis()))
+                        : whole;
+        List<Scenario> all = new ArrayList<>();
+        for (int count : List.of(1, 2, 4)) {
+            boolean isWhole = count == 4 && patience.compareTo(time) > 0;
+            FaultPlan last =
+                    PlanParts.joined(
+                            whole.plan(),
+                            isWhole || isSimulated() ? episodes : PlanParts.last(episodes, count));
+            FaultPlan plan = PlanParts.early(PlanParts.repeated(last, ROUNDS));
+            all.add(base.with(plan).lasting((isWhole ? patience : time).toNanos()));
+            // With fast clocks all work seems slow, and a slow network comes close to that. But a
+            // stall counts only without such a fault.
+            if (!isStall && count < 4) {
+                all.add(all.getLast().with(PlanParts.delayed(plan)));
+            }
+        }
+        return all;
+    }
+
+    /** Starts the next run if there is room. Returns whether no more runs will matter. */
+    boolean advance() {
+        jobs.removeIf(job -> !pool.isRunning(job));
+        if (confirmed != null || deadline.hasPassed() || (jobs.isEmpty() && waiting.isEmpty())) {
+            jobs.forEach(job -> job.handle.abort());
+            return true;
+        }
+        if (!waiting.isEmpty()
+                && ((pool.startsCheaply() && pool.hasBooted() && jobs.size() < RUNS_MAX)
+                        || (jobs.isEmpty() && !pool.isAnyStarting()))) {
+            jobs.add(pool.confirm(waiting.removeFirst(), suspicion, this::ended));
+        }
+        return false;
+    }
+
+    private void ended(RunResult run) throws IOException {
+        Finding shown = run.wasAborted() ? null : Finding.of(run);
+        wasTried |= run.isComplete();
+        hasPassed |= run.isComplete() && shown == null && !run.wasAborted() && hasAllFaults(run);
+        if (confirmed == null && suspicion.isSame(shown)) {
+            confirmed = shown;
+        } else if (shown != null) {
+            others.accept(shown);
+        }
+    }
+
+    /** Returns whether a run has injected each kind of fault that the finding had. */
+    private boolean hasAllFaults(RunResult run) {
+        return injectedKinds(run.results().faults()).containsAll(injectedKinds(suspicion.faults()));
+    }
+
+    private static List<String> injectedKinds(List<Results.FaultResult> faults) {
+        return faults.stream()
+                .filter(fault -> !fault.injected().equals("skipped"))
+                .map(Results.FaultResult::kind)
+                .toList();
+    }
+
+    /**
+     * Returns whether a run with all the finding's kinds of faults has come to its end without a
+     * violation.
+     */
+    boolean hasPassed() {
+        return hasPassed;
+    }
+
+    /** Returns the finding as a run at true speed has shown it, or null. */
+    @Nullable Finding confirmed() {
+        return confirmed;
+    }
+
+    WarmSearchResults.Unconfirmed unconfirmed() {
+        return new WarmSearchResults.Unconfirmed(suspicion, wasTried && jobs.isEmpty());
+    }
+}

@@ -1,0 +1,63 @@
+package raft.harness.search.warm;
+
+/** Keeps account of the wall-clock time of one cluster: its start, its restarts, and its age. */
+final class ClusterTimeCosts {
+    /** The share of a cluster's life that slow restarts may take. */
+    private static final double RESTART_RATION = 0.1;
+
+    /** A restart that is this quick costs no more than another fault. */
+    private static final double FREE_RESTART_SECONDS = 0.5;
+
+    /** The speed is averaged over about this time. */
+    private static final double SMOOTHING_SECONDS = 10;
+
+    private final double startSeconds;
+    private double lookedAt;
+    private double restartSeconds;
+    private double rationedSeconds;
+    private double presentRestartSeconds;
+    private double usualSpeed;
+    private double bestSpeed;
+    private double lostSeconds;
+
+    ClusterTimeCosts(double startSeconds) {
+        this.startSeconds = startSeconds;
+        this.lookedAt = startSeconds;
+    }
+
+    /**
+     * @param age the time since the start began
+     */
+    void look(double age, boolean isRestarting, double cruisingSpeed) {
+        double passed = age - lookedAt;
+        lookedAt = age;
+        if (isRestarting) {
+            presentRestartSeconds += passed;
+            restartSeconds += passed;
+        } else {
+            rationedSeconds += Math.max(0, presentRestartSeconds - FREE_RESTART_SECONDS);
+            presentRestartSeconds = 0;
+        }
+        usualSpeed += (cruisingSpeed - usualSpeed) * Math.min(1, passed / SMOOTHING_SECONDS);
+        bestSpeed = Math.max(bestSpeed, usualSpeed);
+        lostSeconds =
+                usualSpeed == bestSpeed ? 0 : lostSeconds + passed * (1 - usualSpeed / bestSpeed);
+    }
+
+    double startSeconds() {
+        return startSeconds;
+    }
+
+    double restartSeconds() {
+        return restartSeconds;
+    }
+
+    boolean affordsRestart() {
+        return rationedSeconds <= RESTART_RATION * (lookedAt - startSeconds);
+    }
+
+    /** A growing log makes many programs slower. */
+    boolean isWorn() {
+        return lostSeconds > startSeconds;
+    }
+}
