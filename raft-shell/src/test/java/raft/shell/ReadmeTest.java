@@ -23,7 +23,13 @@ import java.util.stream.Stream;
 final class ReadmeTest extends InAClone {
     private static final String FIRST = "./raft test";
     private static final String DOCTOR = "./raft doctor";
-    private static final String BUG = "./raft test --bug L1 --faults partition-leader-alone";
+
+    /**
+     * With a rare seed, the new leader serves the first stale read, which has another explanation.
+     */
+    private static final String BUG =
+            "./raft test --bug L1 --faults partition-leader-alone --seed 1";
+
     private static final String WHY = "./raft why";
     private static final String STORE =
             "./raft test --bin examples/store.py --nodes 3 --time-limit 5s";
