@@ -64,7 +64,6 @@ final class ReleasedProjectsTest {
 
     /** The replay compares the project with the checksums in program.json. */
     @Test
-    @Tag("nightly")
     void savedFindingComesBackInItsUnchangedProgram() throws Exception {
         String problem = Namespaces.problem();
         assumeTrue(problem.isEmpty(), problem);

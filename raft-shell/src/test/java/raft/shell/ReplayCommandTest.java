@@ -62,6 +62,16 @@ final class ReplayCommandTest extends OneNodeProject {
     }
 
     @Test
+    void aCopyOfTheScenarioFailsUntilTheProgramIsFixed() throws IOException {
+        run = Files.copy(run.resolve("scenario.json"), project.resolve("kept.json"));
+        replay("came-back", 1);
+
+        fix();
+
+        replay("fixed", 0);
+    }
+
+    @Test
     void anUnchangedProgramThatPassesHasDiverged() throws IOException {
         choose(FailingSeeds.NONE);
 

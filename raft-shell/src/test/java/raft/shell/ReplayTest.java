@@ -117,18 +117,6 @@ final class ReplayTest {
     }
 
     @Test
-    @Tag("slow")
-    void aCopyOfTheScenarioFailsUntilTheProgramIsFixed() throws IOException {
-        Path run = find("test BIN --nodes 3 --time-limit 10s --seed 1");
-        Path copy = Files.copy(run.resolve("scenario.json"), folder.resolve("kept.json"));
-        assertThat(run("replay " + copy).status()).isEqualTo(1);
-
-        Files.writeString(program, Files.readString(CommandRun.HOME.resolve("examples/raft.py")));
-
-        assertThat(run("replay --budget 1s " + copy).status()).isZero();
-    }
-
-    @Test
     void theRunOfAStrangerStartsNoProgram() throws IOException {
         Path run = Files.createDirectory(folder.resolve("download"));
         Files.writeString(run.resolve("plan.json"), "{\"schema\": 8, \"faults\": []}");

@@ -2,6 +2,7 @@ package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 
 /** Runs README's test command and CI's in a small clone. Its programs only say that they ran. */
@@ -29,7 +31,38 @@ final class VerifyScriptTest {
     private static final String CI = "bash .ci/run";
     private static final String REPORTS = "a/b/target/failsafe-reports/apart";
 
+    @TempDir private static Path jdk;
     @TempDir private Path clone;
+
+    /**
+     * Java would otherwise compile the summary's script for each command, which takes most of the
+     * time.
+     */
+    @BeforeAll
+    static void compileSummary() throws IOException {
+        String script = CommandRun.HOME.resolve(".ci/TestSummary.java").toString();
+        assertThat(
+                        ToolProvider.findFirst("javac")
+                                .orElseThrow()
+                                .run(
+                                        System.out,
+                                        System.err,
+                                        "-proc:none",
+                                        "-d",
+                                        jdk.toString(),
+                                        script))
+                .isZero();
+        FakeMac.program(
+                jdk.resolve("bin/java"),
+                """
+                for word; do
+                  shift
+                  if [ "$word" = .ci/TestSummary.java ]; then set -- "$@" -cp '%s' TestSummary; else set -- "$@" "$word"; fi
+                done
+                exec '%s/bin/java' "$@"
+                """
+                        .formatted(jdk, System.getProperty("java.home")));
+    }
 
     @BeforeEach
     void makeClone() throws IOException {
@@ -48,7 +81,7 @@ final class VerifyScriptTest {
                     clone.resolve(file),
                     StandardCopyOption.COPY_ATTRIBUTES);
         }
-        program(".ci/find-jdk", "echo '" + System.getProperty("java.home") + "'");
+        program(".ci/find-jdk", "echo '" + jdk + "'");
         program(".ci/install", "echo installed programs: ${1:-all}");
         program(".ci/lint", "true");
         program(".ci/format", "true");
