@@ -14,7 +14,7 @@ import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.why.DetectedFailure;
 import raft.harness.explain.why.Diagnosis;
-import raft.harness.explain.why.DiagnosisBuilder;
+import raft.harness.explain.why.FailureDiagnoser;
 import raft.harness.explain.why.RecordedFacts;
 import raft.harness.judge.Rules;
 import raft.harness.search.CampaignFolder;
@@ -122,7 +122,7 @@ final class MistakesTest {
             RecordedFacts facts =
                     DiagnosedRun.facts(run, history, history.header(), null, List.of(failure));
             assertThat(facts.starts().values()).anyMatch(starts -> starts.size() > 1);
-            assertThat(new DiagnosisBuilder(facts).diagnosis().step().rule())
+            assertThat(new FailureDiagnoser(facts).diagnosis().step().rule())
                     .isEqualTo(failure.rule().name());
         }
     }

@@ -12,7 +12,7 @@ import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.why.DetectedFailure;
 import raft.harness.explain.why.Diagnosis;
-import raft.harness.explain.why.DiagnosisBuilder;
+import raft.harness.explain.why.FailureDiagnoser;
 import raft.harness.explain.why.RecordedFacts;
 import raft.harness.judge.Rules;
 import raft.harness.real.netns.Namespaces;
@@ -122,7 +122,7 @@ final class TrueDiagnosisTest {
                     RecordedFacts facts =
                             DiagnosedRun.facts(
                                     run, history, history.header(), null, List.of(failure));
-                    truth.check(new DiagnosisBuilder(facts).diagnosis());
+                    truth.check(new FailureDiagnoser(facts).diagnosis());
                 }
             }
         }

@@ -6,8 +6,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import raft.harness.explain.report.DiagnosedRun;
-import raft.harness.explain.why.Claim;
 import raft.harness.explain.why.Diagnosis;
+import raft.harness.explain.why.NonOccurrenceClaim;
 import raft.testing.NeedsPrograms;
 import raft.testing.claims.RawRun;
 
@@ -91,13 +91,16 @@ final class TrueExplanationTest extends ThreadsProject {
         Path saved = project.resolve("histories/latest");
         Diagnosis.WrongStep step = DiagnosedRun.of(saved).diagnosis().step();
         RawRun raw = new RawRun(saved);
-        for (Claim.Kind kind :
+        for (NonOccurrenceClaim.Kind kind :
                 List.of(
-                        Claim.Kind.SILENT,
-                        Claim.Kind.NO_LEADER,
-                        Claim.Kind.NO_WRITE,
-                        Claim.Kind.RESTARTED_WITHOUT)) {
-            assertThat(raw.holds(new Claim(kind, step.node(), "", "1/1", 1, step.seconds())))
+                        NonOccurrenceClaim.Kind.SILENT,
+                        NonOccurrenceClaim.Kind.NO_LEADER,
+                        NonOccurrenceClaim.Kind.NO_WRITE,
+                        NonOccurrenceClaim.Kind.RESTARTED_WITHOUT)) {
+            assertThat(
+                            raw.holds(
+                                    new NonOccurrenceClaim(
+                                            kind, step.node(), "", "1/1", 1, step.seconds())))
                     .as("the audit accepts a false %s", kind)
                     .isFalse();
         }

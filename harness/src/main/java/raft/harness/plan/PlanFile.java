@@ -50,7 +50,7 @@ public final class PlanFile {
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean staleRead,
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable FindingSignature signature,
             List<PlannedFault.Line> faults,
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Reproducer virtualTime,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ReproductionParameters virtualTime,
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ReplayMetadata recording,
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String recordedFaults) {
 
@@ -82,7 +82,7 @@ public final class PlanFile {
     public record Content(
             FaultPlan plan,
             @Nullable FindingSignature finding,
-            @Nullable Reproducer reproducer,
+            @Nullable ReproductionParameters reproducer,
             @Nullable ReplayMetadata recording) {
 
         /** Returns how often the plan has shown its finding with other seeds. */
@@ -131,7 +131,8 @@ public final class PlanFile {
      *
      * @param finding what a replay must check
      */
-    public static void keep(Reproducer reproducer, @Nullable FindingSignature finding, Path file)
+    public static void keep(
+            ReproductionParameters reproducer, @Nullable FindingSignature finding, Path file)
             throws IOException {
         keep(file, finding, _ -> reproducer, null);
     }
@@ -155,7 +156,7 @@ public final class PlanFile {
     private static void keep(
             Path file,
             @Nullable FindingSignature finding,
-            UnaryOperator<@Nullable Reproducer> reproducer,
+            UnaryOperator<@Nullable ReproductionParameters> reproducer,
             @Nullable ReplayMetadata replayMetadata)
             throws IOException {
         Document saved = UserJson.read(file, "a fault plan").as(Document.class, JSON);

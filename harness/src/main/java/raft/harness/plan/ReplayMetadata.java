@@ -13,7 +13,7 @@ import java.util.List;
  * @param program the checksum of the tested program
  * @param options the checksum of the options that name it
  * @param history the checksum of the history, if the scheduler can repeat it; otherwise null
- * @param rate how often the plan has failed; a {@link Reproducer} has its own count
+ * @param rate how often the plan has failed; a {@link ReproductionParameters} has its own count
  * @param test null unless it was a test without a scenario
  * @param environment null unless the scheduler ran the nodes
  * @param replayOf the run or file that this run has replayed, relative to its folder; or null
@@ -26,7 +26,7 @@ public record ReplayMetadata(
         FailureRate rate,
         List<String> waived,
         @Nullable SavedTestSettings test,
-        @Nullable NodeEnvironment environment,
+        @Nullable SavedNodeEnvironment environment,
         @Nullable String replayOf) {
 
     /** Returns false if an edit of the file has spoiled it. */

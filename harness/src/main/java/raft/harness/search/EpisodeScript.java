@@ -6,7 +6,7 @@ import raft.harness.cluster.Intervention;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
 import raft.harness.plan.PlanFile;
-import raft.harness.plan.Reproducer;
+import raft.harness.plan.ReproductionParameters;
 import raft.harness.plan.Scenario;
 
 import java.io.IOException;
@@ -54,7 +54,7 @@ public record EpisodeScript(
      */
     public static @Nullable EpisodeScript read(Path file) throws IOException {
         PlanFile.Content saved = PlanFile.content(file);
-        Reproducer reproducer = saved.reproducer();
+        ReproductionParameters reproducer = saved.reproducer();
         if (reproducer == null) {
             return null;
         }
@@ -120,7 +120,7 @@ public record EpisodeScript(
                                         : FaultPlan.USUAL_ELECTION_MILLIS));
         List<Scenario> all = new ArrayList<>(List.of(calm));
         for (List<PlannedFault> faults : PlanParts.episodes(plan)) {
-            all.add(WarmScenarios.episode(whole, PlanParts.only(plan, faults), whole.load()));
+            all.add(WarmScenarioFactory.episode(whole, PlanParts.only(plan, faults), whole.load()));
         }
         return new EpisodeScript(
                 plan.faults().isEmpty() ? List.of(calm, calm) : all, false, end, null);

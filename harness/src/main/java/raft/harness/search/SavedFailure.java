@@ -12,10 +12,10 @@ import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.FailureRate;
 import raft.harness.plan.Load;
-import raft.harness.plan.NodeEnvironment;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.ReplayMetadata;
-import raft.harness.plan.Reproducer;
+import raft.harness.plan.ReproductionParameters;
+import raft.harness.plan.SavedNodeEnvironment;
 import raft.harness.plan.SavedTestSettings;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Seed;
@@ -376,7 +376,7 @@ public final class SavedFailure {
     /** Returns the number of nodes that its plan was made for, or 0 if the files do not say. */
     public int nodeCount() throws IOException {
         SavedTestSettings test = settings();
-        Reproducer episodes = Objects.requireNonNull(plan).reproducer();
+        ReproductionParameters episodes = Objects.requireNonNull(plan).reproducer();
         return IntStream.of(
                         episodes == null ? 0 : episodes.nodes(),
                         test == null ? 0 : test.nodes(),
@@ -442,7 +442,7 @@ public final class SavedFailure {
     }
 
     /** Returns null unless the scheduler has run it. */
-    public @Nullable NodeEnvironment environment() {
+    public @Nullable SavedNodeEnvironment environment() {
         ReplayMetadata replayMetadata = recording();
         return replayMetadata == null ? null : replayMetadata.environment();
     }

@@ -1,9 +1,9 @@
 package raft.harness.search;
 
-import raft.harness.explain.report.FaultsSection;
 import raft.harness.explain.report.Html;
 import raft.harness.explain.report.HtmlPageFrame;
-import raft.harness.explain.report.MessagesSection;
+import raft.harness.explain.report.MessageAnalysisSection;
+import raft.harness.explain.report.ProvenFaultTotalsSection;
 import raft.harness.explain.report.ReportPage;
 import raft.harness.explain.report.RunSummary;
 import raft.harness.explain.report.SearchSummary;
@@ -104,7 +104,8 @@ public final class SearchPage {
         String faults =
                 totals.provenFaults().byFamily().isEmpty()
                         ? ""
-                        : FaultsSection.of(Map.of(summary.cluster(), totals.provenFaults()));
+                        : ProvenFaultTotalsSection.of(
+                                Map.of(summary.cluster(), totals.provenFaults()));
         String coverage =
                 totals.coverage() == null
                         ? ""
@@ -115,6 +116,6 @@ public final class SearchPage {
                                                 "\n",
                                                 "<section><h2>Coverage</h2><pre>",
                                                 "</pre></section>"));
-        return faults + MessagesSection.of(totals.messages().lines()) + coverage;
+        return faults + MessageAnalysisSection.of(totals.messages().lines()) + coverage;
     }
 }

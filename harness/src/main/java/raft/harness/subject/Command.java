@@ -12,8 +12,8 @@ import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.ExecutionMode;
 import raft.harness.cluster.ScaledClock;
 import raft.harness.faults.Needs;
-import raft.harness.plan.NodeEnvironment;
 import raft.harness.plan.RunPolicy;
+import raft.harness.plan.SavedNodeEnvironment;
 import raft.harness.real.compose.ComposedSystem;
 import raft.harness.real.docker.DockerCluster;
 import raft.harness.real.docker.engine.DockerOptions;
@@ -273,14 +273,14 @@ final class Command implements Subject {
     }
 
     @Override
-    public @Nullable NodeEnvironment environment() throws IOException {
+    public @Nullable SavedNodeEnvironment environment() throws IOException {
         return restored == null
                 ? null
                 : restored.given(workingFolder, ProjectFiles.interpreters(parts()));
     }
 
     @Override
-    public Subject inEnvironment(NodeEnvironment saved) throws IOException {
+    public Subject inEnvironment(SavedNodeEnvironment saved) throws IOException {
         // A path that leaves the working folder must still lead to today's files.
         int levelsUp =
                 Stream.concat(templates(), choice.client().words().stream())

@@ -9,8 +9,8 @@ import raft.harness.cluster.ExecutionMode;
 import raft.harness.cluster.ScaledClock;
 import raft.harness.cluster.SlowStep;
 import raft.harness.faults.FaultKind.Family;
-import raft.harness.plan.NodeEnvironment;
 import raft.harness.plan.RunPolicy;
+import raft.harness.plan.SavedNodeEnvironment;
 import raft.harness.real.docker.engine.ContainerSpec;
 import raft.harness.real.docker.engine.Engine;
 import raft.harness.real.docker.engine.ProjectFolder;
@@ -113,7 +113,7 @@ final class Sandboxed implements Subject {
     }
 
     @Override
-    public NodeEnvironment environment() throws IOException {
+    public SavedNodeEnvironment environment() throws IOException {
         Map<String, String> digests = new TreeMap<>();
         Stream.concat(
                         nodes.containers(remarks).stream(),
@@ -121,11 +121,11 @@ final class Sandboxed implements Subject {
                 .map(ContainerSpec::image)
                 .filter(Objects::nonNull)
                 .forEach(image -> digests.put(image.name(), image.digest()));
-        return NodeEnvironment.ofImages(date.toString(), digests);
+        return SavedNodeEnvironment.ofImages(date.toString(), digests);
     }
 
     @Override
-    public Subject inEnvironment(NodeEnvironment saved) throws IOException {
+    public Subject inEnvironment(SavedNodeEnvironment saved) throws IOException {
         return new Sandboxed(real, nodes, RestoredEnvironment.dateOf(saved), remarks);
     }
 

@@ -7,10 +7,10 @@ import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.ExecutionMode;
 import raft.harness.faults.FaultKind.Family;
 import raft.harness.faults.FaultPlan;
-import raft.harness.plan.NodeEnvironment;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.RequestedSettings;
 import raft.harness.plan.RunPolicy;
+import raft.harness.plan.SavedNodeEnvironment;
 import raft.harness.plan.Settings;
 import raft.harness.real.docker.engine.Cleaner;
 import raft.harness.real.docker.engine.RunningCluster;
@@ -148,7 +148,7 @@ public sealed interface Subject permits InContainers, Simulated, Programs, Comma
      * Returns what its nodes inherit from this machine; null unless that can change a run that
      * should repeat.
      */
-    default @Nullable NodeEnvironment environment() throws IOException {
+    default @Nullable SavedNodeEnvironment environment() throws IOException {
         return null;
     }
 
@@ -156,7 +156,7 @@ public sealed interface Subject permits InContainers, Simulated, Programs, Comma
      * Returns this subject with the paths and variables of a saved run. Only if it has an {@link
      * #environment}.
      */
-    default Subject inEnvironment(NodeEnvironment saved) throws IOException {
+    default Subject inEnvironment(SavedNodeEnvironment saved) throws IOException {
         return this;
     }
 

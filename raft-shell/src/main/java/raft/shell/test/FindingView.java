@@ -7,7 +7,7 @@ import picocli.CommandLine;
 import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.explain.report.Results;
 import raft.harness.explain.why.Diagnosis;
-import raft.harness.explain.why.DiagnosisBuilder;
+import raft.harness.explain.why.FailureDiagnoser;
 import raft.harness.plan.Scenario;
 import raft.harness.search.Finding;
 import raft.harness.search.FindingPrecondition;
@@ -77,7 +77,7 @@ final class FindingView {
                                     + ". That may be the cause, so fix it first."));
         }
         if (recorded != null && recorded.isOfStart()) {
-            lines.addAll(wrapped(DiagnosisBuilder.DURING_START));
+            lines.addAll(wrapped(FailureDiagnoser.DURING_START));
         }
         return lines;
     }

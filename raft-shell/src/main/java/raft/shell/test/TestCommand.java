@@ -12,8 +12,8 @@ import picocli.CommandLine.Spec;
 
 import raft.harness.cluster.ClusterKind;
 import raft.harness.explain.report.Results;
-import raft.harness.explain.report.RunComparison;
 import raft.harness.explain.report.SavedRun;
+import raft.harness.explain.report.SideBySideRunResults;
 import raft.harness.judge.Gate;
 import raft.harness.plan.FailureRate;
 import raft.harness.plan.RequestedSettings;
@@ -29,7 +29,7 @@ import raft.harness.search.SearchResult;
 import raft.harness.search.SearchTotals;
 import raft.harness.search.course.Course;
 import raft.harness.search.engine.Search;
-import raft.harness.search.engine.SearchTimeModes;
+import raft.harness.search.engine.TimeModesUsed;
 import raft.harness.search.replay.CrossVersionReplay;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Programs;
@@ -155,7 +155,7 @@ public final class TestCommand
     private boolean isLastTest;
     private @Nullable SearchTotals searched;
 
-    private @Nullable SearchTimeModes searchTime;
+    private @Nullable TimeModesUsed searchTime;
     private List<Gate> searchGates = List.of();
     private volatile int status = ExitStatus.FAILURE;
 
@@ -367,7 +367,7 @@ public final class TestCommand
         SearchResult result;
         try (var console = new SearchConsole(spec.commandLine(), stopped, output)) {
             result = Search.run(subject, options.build(subject), console);
-            searchTime = SearchTimeModes.of(result, console.whyReal());
+            searchTime = TimeModesUsed.of(result, console.whyReal());
         }
         searched = result.totals();
         List<SavedFinding> findings =
@@ -451,7 +451,7 @@ public final class TestCommand
                         .with(inChosenTime(SubjectOptions.subject(choice.against(other))))
                         .withPlanFile(Path.of(first.run()).resolve(SavedRun.PLAN));
         Results second = run(plan(again, test.settings.seed()), stop);
-        status = ExitStatus.of(RunComparison.worse(first, second).verdict());
+        status = ExitStatus.of(SideBySideRunResults.worse(first, second).verdict());
         printer()
                 .compare(
                         String.valueOf(choice.image() == null ? choice.system() : choice.image()),

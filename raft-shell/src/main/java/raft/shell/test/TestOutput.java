@@ -7,8 +7,8 @@ import picocli.CommandLine;
 import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.explain.report.RepeatCommand;
 import raft.harness.explain.report.Results;
-import raft.harness.explain.report.RunComparison;
 import raft.harness.explain.report.SavedRun;
+import raft.harness.explain.report.SideBySideRunResults;
 import raft.harness.explain.report.TerminalSummary;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.GoalCounts;
@@ -24,7 +24,7 @@ import raft.harness.plan.coverage.CoverageSummary;
 import raft.harness.search.SavedFinding;
 import raft.harness.search.SearchTotals;
 import raft.harness.search.engine.CoverageAdvisor;
-import raft.harness.search.engine.SearchTimeModes;
+import raft.harness.search.engine.TimeModesUsed;
 import raft.harness.subject.Subject;
 import raft.harness.support.files.FileFormat;
 import raft.harness.support.files.ShellWords;
@@ -56,7 +56,7 @@ record TestOutput(
         CommandLine command,
         @Nullable Session session,
         OutputForm form,
-        @Nullable SearchTimeModes searchTime) {
+        @Nullable TimeModesUsed searchTime) {
     /** What follows the explanation: the report, the next commands, and the prompt. */
     private static final int COMMAND_LINES = 8;
 
@@ -345,7 +345,8 @@ record TestOutput(
     /** Prints the results of two systems or images in one table. */
     void compare(String one, Results first, String other, Results second) {
         if (form == OutputForm.TEXT) {
-            RunComparison.lines(one, first, other, second).forEach(command.getOut()::println);
+            SideBySideRunResults.lines(one, first, other, second)
+                    .forEach(command.getOut()::println);
             command.getOut().flush();
         }
     }

@@ -16,8 +16,8 @@ import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.ThreadDumps;
 import raft.harness.explain.why.DetectedFailure;
 import raft.harness.explain.why.Diagnosis;
-import raft.harness.explain.why.DiagnosisBuilder;
-import raft.harness.explain.why.NodeStateChange;
+import raft.harness.explain.why.FailureDiagnoser;
+import raft.harness.explain.why.LogOrVoteChange;
 import raft.harness.explain.why.ObservedRole;
 import raft.harness.explain.why.RecordedFacts;
 import raft.harness.explain.why.ReplayExperiment;
@@ -46,7 +46,7 @@ import java.util.stream.Stream;
 
 /**
  * A failed run with its diagnosis. This class reads the run's files for the {@link
- * DiagnosisBuilder}.
+ * FailureDiagnoser}.
  *
  * @param failures what the judges found; the one that the diagnosis starts from comes first
  * @param example the operations that show a wrong answer, or null
@@ -89,8 +89,8 @@ public record DiagnosedRun(
         if (failures.isEmpty()) {
             return null;
         }
-        DiagnosisBuilder diagnosisBuilder =
-                new DiagnosisBuilder(facts(run, history, header, example, failures));
+        FailureDiagnoser diagnosisBuilder =
+                new FailureDiagnoser(facts(run, history, header, example, failures));
         DetectedFailure first = diagnosisBuilder.failure();
         List<DetectedFailure> ordered = new ArrayList<>(List.of(first));
         failures.stream()
@@ -213,7 +213,7 @@ public record DiagnosedRun(
                 NodeTimeline.read(run.folder(), failureMicros, Integer.MAX_VALUE, _ -> {});
         SortedMap<String, List<ObservedRole>> roles = new TreeMap<>();
         header.nodes().forEach(node -> roles.put(node, List.of()));
-        Map<String, List<NodeStateChange>> changes = new TreeMap<>();
+        Map<String, List<LogOrVoteChange>> changes = new TreeMap<>();
         Map<String, List<Long>> starts = new TreeMap<>();
         for (NodeTimeline lane : lanes) {
             roles.put(lane.id(), lane.roles());

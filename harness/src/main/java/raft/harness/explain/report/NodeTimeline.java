@@ -1,7 +1,7 @@
 package raft.harness.explain.report;
 
-import raft.harness.explain.earlier.OlderTimes;
-import raft.harness.explain.why.NodeStateChange;
+import raft.harness.explain.earlier.OlderClockSkewCorrector;
+import raft.harness.explain.why.LogOrVoteChange;
 import raft.harness.explain.why.ObservedRole;
 import raft.harness.explain.why.RecordedFacts.Thrown;
 import raft.harness.support.files.FileFormat;
@@ -42,7 +42,7 @@ import java.util.stream.Stream;
 record NodeTimeline(
         String id,
         List<ObservedRole> roles,
-        NearFailure<NodeStateChange> changes,
+        NearFailure<LogOrVoteChange> changes,
         List<LogLine> logs,
         List<Thrown> exceptions,
         List<Long> startNanos,
@@ -228,8 +228,8 @@ record NodeTimeline(
                                             line.path("time").asLong(0) / 1000,
                                             line.path("offsetMillis").asDouble(0))));
             boolean hasBegin = beginMicros != Long.MIN_VALUE;
-            List<NodeStateChange> all = hasBegin ? changes(reported) : List.of();
-            var kept = new NearFailure<NodeStateChange>(failureMicros, changesMax);
+            List<LogOrVoteChange> all = hasBegin ? changes(reported) : List.of();
+            var kept = new NearFailure<LogOrVoteChange>(failureMicros, changesMax);
             all.stream()
                     .filter(change -> !isRole(change))
                     .forEach(change -> kept.add(change, change.micros()));
@@ -266,12 +266,12 @@ record NodeTimeline(
                             : new ObservedRole(micros, "down", 0, true));
         }
 
-        private List<NodeStateChange> changes(List<JsonNode> reported) {
-            List<NodeStateChange> changes = new ArrayList<>(reported.size());
+        private List<LogOrVoteChange> changes(List<JsonNode> reported) {
+            List<LogOrVoteChange> changes = new ArrayList<>(reported.size());
             LongUnaryOperator runMicros = runMicros();
             for (JsonNode line : reported) {
                 changes.add(
-                        new NodeStateChange(
+                        new LogOrVoteChange(
                                 runMicros.applyAsLong(line.path("millis").asLong(0) * 1000),
                                 line.path("topic").asString(""),
                                 line.path("term").asLong(0),
@@ -286,11 +286,12 @@ record NodeTimeline(
          * time.
          */
         private LongUnaryOperator runMicros() {
-            OlderTimes times = new OlderTimes(runFolder, id, beginMicros / 1000);
+            OlderClockSkewCorrector times =
+                    new OlderClockSkewCorrector(runFolder, id, beginMicros / 1000);
             return micros -> times.next(micros / 1000) * 1000 + micros % 1000 - beginMicros;
         }
 
-        private static boolean isRole(NodeStateChange change) {
+        private static boolean isRole(LogOrVoteChange change) {
             return change.topic().equals("role") || change.topic().equals("term");
         }
 
@@ -299,11 +300,11 @@ record NodeTimeline(
          * show whether the node answered. The role in a sample is used only if the node has not
          * reported a role since it was last down, or if its reports never reach that term.
          */
-        private List<ObservedRole> roles(List<NodeStateChange> changes) {
+        private List<ObservedRole> roles(List<LogOrVoteChange> changes) {
             List<ObservedRole> roles = new ArrayList<>();
             int next = 0;
             boolean reported = false;
-            long lastTerm = changes.stream().mapToLong(NodeStateChange::term).max().orElse(0);
+            long lastTerm = changes.stream().mapToLong(LogOrVoteChange::term).max().orElse(0);
             for (ObservedRole sample : samples) {
                 while (next < changes.size() && changes.get(next).micros() <= sample.micros()) {
                     reported |= add(roles, changes.get(next++));
@@ -318,7 +319,7 @@ record NodeTimeline(
             return roles;
         }
 
-        private static boolean add(List<ObservedRole> roles, NodeStateChange change) {
+        private static boolean add(List<ObservedRole> roles, LogOrVoteChange change) {
             if (!isRole(change)) {
                 return false;
             }

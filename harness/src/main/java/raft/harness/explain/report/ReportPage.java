@@ -331,9 +331,9 @@ public final class ReportPage {
         list(out, more);
         Overheard.Reading messages = run.results().messages();
         if (messages != null && run.results().operations() > 0) {
-            out.append(MessagesSection.of(messages.lines()));
+            out.append(MessageAnalysisSection.of(messages.lines()));
         }
-        out.append(MessagesSection.ofGoals(run.results().situations()));
+        out.append(MessageAnalysisSection.ofGoals(run.results().situations()));
         return out.toString();
     }
 

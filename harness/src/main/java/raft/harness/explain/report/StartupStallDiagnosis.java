@@ -5,7 +5,7 @@ import com.google.common.collect.Streams;
 import raft.harness.cluster.LinkTraffic;
 import raft.harness.explain.why.DetectedFailure;
 import raft.harness.explain.why.Diagnosis;
-import raft.harness.explain.why.DiagnosisBuilder;
+import raft.harness.explain.why.FailureDiagnoser;
 import raft.harness.explain.why.ObservedRole;
 import raft.harness.explain.why.RecordedFacts;
 import raft.harness.explain.why.SentMessage;
@@ -48,7 +48,7 @@ public final class StartupStallDiagnosis {
             return List.of();
         }
         Diagnosis diagnosis =
-                new DiagnosisBuilder(
+                new FailureDiagnoser(
                                 facts(new TrafficAndDiskRecords(runFolder, beginMicros), messages))
                         .diagnosis();
         Diagnosis.WrongStep step = diagnosis.step();

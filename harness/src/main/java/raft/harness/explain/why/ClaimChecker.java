@@ -9,15 +9,15 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Tests a {@link Claim} against the raw records: the bytes on each link, all messages, and the
- * history. What the lab did not record or decode is unknown, and confirms nothing.
+ * Tests a {@link NonOccurrenceClaim} against the raw records: the bytes on each link, all messages,
+ * and the history. What the lab did not record or decode is unknown, and confirms nothing.
  */
 record ClaimChecker(RecordedFacts facts, MessageIndex messages, HealthyBaseline healthy) {
-    boolean confirms(SuspectStep step) {
+    boolean confirms(SuspectNodeAction step) {
         return step.claims().stream().allMatch(this::confirms);
     }
 
-    boolean confirms(Claim claim) {
+    boolean confirms(NonOccurrenceClaim claim) {
         return switch (claim.kind()) {
             case SILENT ->
                     claim.toNanos() <= facts.links().seenUntilNanos()
@@ -69,23 +69,24 @@ record ClaimChecker(RecordedFacts facts, MessageIndex messages, HealthyBaseline 
 
     /** Returns whether the facts have all messages that a node has sent in a period. */
     boolean hasAllMessages(String node, long fromNanos, long toNanos) {
-        return lacks(Claim.Kind.NO_MESSAGE.of(node, "", fromNanos, toNanos), _ -> false);
+        return lacks(
+                NonOccurrenceClaim.Kind.NO_MESSAGE.of(node, "", fromNanos, toNanos), _ -> false);
     }
 
-    private boolean lacks(Claim claim, Predicate<SentMessage> refutes) {
+    private boolean lacks(NonOccurrenceClaim claim, Predicate<SentMessage> refutes) {
         return claim.fromNanos() >= facts.links().keptFromNanos()
                 && claim.toNanos() <= facts.links().keptUntilNanos()
                 && traffic(claim).allMatch(LinkTraffic::isDecoded)
                 && sent(claim).noneMatch(refutes);
     }
 
-    private boolean lacksSuccess(Claim claim, boolean ofReads) {
+    private boolean lacksSuccess(NonOccurrenceClaim claim, boolean ofReads) {
         return !facts.events().isEmpty()
                 && facts.successes(claim.fromNanos(), claim.toNanos())
                         .noneMatch(event -> RecordedFacts.isRead(event) == ofReads);
     }
 
-    private boolean showsShorterLog(Claim claim) {
+    private boolean showsShorterLog(NonOccurrenceClaim claim) {
         LogEntryId entry = Objects.requireNonNull(ReconstructedRaftLogs.entry(claim.subject()));
         if (facts.coverage().reportsLog()) {
             long startNanos =
@@ -103,7 +104,7 @@ record ClaimChecker(RecordedFacts facts, MessageIndex messages, HealthyBaseline 
         return sent(claim).anyMatch(sent -> messages.showsLackOf(entry, sent));
     }
 
-    private Stream<LinkTraffic> traffic(Claim claim) {
+    private Stream<LinkTraffic> traffic(NonOccurrenceClaim claim) {
         return facts.links().traffic().stream()
                 .filter(
                         one ->
@@ -114,7 +115,7 @@ record ClaimChecker(RecordedFacts facts, MessageIndex messages, HealthyBaseline 
                                         one.lastMicros() * 1000));
     }
 
-    private Stream<SentMessage> sent(Claim claim) {
+    private Stream<SentMessage> sent(NonOccurrenceClaim claim) {
         return messages.stream()
                 .filter(sent -> claim.covers(sent.from(), sent.to(), sent.nanos(), sent.nanos()));
     }

@@ -17,10 +17,10 @@ final class ContributingFaults {
     private final IndexedEvidence evidence;
     private final RecordedFacts facts;
     private final DetectedFailure failure;
-    private final @Nullable SuspectStep step;
+    private final @Nullable SuspectNodeAction step;
 
     ContributingFaults(
-            IndexedEvidence evidence, DetectedFailure failure, @Nullable SuspectStep step) {
+            IndexedEvidence evidence, DetectedFailure failure, @Nullable SuspectNodeAction step) {
         this.evidence = evidence;
         this.facts = evidence.facts();
         this.failure = failure;
@@ -30,7 +30,7 @@ final class ContributingFaults {
     /** Returns a few sentences, or "". */
     String words() {
         if (step != null && step.nanos() < 0) {
-            return DiagnosisBuilder.DURING_START;
+            return FailureDiagnoser.DURING_START;
         }
         if (!failure.hasMoment()) {
             return "";
@@ -50,7 +50,7 @@ final class ContributingFaults {
         LogEntryId entry = step.entry();
         if (step.ending() != null
                 || entry == null
-                || !BrokenRuleAnalysis.mayBeConsequence(step.rule())) {
+                || !BrokenRuleCauseFinder.mayBeConsequence(step.rule())) {
             return step.ending();
         }
         long nanos = step.nanos();
@@ -125,7 +125,7 @@ final class ContributingFaults {
         }
         boolean isAboutLeaders =
                 step.rule().equals(Rules.ONE_LEADER)
-                        || BrokenRuleAnalysis.mayBeConsequence(step.rule());
+                        || BrokenRuleCauseFinder.mayBeConsequence(step.rule());
         Stream<String> electors =
                 step.messages().stream()
                         .filter(sent -> isAboutLeaders && sent.is(Kind.APPEND))

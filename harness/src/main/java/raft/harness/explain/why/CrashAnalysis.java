@@ -43,7 +43,7 @@ final class CrashAnalysis {
                                 one ->
                                         one.nanos()
                                                 < crash.toNanos()
-                                                        + DiagnosisBuilder.JUDGES_LAG_NANOS)
+                                                        + FailureDiagnoser.JUDGES_LAG_NANOS)
                         .toList();
         return thrown.stream()
                 .filter(one -> one.words().equals(thrown.getLast().words()))
@@ -51,10 +51,10 @@ final class CrashAnalysis {
                 .orElse(null);
     }
 
-    SuspectStep find() {
+    SuspectNodeAction find() {
         long workedNanos = evidence.lastWorkNanos(node, nanos);
         FaultSpan ending = evidence.facts().ending(node, workedNanos, nanos);
-        SuspectStep hidden = new WrongAppendAnalysis(evidence, nanos).beforeCrash(node);
+        SuspectNodeAction hidden = new WrongAppendAnalysis(evidence, nanos).beforeCrash(node);
         if (hidden != null) {
             return hidden;
         }
@@ -75,7 +75,7 @@ final class CrashAnalysis {
                                                 && (ending == null
                                                         || sent.arrivedNanos()
                                                                 > ending.healAskedNanos()));
-        return SuspectStep.likely(
+        return SuspectNodeAction.likely(
                         node,
                         nanos,
                         crash.rule(),
@@ -90,7 +90,7 @@ final class CrashAnalysis {
     }
 
     private boolean isRecent(SentMessage sent) {
-        return sent.arrivedNanos() > nanos - DiagnosisBuilder.JUDGES_LAG_NANOS;
+        return sent.arrivedNanos() > nanos - FailureDiagnoser.JUDGES_LAG_NANOS;
     }
 
     /** A bad index is often set long before its use. Returns the code that has set indexes last. */

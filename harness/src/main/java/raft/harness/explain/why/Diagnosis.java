@@ -49,7 +49,7 @@ public record Diagnosis(
         List<String> missing,
         List<Difference> differences,
         List<String> replays,
-        List<Claim> claims) {
+        List<NonOccurrenceClaim> claims) {
     /** The kinds of failures. */
     public enum Kind {
         LOST_WRITE("a lost write"),

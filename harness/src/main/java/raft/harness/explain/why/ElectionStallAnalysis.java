@@ -29,7 +29,7 @@ final class ElectionStallAnalysis {
         this.requests = stall.all(sent -> sent.is(Kind.VOTE_REQUEST));
     }
 
-    Stream<SuspectStep> suspects() {
+    Stream<SuspectNodeAction> suspects() {
         return Streams.concat(
                 lastVotes(SentMessage::isYes).flatMap(this::idleWinner),
                 stall.loops(sent -> sent.is(Kind.VOTE_REQUEST)).flatMap(this::sameTerm),
@@ -46,7 +46,7 @@ final class ElectionStallAnalysis {
     }
 
     /** A node gets a majority, and does not lead. */
-    private Stream<SuspectStep> idleWinner(SentMessage vote) {
+    private Stream<SuspectNodeAction> idleWinner(SentMessage vote) {
         String candidate = vote.to();
         List<String> voters =
                 stall
@@ -76,19 +76,20 @@ final class ElectionStallAnalysis {
                                         SourcePattern.COUNT_VOTES,
                                         SourcePattern.SEND_APPEND)
                                 .shownBy(List.of(vote))
-                                .claiming(absent(Claim.Kind.NO_LEADER, candidate, "")));
+                                .claiming(
+                                        absent(NonOccurrenceClaim.Kind.NO_LEADER, candidate, "")));
     }
 
     /** Votes that come after the candidate's next timeout no longer count. */
     private boolean isInTime(SentMessage vote) {
-        return vote.arrivedNanos() < stall.endNanos - DiagnosisBuilder.JUDGES_LAG_NANOS
+        return vote.arrivedNanos() < stall.endNanos - FailureDiagnoser.JUDGES_LAG_NANOS
                 && messages.lastSent(
                                 vote.to(), vote.arrivedNanos(), sent -> sent.term() > vote.term())
                         == null;
     }
 
     /** Votes that are given for a term stay given, so only a new term can help. */
-    private Stream<SuspectStep> sameTerm(MessageFlow flow) {
+    private Stream<SuspectNodeAction> sameTerm(MessagesDuringStall flow) {
         SentMessage last = flow.last();
         long count = flow.all().stream().filter(sent -> sent.term() == last.term()).count();
         boolean lasts =
@@ -108,7 +109,7 @@ final class ElectionStallAnalysis {
     }
 
     /** A free voter refuses a candidate whose log is at least as new as its own. */
-    private Stream<SuspectStep> wrongRefusal(SentMessage refusal) {
+    private Stream<SuspectNodeAction> wrongRefusal(SentMessage refusal) {
         String voter = refusal.from();
         SentMessage request =
                 requests.stream()
@@ -154,7 +155,7 @@ final class ElectionStallAnalysis {
                         .shownBy(List.of(request, refusal)));
     }
 
-    private Stream<SuspectStep> unanswered(MessageFlow flow) {
+    private Stream<SuspectNodeAction> unanswered(MessagesDuringStall flow) {
         List<SentMessage> got =
                 flow.all().stream()
                         .filter(
@@ -178,7 +179,7 @@ final class ElectionStallAnalysis {
                                 SourcePattern.GRANT_VOTE,
                                 SourcePattern.ADOPT_TERM)
                         .shownBy(List.of(last))
-                        .claiming(absent(Claim.Kind.NO_VOTE, last.to(), last.from())));
+                        .claiming(absent(NonOccurrenceClaim.Kind.NO_VOTE, last.to(), last.from())));
     }
 
     /** Some Rafts send only the votes that they grant. A voter with a newer log grants none. */
@@ -195,7 +196,7 @@ final class ElectionStallAnalysis {
     }
 
     /** A node refuses all votes or pre-votes, and never stands itself. */
-    private Stream<SuspectStep> passiveVoter(String voter) {
+    private Stream<SuspectNodeAction> passiveVoter(String voter) {
         List<SentMessage> answers =
                 stall.all(sent -> sent.isOfElection() && sent.from().equals(voter));
         if (answers.size() < StallPeriod.REPEATS_MIN
@@ -216,11 +217,11 @@ final class ElectionStallAnalysis {
                                 SourcePattern.ELECTION_TIMER,
                                 SourcePattern.GRANT_VOTE)
                         .shownBy(List.of(answers.getLast()))
-                        .claiming(absent(Claim.Kind.NO_CANDIDACY, voter, "")));
+                        .claiming(absent(NonOccurrenceClaim.Kind.NO_CANDIDACY, voter, "")));
     }
 
     /** Each node stands in every term, so none has a vote to give. */
-    private Stream<SuspectStep> splitVotes() {
+    private Stream<SuspectNodeAction> splitVotes() {
         Map<Long, Set<String>> candidates =
                 requests.stream()
                         .collect(
@@ -244,20 +245,23 @@ final class ElectionStallAnalysis {
     }
 
     /** Each node could start an election. The last one that has led or stood is named. */
-    private Stream<SuspectStep> noCandidate() {
+    private Stream<SuspectNodeAction> noCandidate() {
         String words =
                 "After %s, none of %s has sent an append or asked for votes."
                         .formatted(
                                 SentenceFormat.time(stall.fromNanos),
                                 SentenceFormat.list(stall.present));
-        Claim[] claims =
+        NonOccurrenceClaim[] claims =
                 stall.present.stream()
                         .flatMap(
                                 node ->
                                         Stream.of(
-                                                absent(Claim.Kind.NO_LEADER, node, ""),
-                                                absent(Claim.Kind.NO_CANDIDACY, node, "")))
-                        .toArray(Claim[]::new);
+                                                absent(NonOccurrenceClaim.Kind.NO_LEADER, node, ""),
+                                                absent(
+                                                        NonOccurrenceClaim.Kind.NO_CANDIDACY,
+                                                        node,
+                                                        "")))
+                        .toArray(NonOccurrenceClaim[]::new);
         return Streams.findLast(
                         messages.stream()
                                 .filter(
@@ -276,11 +280,11 @@ final class ElectionStallAnalysis {
                                         .claiming(claims));
     }
 
-    private Claim absent(Claim.Kind kind, String node, String peer) {
+    private NonOccurrenceClaim absent(NonOccurrenceClaim.Kind kind, String node, String peer) {
         return stall.claim(kind, node, peer, stall.fromNanos);
     }
 
-    private SuspectStep fails(
+    private SuspectNodeAction fails(
             String node, Behaviour behaviour, String words, SourcePattern... concerns) {
         return stall.step(node, Rules.LIVENESS_OF_ELECTIONS, behaviour, words, concerns);
     }

@@ -13,7 +13,7 @@ final class LastKnownNodeState {
     private LastKnownNodeState() {}
 
     /** Returns "" if nothing is known. */
-    static String before(IndexedEvidence evidence, SuspectStep step) {
+    static String before(IndexedEvidence evidence, SuspectNodeAction step) {
         String node = step.node();
         RecordedFacts facts = evidence.facts();
         boolean asks =
@@ -35,7 +35,7 @@ final class LastKnownNodeState {
         // Reports have whole milliseconds, so those of the step itself may look earlier.
         long nanos = began - 1_000_000;
         ObservedRole role = facts.role(node, nanos);
-        if (began < step.nanos() - DiagnosisBuilder.JUDGES_LAG_NANOS
+        if (began < step.nanos() - FailureDiagnoser.JUDGES_LAG_NANOS
                 || role == null
                 || role.term() == 0
                 || role.role().isEmpty()

@@ -41,7 +41,7 @@ final class LogDivergenceAnalysis {
     }
 
     /** Returns the first step that explains why logs or states differ, or null. */
-    @Nullable SuspectStep find() {
+    @Nullable SuspectNodeAction find() {
         return Stream.concat(
                         new RestartLossAnalysis(evidence, untilNanos).suspects(),
                         Stream.of(
@@ -51,12 +51,12 @@ final class LogDivergenceAnalysis {
                                         new LostCommitAnalysis(evidence, untilNanos).find())
                                 .filter(Objects::nonNull))
                 .filter(evidence.checker()::confirms)
-                .min(Comparator.comparingLong(SuspectStep::nanos))
+                .min(Comparator.comparingLong(SuspectNodeAction::nanos))
                 .orElse(null);
     }
 
     /** A deposed leader's append may overwrite a committed entry. A later vote is then right. */
-    private @Nullable SuspectStep acceptedOlderTerm() {
+    private @Nullable SuspectNodeAction acceptedOlderTerm() {
         LogEntryId entry = logs.firstContradicted();
         if (entry == null) {
             return null;
@@ -76,7 +76,7 @@ final class LogDivergenceAnalysis {
                 String words =
                         "%s had %s, but accepted entries of %s, a leader of the older term %d."
                                 .formatted(answer.from(), entry, append.from(), append.term());
-                return SuspectStep.likely(answer.from(), answer.nanos(), OLDER_TERM, words)
+                return SuspectNodeAction.likely(answer.from(), answer.nanos(), OLDER_TERM, words)
                         .shownBy(List.of(append, answer))
                         .about(entry);
             }
@@ -85,7 +85,7 @@ final class LogDivergenceAnalysis {
     }
 
     /** A node has a committed entry, and elects a leader that lacks it. */
-    private @Nullable SuspectStep votedForOlderLog() {
+    private @Nullable SuspectNodeAction votedForOlderLog() {
         LogEntryId entry = logs.firstContradicted();
         if (entry == null) {
             return null;
@@ -151,7 +151,7 @@ final class LogDivergenceAnalysis {
                                         request.named() == null
                                                 ? " The lab saw no last entry in the request."
                                                 : "");
-                return SuspectStep.likely(
+                return SuspectNodeAction.likely(
                                 vote.from(),
                                 vote.nanos(),
                                 Rules.UP_TO_DATE,
@@ -167,7 +167,7 @@ final class LogDivergenceAnalysis {
     }
 
     /** A follower reports the commit of an entry that no leader had committed. */
-    private @Nullable SuspectStep committedUnchecked() {
+    private @Nullable SuspectNodeAction committedUnchecked() {
         if (!facts.coverage().reportsLog()) {
             return null;
         }
@@ -189,7 +189,7 @@ final class LogDivergenceAnalysis {
                 String words =
                         "%s committed %s, but the leader's append confirmed its log only up to index %d."
                                 .formatted(commit.node(), commit.entry(), append.end());
-                return SuspectStep.likely(
+                return SuspectNodeAction.likely(
                                 commit.node(),
                                 commit.nanos(),
                                 Rules.COMMIT_INDEX,

@@ -195,11 +195,11 @@ final class LogEntryLifecycle {
         }
     }
 
-    private static Line reported(NodeStateChange change, String node, String deed) {
+    private static Line reported(LogOrVoteChange change, String node, String deed) {
         return new Line(change.micros() / 1e6, node, node + " " + deed);
     }
 
-    private static Stream<NodeStateChange> reports(
+    private static Stream<LogOrVoteChange> reports(
             IndexedEvidence evidence, String node, String topic, long fromNanos, long toNanos) {
         return evidence.facts().changes().getOrDefault(node, List.of()).stream()
                 .filter(

@@ -27,7 +27,7 @@ final class LostCommitAnalysis {
     }
 
     /** Returns the step that lost the first committed entry, or null. */
-    @Nullable SuspectStep find() {
+    @Nullable SuspectNodeAction find() {
         LogEntryId entry = evidence.logs().firstContradicted();
         SentMessage commit =
                 entry == null
@@ -83,7 +83,7 @@ final class LostCommitAnalysis {
      * Returns the acknowledgement that a leader got last, if its sender has reported a log without
      * that entry.
      */
-    @Nullable SuspectStep falseAcknowledgement(String leader) {
+    @Nullable SuspectNodeAction falseAcknowledgement(String leader) {
         SentMessage answer =
                 messages.lastReceived(
                         leader,
@@ -115,7 +115,7 @@ final class LostCommitAnalysis {
                         .formatted(follower, entry);
         return mayHaveIt
                 ? null
-                : SuspectStep.likely(
+                : SuspectNodeAction.likely(
                                 follower,
                                 answer.nanos(),
                                 Rules.LOG_MATCHING,
@@ -125,7 +125,7 @@ final class LostCommitAnalysis {
                         .about(entry);
     }
 
-    private static SuspectStep tooFewCopies(
+    private static SuspectNodeAction tooFewCopies(
             LogEntryId entry, SentMessage commit, List<String> reached) {
         String words =
                 "%s called %s committed when it had reached %s."
@@ -135,7 +135,7 @@ final class LostCommitAnalysis {
                                 reached.isEmpty()
                                         ? "no other node"
                                         : "only " + SentenceFormat.list(reached));
-        return SuspectStep.likely(
+        return SuspectNodeAction.likely(
                         commit.from(),
                         commit.nanos(),
                         Rules.COMMITTED_ON_MAJORITY,
@@ -152,7 +152,8 @@ final class LostCommitAnalysis {
      *
      * @param deed how the leader has shown the commit at that moment
      */
-    @Nullable SuspectStep ownCopyLost(LogEntryId entry, String leader, long nanos, String deed) {
+    @Nullable SuspectNodeAction ownCopyLost(
+            LogEntryId entry, String leader, long nanos, String deed) {
         // A leader need not save an entry that a majority has without it (thesis §10.2.1).
         long otherCount =
                 facts.nodes().stream()
@@ -190,8 +191,8 @@ final class LostCommitAnalysis {
                                         + ", which lacked the entry. So it has lost it, or compares"
                                         + " logs wrongly."
                                 : "It restarted without it.");
-        SuspectStep step =
-                SuspectStep.likely(
+        SuspectNodeAction step =
+                SuspectNodeAction.likely(
                                 leader,
                                 sign.nanos(),
                                 Rules.PERSISTENT_STATE,
@@ -203,7 +204,8 @@ final class LostCommitAnalysis {
                         .after(ending);
         return isVote
                 ? step
-                : step.claiming(Claim.restartedWithout(leader, entry, nanos, sign.nanos()));
+                : step.claiming(
+                        NonOccurrenceClaim.restartedWithout(leader, entry, nanos, sign.nanos()));
     }
 
     /**

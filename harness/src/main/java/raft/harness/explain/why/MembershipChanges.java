@@ -105,7 +105,7 @@ final class MembershipChanges {
      * After two removals, a leader served without the old majority. Ask only if a write was lost
      * then.
      */
-    @Nullable SuspectStep overlappingChanges() {
+    @Nullable SuspectNodeAction overlappingChanges() {
         RecordedFacts facts = evidence.facts();
         for (int i = 1; i < requests.size(); i++) {
             Request first = requests.get(i - 1);
@@ -129,7 +129,7 @@ final class MembershipChanges {
                                         first.removal.node(),
                                         SentenceFormat.duration(nanos - first.fault.askedNanos()),
                                         second.removal.node());
-                return SuspectStep.likely(
+                return SuspectNodeAction.likely(
                         leader, nanos, Rules.CONFIGURATIONS, words, SourcePattern.CHANGE_MEMBERS);
             }
         }

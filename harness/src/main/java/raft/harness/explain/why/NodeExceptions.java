@@ -132,7 +132,7 @@ public final class NodeExceptions {
     private boolean mayHaveEndedProcess(Thrown thrown) {
         return failure.isOfProcess()
                 && thrown.isUncaught()
-                && thrown.nanos() > failure.toNanos() - DiagnosisBuilder.JUDGES_LAG_NANOS;
+                && thrown.nanos() > failure.toNanos() - FailureDiagnoser.JUDGES_LAG_NANOS;
     }
 
     private boolean mayBeCause(Thrown thrown) {
@@ -157,7 +157,7 @@ public final class NodeExceptions {
                 || (!node.isEmpty()
                         && !evidence.wasWell(
                                 node,
-                                nanos + BrokenRuleAnalysis.DELIVERY_LAG_NANOS,
+                                nanos + BrokenRuleCauseFinder.DELIVERY_LAG_NANOS,
                                 failure.toNanos()));
     }
 

@@ -126,11 +126,11 @@ final class ReconstructedRaftLogs {
 
     // ---- From reports ----
 
-    private void read(String node, List<NodeStateChange> changes, RecordedFacts facts) {
+    private void read(String node, List<LogOrVoteChange> changes, RecordedFacts facts) {
         List<Long> starts = new ArrayList<>(facts.starts().getOrDefault(node, List.of()));
         starts.removeIf(start -> !facts.reportsAt(node, start));
         for (int i = 0; i < changes.size(); i++) {
-            NodeStateChange change = changes.get(i);
+            LogOrVoteChange change = changes.get(i);
             long nanos = change.micros() * 1000;
             while (!starts.isEmpty() && starts.getFirst() <= nanos) {
                 restart(node, starts.removeFirst(), changes.subList(i, changes.size()));
@@ -149,7 +149,7 @@ final class ReconstructedRaftLogs {
     }
 
     /** A new process reports its log at once. Only the end of that report counts. */
-    private void restart(String node, long nanos, List<NodeStateChange> later) {
+    private void restart(String node, long nanos, List<LogOrVoteChange> later) {
         long end =
                 later.stream()
                         .takeWhile(change -> change.micros() * 1000 == nanos)
@@ -161,7 +161,7 @@ final class ReconstructedRaftLogs {
     }
 
     /** Returns the index of a reported entry, or the last one of a reported snapshot. */
-    static long index(NodeStateChange change) {
+    static long index(LogOrVoteChange change) {
         return number(change.value().split("/", -1)[0]);
     }
 

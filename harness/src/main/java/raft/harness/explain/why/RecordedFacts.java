@@ -40,7 +40,7 @@ public record RecordedFacts(
         Set<String> withoutLeader,
         SortedMap<String, List<ObservedRole>> roles,
         List<SentMessage> messages,
-        Map<String, List<NodeStateChange>> changes,
+        Map<String, List<LogOrVoteChange>> changes,
         Map<String, List<Long>> starts,
         List<Printed> output,
         List<Thrown> exceptions,

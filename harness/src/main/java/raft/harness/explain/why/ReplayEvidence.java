@@ -30,7 +30,7 @@ final class ReplayEvidence {
 
     private final RecordedFacts facts;
     private final MessageIndex messages;
-    private final @Nullable SuspectStep step;
+    private final @Nullable SuspectNodeAction step;
 
     /** Those of one end of one node, oldest first. Minor ones come last. */
     private final List<FileChange> changes;
@@ -41,7 +41,7 @@ final class ReplayEvidence {
     ReplayEvidence(
             IndexedEvidence evidence,
             DetectedFailure failure,
-            @Nullable SuspectStep step,
+            @Nullable SuspectNodeAction step,
             @Nullable FaultSpan ending) {
         this.facts = evidence.facts();
         this.messages = evidence.messages();
@@ -263,7 +263,7 @@ final class ReplayEvidence {
                         .stream()
                         .dropWhile(
                                 place ->
-                                        LibraryFunctionNames.isTransport(place.file())
+                                        RaftFunctionNamePatterns.isTransport(place.file())
                                                 || SENDER.matcher(place.function()).matches())
                         .toList();
     }

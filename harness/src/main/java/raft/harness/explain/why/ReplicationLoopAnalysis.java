@@ -31,7 +31,7 @@ final class ReplicationLoopAnalysis {
         this.term = stall.ledTerm(leader);
     }
 
-    Stream<SuspectStep> suspects() {
+    Stream<SuspectNodeAction> suspects() {
         return Streams.concat(
                 ignoredTerm(),
                 stall.loops(sent -> sent.is(Kind.SNAPSHOT) && sent.from().equals(leader))
@@ -51,7 +51,7 @@ final class ReplicationLoopAnalysis {
     }
 
     /** A node in a higher term is right to reject or ignore the leader. */
-    private Stream<SuspectStep> ignoredTerm() {
+    private Stream<SuspectNodeAction> ignoredTerm() {
         return evidence.messages().stream()
                 .filter(
                         sent ->
@@ -68,7 +68,7 @@ final class ReplicationLoopAnalysis {
                 .flatMap(this::ignored);
     }
 
-    private Stream<SuspectStep> ignored(SentMessage news) {
+    private Stream<SuspectNodeAction> ignored(SentMessage news) {
         List<SentMessage> later =
                 evidence.messages().stream()
                         .filter(
@@ -93,7 +93,7 @@ final class ReplicationLoopAnalysis {
                 SourcePattern.ADOPT_TERM);
     }
 
-    private Stream<SuspectStep> ofSnapshots(MessageFlow flow) {
+    private Stream<SuspectNodeAction> ofSnapshots(MessagesDuringStall flow) {
         SentMessage last = flow.last();
         // The parts of one large snapshot differ.
         long count =
@@ -104,7 +104,7 @@ final class ReplicationLoopAnalysis {
         String follower = last.to();
         String words =
                 "%s sent the same snapshot to %s %d times".formatted(leader, follower, count);
-        MessageFlow rejections =
+        MessagesDuringStall rejections =
                 stall.loops(sent -> sent.isOn(follower, leader) && isRejection(sent))
                         .findFirst()
                         .orElse(null);
@@ -131,7 +131,7 @@ final class ReplicationLoopAnalysis {
                         SourcePattern.INSTALL_SNAPSHOT);
     }
 
-    private Stream<SuspectStep> ofRejections(MessageFlow flow) {
+    private Stream<SuspectNodeAction> ofRejections(MessagesDuringStall flow) {
         String follower = flow.last().from();
         List<MessageIndex.Exchange> rejected =
                 flow.all().reversed().stream()
@@ -245,7 +245,7 @@ final class ReplicationLoopAnalysis {
                 : Stream.of(new MessageIndex.Exchange(request, answer));
     }
 
-    private Stream<SuspectStep> ofEntries(MessageFlow flow) {
+    private Stream<SuspectNodeAction> ofEntries(MessagesDuringStall flow) {
         SentMessage last = flow.last();
         List<SentMessage> answers =
                 stall.all(
@@ -270,7 +270,7 @@ final class ReplicationLoopAnalysis {
                 SourcePattern.SEND_APPEND);
     }
 
-    private Stream<SuspectStep> blame(
+    private Stream<SuspectNodeAction> blame(
             String node, String words, List<SentMessage> shown, SourcePattern... concerns) {
         return Stream.of(
                 stall.step(

@@ -37,13 +37,13 @@ final class RestartLossAnalysis {
         this.untilNanos = untilNanos;
     }
 
-    Stream<SuspectStep> suspects() {
+    Stream<SuspectNodeAction> suspects() {
         return Stream.of(forgotten(), exchanged(), lengthened(), overstated(), returned())
                 .filter(Objects::nonNull);
     }
 
     /** A node has restarted without a committed entry that it had. */
-    private @Nullable SuspectStep forgotten() {
+    private @Nullable SuspectNodeAction forgotten() {
         Event event =
                 logs.events(Deed.FORGETS, untilNanos)
                         .filter(
@@ -74,7 +74,7 @@ final class RestartLossAnalysis {
                         .orElse(0);
         FaultSpan ending = facts.ending(event.node(), aliveNanos, event.nanos() + 1_000_000);
         boolean lostPower = ending != null && ending.isPowerLoss();
-        return SuspectStep.likely(
+        return SuspectNodeAction.likely(
                         event.node(),
                         event.nanos(),
                         Rules.PERSISTENT_STATE,
@@ -84,12 +84,12 @@ final class RestartLossAnalysis {
                 .about(event.entry())
                 .after(ending)
                 .claiming(
-                        Claim.restartedWithout(
+                        NonOccurrenceClaim.restartedWithout(
                                 event.node(), event.entry(), aliveNanos, event.nanos()));
     }
 
     /** A node shows an older entry in the place of a committed one that it seemed to have. */
-    private @Nullable SuspectStep exchanged() {
+    private @Nullable SuspectNodeAction exchanged() {
         Map<Long, LogEntryId> committed = new HashMap<>();
         logs.events(Deed.COMMITS, untilNanos)
                 .forEach(event -> committed.putIfAbsent(event.entry().index(), event.entry()));
@@ -124,8 +124,8 @@ final class RestartLossAnalysis {
                                                 committed.get(shown.entry().index()))))
                 .filter(Objects::nonNull)
                 .min(
-                        Comparator.comparing((SuspectStep step) -> step.ending() == null)
-                                .thenComparingLong(SuspectStep::nanos))
+                        Comparator.comparing((SuspectNodeAction step) -> step.ending() == null)
+                                .thenComparingLong(SuspectNodeAction::nanos))
                 .orElse(null);
     }
 
@@ -135,7 +135,7 @@ final class RestartLossAnalysis {
                 && logs.has(shown.node(), committed, shown.nanos());
     }
 
-    private @Nullable SuspectStep exchanged(Event shown, LogEntryId committed) {
+    private @Nullable SuspectNodeAction exchanged(Event shown, LogEntryId committed) {
         String node = shown.node();
         Event gain =
                 Objects.requireNonNull(
@@ -158,7 +158,7 @@ final class RestartLossAnalysis {
                                                 + " brought it back."
                                         : "It may never have replaced that entry.");
         SourcePattern second = hasRestarted ? SourcePattern.LOAD : SourcePattern.MATCH_CHECK;
-        return SuspectStep.likely(
+        return SuspectNodeAction.likely(
                         node,
                         shown.nanos(),
                         Rules.LOG_MATCHING,
@@ -194,7 +194,7 @@ final class RestartLossAnalysis {
      * After a restart, a new leader has more entries of another leader's term than that one has
      * sent.
      */
-    private @Nullable SuspectStep lengthened() {
+    private @Nullable SuspectNodeAction lengthened() {
         Map<Long, SentMessage> furthest = new HashMap<>();
         for (SentMessage append :
                 messages.stream()
@@ -225,7 +225,7 @@ final class RestartLossAnalysis {
             String words =
                     "After a restart, %s has %s. But %s, which led that term, had sent entries only up to index %d."
                             .formatted(append.from(), last, source.from(), source.end());
-            return SuspectStep.likely(
+            return SuspectNodeAction.likely(
                             append.from(),
                             append.nanos(),
                             Rules.PERSISTENT_STATE,
@@ -239,7 +239,7 @@ final class RestartLossAnalysis {
     }
 
     /** A candidate wins with a last entry of a later term than its first append then shows. */
-    private @Nullable SuspectStep overstated() {
+    private @Nullable SuspectNodeAction overstated() {
         Map<List<Object>, SentMessage> requests = new HashMap<>();
         for (SentMessage sent :
                 messages.stream().filter(one -> one.nanos() < untilNanos).toList()) {
@@ -263,7 +263,7 @@ final class RestartLossAnalysis {
                                 sent.from(),
                                 evidence.lastWorkNanos(sent.from(), request.nanos()),
                                 request.nanos());
-                return SuspectStep.likely(
+                return SuspectNodeAction.likely(
                                 sent.from(),
                                 request.nanos(),
                                 Rules.UP_TO_DATE,
@@ -276,15 +276,15 @@ final class RestartLossAnalysis {
     }
 
     /** After a restart, a node has an entry that it had removed and that nobody has sent again. */
-    private @Nullable SuspectStep returned() {
+    private @Nullable SuspectNodeAction returned() {
         return logs.events(Deed.DROPS, untilNanos)
                 .map(this::returned)
                 .filter(Objects::nonNull)
-                .min(Comparator.comparingLong(SuspectStep::nanos))
+                .min(Comparator.comparingLong(SuspectNodeAction::nanos))
                 .orElse(null);
     }
 
-    private @Nullable SuspectStep returned(Event drop) {
+    private @Nullable SuspectNodeAction returned(Event drop) {
         String node = drop.node();
         Event again =
                 logs.first(
@@ -316,8 +316,8 @@ final class RestartLossAnalysis {
     }
 
     /** A restart between two events of a node has undone the first of them. */
-    private SuspectStep wronglyRestored(Event before, Event after, String words) {
-        return SuspectStep.likely(
+    private SuspectNodeAction wronglyRestored(Event before, Event after, String words) {
+        return SuspectNodeAction.likely(
                         after.node(),
                         after.nanos(),
                         Rules.PERSISTENT_STATE,

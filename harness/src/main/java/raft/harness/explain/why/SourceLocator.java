@@ -44,8 +44,8 @@ final class SourceLocator {
     /** A function that was seen at work beats one with slightly better names. */
     private static final double OBSERVED_BONUS = 2;
 
-    private static final Pattern LOCK = Pattern.compile(SourceClue.LOCKS);
-    private static final Pattern UNLOCK = Pattern.compile(SourceClue.UNLOCKS);
+    private static final Pattern LOCK = Pattern.compile(SourceLineScorer.LOCKS);
+    private static final Pattern UNLOCK = Pattern.compile(SourceLineScorer.UNLOCKS);
 
     private record Place(SourceFile file, Line line, double score) {}
 
@@ -136,9 +136,9 @@ final class SourceLocator {
         List<Pattern> patterns =
                 sourcePattern.clues.stream().map(clue -> clue.compile(names)).toList();
         List<Place> places = new ArrayList<>();
-        Pattern usual = LibraryFunctionNames.usual(sourcePattern);
+        Pattern usual = RaftFunctionNamePatterns.usual(sourcePattern);
         for (SourceFile file : sources) {
-            if (isLarge && LibraryFunctionNames.isTransport(file.path().toString())) {
+            if (isLarge && RaftFunctionNamePatterns.isTransport(file.path().toString())) {
                 continue;
             }
             Map<String, Boolean> hasUsualName = new HashMap<>();
@@ -154,7 +154,7 @@ final class SourceLocator {
                                         line.function(),
                                         name ->
                                                 usual.matcher(
-                                                                LibraryFunctionNames.of(
+                                                                RaftFunctionNamePatterns.of(
                                                                         file.path(), name))
                                                         .matches());
                 if (isNamed || patterns.getFirst().matcher(line.code()).find()) {
@@ -211,10 +211,10 @@ final class SourceLocator {
             SourcePattern sourcePattern, List<Pattern> patterns, SourceFile file, Line line) {
         double score = 0;
         for (int i = 0; i < patterns.size(); i++) {
-            SourceClue clue = sourcePattern.clues.get(i);
+            SourceLineScorer clue = sourcePattern.clues.get(i);
             Pattern pattern = patterns.get(i);
             boolean fits =
-                    clue.scope() == SourceClue.Scope.FUNCTION_NAME
+                    clue.scope() == SourceLineScorer.Scope.FUNCTION_NAME
                             ? pattern.matcher(SourceFile.plain(line.function())).find()
                             : within(clue.scope(), file, line).stream()
                                     .anyMatch(other -> pattern.matcher(other.code()).find());
@@ -227,7 +227,7 @@ final class SourceLocator {
         return score;
     }
 
-    private static List<Line> within(SourceClue.Scope scope, SourceFile file, Line line) {
+    private static List<Line> within(SourceLineScorer.Scope scope, SourceFile file, Line line) {
         return switch (scope) {
             case FUNCTION_NAME, SAME_LINE -> List.of(line);
             case NEAR -> near(file, line, REACH, REACH);

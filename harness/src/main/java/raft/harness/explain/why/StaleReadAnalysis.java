@@ -50,7 +50,7 @@ final class StaleReadAnalysis {
     }
 
     /** A node has answered right after a restart of the majority. */
-    @Nullable SuspectStep readBeforeReplay() {
+    @Nullable SuspectNodeAction readBeforeReplay() {
         Call write = wrong == null ? null : wrong.write();
         FaultSpan ending =
                 write == null || !isStaleRead()
@@ -66,13 +66,13 @@ final class StaleReadAnalysis {
                         + (wrong.seenAgain() == null
                                 ? "Either it had not applied its log yet, or it has lost the write."
                                 : "It may not have applied its log yet.");
-        return SuspectStep.likely(
+        return SuspectNodeAction.likely(
                         node, nanos, Rules.READS, words, SourcePattern.READ, SourcePattern.LOAD)
                 .about(entry)
                 .after(ending);
     }
 
-    @Nullable SuspectStep readOfSoleVoter() {
+    @Nullable SuspectNodeAction readOfSoleVoter() {
         List<String> staying = new ArrayList<>(facts.nodes());
         boolean hasLeft =
                 staying.removeAll(new MembershipChanges(evidence, nanos, nanos).leaving());
@@ -85,7 +85,7 @@ final class StaleReadAnalysis {
     }
 
     /** A leader has answered although it was deposed, or before it knew what is committed. */
-    @Nullable SuspectStep unconfirmedRead() {
+    @Nullable SuspectNodeAction unconfirmedRead() {
         ObservedRole role = facts.role(node, nanos);
         // An old state has only values that were written.
         boolean isInvented = wrong != null && wrong.kind() == WrongAnswer.Kind.INVENTED_VALUE;
@@ -183,7 +183,7 @@ final class StaleReadAnalysis {
     }
 
     /** The node lacks a write that a snapshot should have brought. */
-    @Nullable SuspectStep writeInSnapshot() {
+    @Nullable SuspectNodeAction writeInSnapshot() {
         Call write = wrong == null ? null : wrong.write();
         SentMessage snapshot =
                 evidence.messages().lastReceived(node, nanos, sent -> sent.is(Kind.SNAPSHOT));
@@ -204,7 +204,7 @@ final class StaleReadAnalysis {
                                 ending == null
                                         ? ""
                                         : " " + snapshot.from() + " had restarted in between.");
-        return SuspectStep.likely(
+        return SuspectNodeAction.likely(
                         node,
                         nanos,
                         Rules.SNAPSHOT,
@@ -215,7 +215,7 @@ final class StaleReadAnalysis {
                 .about(entry);
     }
 
-    @Nullable SuspectStep unappliedWrite() {
+    @Nullable SuspectNodeAction unappliedWrite() {
 
         if (entry == null || !(knewOfCommit() || staysWrong())) {
             return null;
@@ -231,7 +231,7 @@ final class StaleReadAnalysis {
         FaultSpan ending = facts.ending(node, bornNanos, nanos);
         // A mistake in applying would mostly show without a restart.
         if (ending != null) {
-            return SuspectStep.likely(
+            return SuspectNodeAction.likely(
                             node,
                             nanos,
                             Rules.PERSISTENT_STATE,
@@ -243,13 +243,13 @@ final class StaleReadAnalysis {
                     .about(entry)
                     .after(ending);
         }
-        return SuspectStep.likely(
+        return SuspectNodeAction.likely(
                         node, nanos, Rules.APPLY, words, SourcePattern.APPLY, SourcePattern.READ)
                 .about(entry);
     }
 
     /** The last suspect is the node that gave the answer. */
-    @Nullable SuspectStep localAnswer() {
+    @Nullable SuspectNodeAction localAnswer() {
         ObservedRole role = facts.role(node, nanos);
         if (role == null || role.role().isEmpty() || role.isSilence()) {
             return null;
@@ -264,7 +264,7 @@ final class StaleReadAnalysis {
         String words =
                 "%s gave the wrong answer to this %s, and the lab found no cause in the logs."
                         .formatted(node, answer.invocation().f());
-        return SuspectStep.likely(
+        return SuspectNodeAction.likely(
                 node, nanos, Rules.ANSWERS, words, SourcePattern.APPLY, SourcePattern.READ);
     }
 
@@ -284,7 +284,8 @@ final class StaleReadAnalysis {
         return node + " answered the read from an old state.";
     }
 
-    private SuspectStep read(String words) {
-        return SuspectStep.likely(node, nanos, Rules.READS, words, SourcePattern.READ).about(entry);
+    private SuspectNodeAction read(String words) {
+        return SuspectNodeAction.likely(node, nanos, Rules.READS, words, SourcePattern.READ)
+                .about(entry);
     }
 }

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /**
  * Finds the node that a stuck cluster waits for. That node is silent, is in a loop that the healthy
  * cluster does not have, or has stopped its part of a write. The result is the first suspect whose
- * {@link Claim}s the records confirm.
+ * {@link NonOccurrenceClaim}s the records confirm.
  */
 final class StallAnalysis {
     private final IndexedEvidence evidence;
@@ -32,11 +32,11 @@ final class StallAnalysis {
     }
 
     /** The stacks of a node may show a deadlock where the messages show nothing. */
-    @Nullable SuspectStep find(Function<String, List<Diagnosis.Stack>> stacksOf) {
-        Stream<SuspectStep> deadlocks =
+    @Nullable SuspectNodeAction find(Function<String, List<Diagnosis.Stack>> stacksOf) {
+        Stream<SuspectNodeAction> deadlocks =
                 stall.present.stream().flatMap(node -> deadlock(node, stacksOf.apply(node)));
         SentMessage led = stall.lastOfLeader();
-        Stream<SuspectStep> suspects;
+        Stream<SuspectNodeAction> suspects;
         if (led == null) {
             suspects =
                     Streams.concat(
@@ -60,7 +60,7 @@ final class StallAnalysis {
         return suspects.filter(evidence.checker()::confirms).findFirst().orElse(null);
     }
 
-    private Stream<SuspectStep> deadlock(String node, List<Diagnosis.Stack> stacks) {
+    private Stream<SuspectNodeAction> deadlock(String node, List<Diagnosis.Stack> stacks) {
         int count =
                 stacks.stream()
                         .filter(Diagnosis.Stack::awaitsLock)
@@ -84,7 +84,7 @@ final class StallAnalysis {
                                 sent.is(Kind.APPEND)
                                         && sent.nanos() >= stall.fromNanos
                                         && sent.arrivedNanos()
-                                                < stall.endNanos - DiagnosisBuilder.JUDGES_LAG_NANOS
+                                                < stall.endNanos - FailureDiagnoser.JUDGES_LAG_NANOS
                                         && !stall.present.contains(sent.from())
                                         && stall.present.contains(sent.to()));
     }
@@ -93,7 +93,7 @@ final class StallAnalysis {
      * Even a node that hears nothing must ask for votes. Those that owe the most answers come
      * first.
      */
-    private Stream<SuspectStep> silentNodes() {
+    private Stream<SuspectNodeAction> silentNodes() {
         List<String> silent =
                 stall.present.stream()
                         .filter(
@@ -150,11 +150,11 @@ final class StallAnalysis {
                                         .map(
                                                 one ->
                                                         stall.claim(
-                                                                Claim.Kind.SILENT,
+                                                                NonOccurrenceClaim.Kind.SILENT,
                                                                 one,
                                                                 "",
                                                                 lastSentNanos(one)))
-                                        .toArray(Claim[]::new)));
+                                        .toArray(NonOccurrenceClaim[]::new)));
     }
 
     /**
@@ -206,7 +206,7 @@ final class StallAnalysis {
                                                 && (sent.isUnknown() || sent.isHeartbeat()));
     }
 
-    private Stream<SuspectStep> unservedReads(@Nullable SentMessage led) {
+    private Stream<SuspectNodeAction> unservedReads(@Nullable SentMessage led) {
         List<HistoryEvent> writes = stall.clients.otherSuccesses();
         String node = led != null ? led.from() : reportedLeader();
         if (!stall.clients.isOfReads

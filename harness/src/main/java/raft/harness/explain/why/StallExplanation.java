@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The part of a diagnosis that describes a stuck cluster, besides the {@link SuspectStep} that is
- * to blame.
+ * The part of a diagnosis that describes a stuck cluster, besides the {@link SuspectNodeAction}
+ * that is to blame.
  *
  * @param situation what the clients got, and why stacks are missing
  * @param blocked where threads of the step's node are stuck
@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 record StallExplanation(
         String situation,
         List<Difference> differences,
-        List<Claim> claims,
+        List<NonOccurrenceClaim> claims,
         List<Diagnosis.Stack> stacks,
         List<Pointer> blocked) {
     static final StallExplanation NONE =
@@ -29,10 +29,10 @@ record StallExplanation(
     static StallExplanation of(
             IndexedEvidence evidence,
             StallPeriod stall,
-            @Nullable SuspectStep step,
+            @Nullable SuspectNodeAction step,
             @Nullable SourceLocator source) {
         List<Difference> differences = new ArrayList<>();
-        List<Claim> claims = new ArrayList<>();
+        List<NonOccurrenceClaim> claims = new ArrayList<>();
         if (evidence.healthy().exists()) {
             var messages = new StallMessageDiff(evidence, stall, step);
             Stream.concat(
@@ -48,7 +48,7 @@ record StallExplanation(
             situation = stall.clients.words(led == null ? "" : led.from());
             claims.add(stall.clients.claim());
         }
-        if (stall.endNanos < stall.failureNanos - DiagnosisBuilder.JUDGES_LAG_NANOS) {
+        if (stall.endNanos < stall.failureNanos - FailureDiagnoser.JUDGES_LAG_NANOS) {
             situation =
                     (situation
                                     + " The record of messages ends at "

@@ -29,7 +29,8 @@ final class StallMessageDiff {
     /** The last message of each type that has stopped. */
     private final List<SentMessage> stopped;
 
-    StallMessageDiff(IndexedEvidence evidence, StallPeriod stall, @Nullable SuspectStep step) {
+    StallMessageDiff(
+            IndexedEvidence evidence, StallPeriod stall, @Nullable SuspectNodeAction step) {
         this.evidence = evidence;
         this.stall = stall;
         List<SentMessage> shown = step == null ? List.of() : step.messages();
@@ -80,26 +81,26 @@ final class StallMessageDiff {
         return stall.present.contains(node) || stall.leaving.contains(node);
     }
 
-    private Claim claim(SentMessage last) {
-        return stall.claim(Claim.Kind.NO_MESSAGE, last.from(), last.to(), last.nanos())
+    private NonOccurrenceClaim claim(SentMessage last) {
+        return stall.claim(NonOccurrenceClaim.Kind.NO_MESSAGE, last.from(), last.to(), last.nanos())
                 .about(last.label());
     }
 
-    Stream<Claim> claims() {
+    Stream<NonOccurrenceClaim> claims() {
         return stopped.stream().map(this::claim);
     }
 
     Stream<Difference> differences() {
         Set<String> types = new HashSet<>();
         // A busy leader may need no heartbeats.
-        Stream<MessageFlow> fresh =
+        Stream<MessagesDuringStall> fresh =
                 stall.flows.stream()
                         .filter(
                                 flow ->
                                         flow.repeats()
                                                 && !evidence.healthy().hasType(flow.last().label())
                                                 && !flow.last().isHeartbeat())
-                        .sorted(Comparator.comparing(MessageFlow::last, byRelevance))
+                        .sorted(Comparator.comparing(MessagesDuringStall::last, byRelevance))
                         .filter(flow -> types.add(flow.last().label()))
                         .limit(EACH_MAX);
         return Stream.concat(

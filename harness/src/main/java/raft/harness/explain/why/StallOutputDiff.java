@@ -100,7 +100,7 @@ final class StallOutputDiff {
      * Returns the new lines, best first: errors, those of the step's node, and those that come with
      * its exchange.
      */
-    List<List<Printed>> telling(@Nullable SuspectStep step) {
+    List<List<Printed>> telling(@Nullable SuspectNodeAction step) {
         List<SentMessage> exchange =
                 stall.flows.stream()
                         .filter(
@@ -168,7 +168,7 @@ final class StallOutputDiff {
                                                 stall.clients.sinceNanos));
     }
 
-    Stream<Difference> differences(@Nullable SuspectStep step) {
+    Stream<Difference> differences(@Nullable SuspectNodeAction step) {
         Stream<Difference> fresh =
                 telling(step).stream()
                         .map(

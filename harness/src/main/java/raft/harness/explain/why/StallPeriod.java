@@ -27,7 +27,7 @@ final class StallPeriod {
     /** The end of a run may heal faults. */
     private static final long LAST_HEALS_NANOS = 1_000_000_000;
 
-    final ClientOutage clients;
+    final StallClientOutcomes clients;
 
     /** The second half begins here. By then, the nodes have had time to recover. */
     final long fromNanos;
@@ -45,7 +45,7 @@ final class StallPeriod {
     /** The messages of the second half, between the nodes that are present or leaving. */
     final List<SentMessage> recent;
 
-    final List<MessageFlow> flows;
+    final List<MessagesDuringStall> flows;
 
     private final IndexedEvidence evidence;
     private final RecordedFacts facts;
@@ -54,7 +54,7 @@ final class StallPeriod {
         this.evidence = evidence;
         this.failureNanos = failureNanos;
         this.facts = evidence.facts();
-        this.clients = new ClientOutage(facts, calmSince(), failureNanos);
+        this.clients = new StallClientOutcomes(facts, calmSince(), failureNanos);
         // A tight loop fills the record. What follows is no silence.
         long keptNanos =
                 facts.coverage().isFull() && !facts.messages().isEmpty()
@@ -89,7 +89,7 @@ final class StallPeriod {
                                         Collectors.toList()))
                         .values()
                         .stream()
-                        .map(MessageFlow::new)
+                        .map(MessagesDuringStall::new)
                         .filter(flow -> flow.last().nanos() > fromNanos)
                         .toList();
     }
@@ -126,7 +126,7 @@ final class StallPeriod {
     }
 
     /** Returns the repeating flows between the present nodes whose last message fits. */
-    Stream<MessageFlow> loops(Predicate<SentMessage> fits) {
+    Stream<MessagesDuringStall> loops(Predicate<SentMessage> fits) {
         return flows.stream()
                 .filter(
                         flow ->
@@ -141,9 +141,9 @@ final class StallPeriod {
      */
     @Nullable SentMessage lastOfLeader() {
         return flows.stream()
-                .filter(MessageFlow::repeats)
+                .filter(MessagesDuringStall::repeats)
                 .sorted(Comparator.comparingInt(flow -> -flow.all().size()))
-                .map(MessageFlow::last)
+                .map(MessagesDuringStall::last)
                 .filter(sent -> present.contains(sent.to()))
                 .filter(
                         sent ->
@@ -166,12 +166,13 @@ final class StallPeriod {
     }
 
     /** Returns a claim that holds from a moment to the end of the stall. */
-    Claim claim(Claim.Kind kind, String node, String peer, long sinceNanos) {
+    NonOccurrenceClaim claim(
+            NonOccurrenceClaim.Kind kind, String node, String peer, long sinceNanos) {
         return kind.of(node, peer, sinceNanos, failureNanos);
     }
 
-    SuspectStep step(
+    SuspectNodeAction step(
             String node, Rule rule, Behaviour behaviour, String words, SourcePattern... concerns) {
-        return SuspectStep.likely(node, endNanos, rule, words, concerns).stalling(behaviour);
+        return SuspectNodeAction.likely(node, endNanos, rule, words, concerns).stalling(behaviour);
     }
 }

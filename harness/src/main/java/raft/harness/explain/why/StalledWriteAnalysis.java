@@ -42,7 +42,7 @@ final class StalledWriteAnalysis {
     /**
      * A majority has accepted an entry of the leader's term, so the leader waits for no follower.
      */
-    Stream<SuspectStep> uncommitted() {
+    Stream<SuspectNodeAction> uncommitted() {
         long commit = commitBy(stall.endNanos);
         List<SentMessage> telling =
                 stall.all(
@@ -97,7 +97,7 @@ final class StalledWriteAnalysis {
                 .orElse(SentMessage.NONE);
     }
 
-    Stream<SuspectStep> suspects() {
+    Stream<SuspectNodeAction> suspects() {
         List<String> followers =
                 stall.present.stream().filter(node -> !node.equals(leader)).toList();
         // A repair that moves on may send no entries for long.
@@ -112,7 +112,7 @@ final class StalledWriteAnalysis {
                 noEntries());
     }
 
-    private Stream<SuspectStep> removedLeader() {
+    private Stream<SuspectNodeAction> removedLeader() {
         String words =
                 "%s was to be removed, but still leads. No other node asks for votes."
                         .formatted(leader);
@@ -122,11 +122,14 @@ final class StalledWriteAnalysis {
                                 .shownBy(List.of(led))
                                 .claiming(
                                         stall.claim(
-                                                Claim.Kind.NO_CANDIDACY, "", "", stall.fromNanos)))
+                                                NonOccurrenceClaim.Kind.NO_CANDIDACY,
+                                                "",
+                                                "",
+                                                stall.fromNanos)))
                 : Stream.empty();
     }
 
-    private Stream<SuspectStep> unansweredClients() {
+    private Stream<SuspectNodeAction> unansweredClients() {
         long before = commitBy(stall.fromNanos);
         long after = commitBy(stall.endNanos);
         if (before == SentMessage.NONE
@@ -140,7 +143,7 @@ final class StalledWriteAnalysis {
                                 leader, before, after, stall.clients.isOfReads ? "read" : "write");
         SentMessage snapshot =
                 messages.lastReceived(leader, stall.endNanos, sent -> sent.is(Kind.SNAPSHOT));
-        SuspectStep step =
+        SuspectNodeAction step =
                 snapshot != null
                                 && evidence.facts()
                                         .successes(snapshot.arrivedNanos(), stall.endNanos)
@@ -165,7 +168,7 @@ final class StalledWriteAnalysis {
         return Stream.of(step.claiming(stall.clients.claim()));
     }
 
-    private Stream<SuspectStep> unansweredEntries(String follower) {
+    private Stream<SuspectNodeAction> unansweredEntries(String follower) {
         SentMessage answer = lastAnswer(follower);
         long sinceNanos = answer == null ? stall.clients.sinceNanos : answer.nanos();
         List<SentMessage> data =
@@ -202,7 +205,7 @@ final class StalledWriteAnalysis {
                         .shownBy(List.of(data.getLast()))
                         .claiming(
                                 stall.claim(
-                                        Claim.Kind.NO_ACKNOWLEDGEMENT,
+                                        NonOccurrenceClaim.Kind.NO_ACKNOWLEDGEMENT,
                                         follower,
                                         leader,
                                         sinceNanos)));
@@ -216,7 +219,7 @@ final class StalledWriteAnalysis {
     }
 
     /** The leader owes a follower data. Returns the most telling account first. */
-    private Stream<SuspectStep> neglected(String follower) {
+    private Stream<SuspectNodeAction> neglected(String follower) {
         SentMessage data =
                 messages.lastSent(
                         leader,
@@ -230,7 +233,7 @@ final class StalledWriteAnalysis {
                 data != null && data.is(Kind.SNAPSHOT)
                         ? SourcePattern.SNAPSHOT_ANSWER
                         : SourcePattern.APPEND_ANSWER;
-        List<SuspectStep> accounts = new ArrayList<>();
+        List<SuspectNodeAction> accounts = new ArrayList<>();
         if (data != null && data.term() == term) {
             String words =
                     "%s sent %s to %s at %s. That was neither answered nor repeated, and no entries followed."
@@ -248,7 +251,7 @@ final class StalledWriteAnalysis {
                             .shownBy(List.of(data))
                             .claiming(
                                     stall.claim(
-                                            Claim.Kind.NO_ACKNOWLEDGEMENT,
+                                            NonOccurrenceClaim.Kind.NO_ACKNOWLEDGEMENT,
                                             follower,
                                             leader,
                                             sinceNanos - 1)));
@@ -268,7 +271,7 @@ final class StalledWriteAnalysis {
                         step ->
                                 step.claiming(
                                         stall.claim(
-                                                Claim.Kind.NO_ENTRIES,
+                                                NonOccurrenceClaim.Kind.NO_ENTRIES,
                                                 leader,
                                                 follower,
                                                 sinceNanos)));
@@ -287,7 +290,7 @@ final class StalledWriteAnalysis {
                 .reduce(0, Math::max);
     }
 
-    private Stream<SuspectStep> noEntries() {
+    private Stream<SuspectNodeAction> noEntries() {
         SentMessage data =
                 messages.lastSent(
                         leader,
@@ -313,14 +316,14 @@ final class StalledWriteAnalysis {
                                         .map(
                                                 peer ->
                                                         stall.claim(
-                                                                Claim.Kind.NO_ENTRIES,
+                                                                NonOccurrenceClaim.Kind.NO_ENTRIES,
                                                                 leader,
                                                                 peer,
                                                                 sinceNanos))
-                                        .toArray(Claim[]::new)));
+                                        .toArray(NonOccurrenceClaim[]::new)));
     }
 
-    private SuspectStep stops(String node, String words, SourcePattern... concerns) {
+    private SuspectNodeAction stops(String node, String words, SourcePattern... concerns) {
         return stall.step(node, Rules.LIVENESS_OF_REPLICATION, Behaviour.STOPS, words, concerns);
     }
 }

@@ -34,7 +34,7 @@ final class SuspectRanking {
     private final RecordedFacts facts;
     private final SourceLocator source;
     private final DetectedFailure failure;
-    private final @Nullable SuspectStep step;
+    private final @Nullable SuspectNodeAction step;
     private final ReplayEvidence replays;
 
     /** Whether the nodes run a Raft that is not in the source. */
@@ -44,7 +44,7 @@ final class SuspectRanking {
             RecordedFacts facts,
             SourceLocator source,
             DetectedFailure failure,
-            @Nullable SuspectStep step,
+            @Nullable SuspectNodeAction step,
             ReplayEvidence replays) {
         this.facts = facts;
         this.source = source;

@@ -52,7 +52,7 @@ public record TriggeringEvent(
         // Its number alone finds a change.
         long utcNanos =
                 isLast
-                        ? beginNanos + nanos - DiagnosisBuilder.JUDGES_LAG_NANOS
+                        ? beginNanos + nanos - FailureDiagnoser.JUDGES_LAG_NANOS
                         : calls.contains(Breakpoint.Call.CHANGE)
                                 ? 0
                                 : beginNanos + nanos - ROUNDING_NANOS;

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Finds the {@link TriggeringEvent} of a {@link SuspectStep}, because the step itself often shows
- * only the harm.
+ * Finds the {@link TriggeringEvent} of a {@link SuspectNodeAction}, because the step itself often
+ * shows only the harm.
  */
 final class TriggeringEventFinder {
     /** The times of the history and those of the messages differ by less than this. */
@@ -39,7 +39,7 @@ final class TriggeringEventFinder {
     /**
      * @param change one that a fault has undone or prevented, or null
      */
-    TriggeringEvent of(SuspectStep step, @Nullable FileChange change) {
+    TriggeringEvent of(SuspectNodeAction step, @Nullable FileChange change) {
         if (change != null && change.number() > 0 && change.node().equals(node)) {
             return changing(change);
         }
@@ -71,7 +71,7 @@ final class TriggeringEventFinder {
         return ending != null ? restart(ending) : snapshot == null ? null : reading(snapshot);
     }
 
-    private static boolean isOfRestart(SuspectStep step) {
+    private static boolean isOfRestart(SuspectNodeAction step) {
         return step.rule().equals(Rules.PERSISTENT_STATE);
     }
 
@@ -88,7 +88,7 @@ final class TriggeringEventFinder {
     /**
      * A node that has forgotten a promise has not saved it, unless it has come back with nothing.
      */
-    private TriggeringEvent aroundRestart(SuspectStep step, FaultSpan ending) {
+    private TriggeringEvent aroundRestart(SuspectNodeAction step, FaultSpan ending) {
         SentMessage promise =
                 step.messages().stream()
                         .filter(
@@ -114,7 +114,7 @@ final class TriggeringEventFinder {
     }
 
     /** Returns what has made the node send this message. */
-    private TriggeringEvent before(SentMessage own, SuspectStep step) {
+    private TriggeringEvent before(SentMessage own, SuspectNodeAction step) {
         SentMessage cause = messages.requestOf(own);
         if (cause == null && own.is(Kind.APPEND) && OF_COMMITS.contains(step.rule())) {
             return causeOfCommit(own);
@@ -209,7 +209,7 @@ final class TriggeringEventFinder {
     /**
      * A read goes wrong when it comes. Another answer is set off by the last news about the log.
      */
-    private TriggeringEvent during(Call call, SuspectStep step) {
+    private TriggeringEvent during(Call call, SuspectNodeAction step) {
         long began = call.invocation().timeNanos();
         LogEntryId entry = step.entry();
         ReconstructedRaftLogs.Event commit =
@@ -260,7 +260,7 @@ final class TriggeringEventFinder {
                         nanos,
                         sent ->
                                 sent.arrivedNanos()
-                                        > nanos - BrokenRuleAnalysis.DELIVERY_LAG_NANOS);
+                                        > nanos - BrokenRuleCauseFinder.DELIVERY_LAG_NANOS);
         return last == null ? TriggeringEvent.from(node, nanos) : reading(last);
     }
 

@@ -44,7 +44,7 @@ final class WrongAnswerAnalysis {
     }
 
     /** Tries the suspects in the order of how much the facts prove. Returns null if none fits. */
-    @Nullable SuspectStep find() {
+    @Nullable SuspectNodeAction find() {
 
         return suspects()
                 .map(Supplier::get)
@@ -54,7 +54,7 @@ final class WrongAnswerAnalysis {
                 .orElse(null);
     }
 
-    private Stream<Supplier<@Nullable SuspectStep>> suspects() {
+    private Stream<Supplier<@Nullable SuspectNodeAction>> suspects() {
         Call write = write();
         MembershipChanges members =
                 new MembershipChanges(
@@ -87,7 +87,7 @@ final class WrongAnswerAnalysis {
                 reads::localAnswer);
     }
 
-    private @Nullable SuspectStep writeAtSnapshot() {
+    private @Nullable SuspectNodeAction writeAtSnapshot() {
         Call write = write();
         return write != null
                         && wrong != null
@@ -98,24 +98,24 @@ final class WrongAnswerAnalysis {
     }
 
     /** A request was waiting when a snapshot came, and got its answer right away. */
-    private @Nullable SuspectStep answeredAtSnapshot(Call call, String deed) {
+    private @Nullable SuspectNodeAction answeredAtSnapshot(Call call, String deed) {
         long at = call.end().timeNanos();
         SentMessage snapshot =
                 evidence.messages().lastReceived(call.node(), at, sent -> sent.is(Kind.SNAPSHOT));
         if (snapshot == null
                 || snapshot.arrivedNanos() < call.invocation().timeNanos()
-                || at - snapshot.arrivedNanos() > BrokenRuleAnalysis.DELIVERY_LAG_NANOS) {
+                || at - snapshot.arrivedNanos() > BrokenRuleCauseFinder.DELIVERY_LAG_NANOS) {
             return null;
         }
         String words =
                 "%s %s just after it got a snapshot of %s, or a part of one. That message says nothing about the entries that %1$s had before."
                         .formatted(call.node(), deed, snapshot.from());
-        return SuspectStep.likely(call.node(), at, Rules.ANSWERS_AFTER_COMMIT, words)
+        return SuspectNodeAction.likely(call.node(), at, Rules.ANSWERS_AFTER_COMMIT, words)
                 .shownBy(List.of(snapshot));
     }
 
     /** A leader may end after its answer, and before any message shows the commit. */
-    private @Nullable SuspectStep lostByLeader() {
+    private @Nullable SuspectNodeAction lostByLeader() {
         Call write = write();
         LogEntryId entry = entry();
         if (write == null
@@ -143,7 +143,7 @@ final class WrongAnswerAnalysis {
         return entries.isEmpty() ? null : entries.getFirst();
     }
 
-    private @Nullable SuspectStep refusedWrite() {
+    private @Nullable SuspectNodeAction refusedWrite() {
         Call write = write();
         if (wrong == null
                 || write == null
@@ -156,7 +156,7 @@ final class WrongAnswerAnalysis {
             String dirty =
                     "%s returned the new value of %s, whose comparison failed. Either the read saw an entry that was not applied, or the answer to the cas was wrong."
                             .formatted(node, WriteToEntryMatcher.words(write));
-            return SuspectStep.likely(
+            return SuspectNodeAction.likely(
                             node,
                             nanos,
                             Rules.ANSWERS,
@@ -174,7 +174,7 @@ final class WrongAnswerAnalysis {
             String back =
                     "%s had refused %s, but shows its value after a restart. That may have brought a removed entry back."
                             .formatted(node, WriteToEntryMatcher.words(write));
-            return SuspectStep.likely(
+            return SuspectNodeAction.likely(
                             node,
                             nanos,
                             Rules.PERSISTENT_STATE,
@@ -191,7 +191,7 @@ final class WrongAnswerAnalysis {
                                 write.node(),
                                 WriteToEntryMatcher.words(write),
                                 error == null ? "" : " (" + SentenceFormat.harmless(error) + ")");
-        return SuspectStep.likely(
+        return SuspectNodeAction.likely(
                         write.node(),
                         write.end().timeNanos(),
                         Rules.REFUSED_MEANS_NEVER,
@@ -203,7 +203,7 @@ final class WrongAnswerAnalysis {
     }
 
     /** Returns the first write on the key that was acknowledged, but never got into the log. */
-    private @Nullable SuspectStep uncommittedWrite() {
+    private @Nullable SuspectNodeAction uncommittedWrite() {
         for (Call write : writeToEntryMatcher.acknowledged()) {
             if (write.end().timeNanos() > nanos
                     || !write.invocation().key().equals(answer.invocation().key())) {
@@ -211,20 +211,20 @@ final class WrongAnswerAnalysis {
             }
             String fate = evidence.uncommitted(write);
             if (!fate.isEmpty()) {
-                SuspectStep snapshot =
+                SuspectNodeAction snapshot =
                         answeredAtSnapshot(
                                 write, "acknowledged " + WriteToEntryMatcher.words(write));
                 if (snapshot != null) {
                     return snapshot;
                 }
                 // A deposed leader that accepts an unchecked append commits its own entries.
-                SuspectStep append =
+                SuspectNodeAction append =
                         new WrongAppendAnalysis(evidence, write.end().timeNanos())
                                 .ofFollower(write.node());
                 if (append != null && append.rule().equals(Rules.LOG_MATCHING)) {
                     return append;
                 }
-                SuspectStep unchecked = answeredAtHigherCommit(write, fate);
+                SuspectNodeAction unchecked = answeredAtHigherCommit(write, fate);
                 if (unchecked != null) {
                     return unchecked;
                 }
@@ -240,7 +240,7 @@ final class WrongAnswerAnalysis {
      * A deposed leader may have taken its successor's commit index for its own entries, if it has
      * not got the successor's entries yet.
      */
-    private @Nullable SuspectStep answeredAtHigherCommit(Call write, String fate) {
+    private @Nullable SuspectNodeAction answeredAtHigherCommit(Call write, String fate) {
         long at = write.end().timeNanos();
         MessageIndex.Exchange accepted =
                 evidence.messages().accepted().stream()
@@ -270,7 +270,7 @@ final class WrongAnswerAnalysis {
                                 fate,
                                 append.commit(),
                                 append.end());
-        return SuspectStep.likely(
+        return SuspectNodeAction.likely(
                         write.node(),
                         at,
                         Rules.COMMIT_INDEX,
@@ -280,7 +280,7 @@ final class WrongAnswerAnalysis {
                 .shownBy(List.of(append));
     }
 
-    private SuspectStep acknowledged(Call write, String although) {
+    private SuspectNodeAction acknowledged(Call write, String although) {
         String words =
                 "%s acknowledged %s, but %s."
                         .formatted(write.node(), WriteToEntryMatcher.words(write), although);
@@ -303,14 +303,14 @@ final class WrongAnswerAnalysis {
                                                 != null);
         long at = write.end().timeNanos();
         return hasCommitted
-                ? SuspectStep.likely(
+                ? SuspectNodeAction.likely(
                         write.node(),
                         at,
                         Rules.COMMITTED_ON_MAJORITY,
                         words,
                         SourcePattern.COMMIT,
                         SourcePattern.APPEND_ANSWER)
-                : SuspectStep.likely(
+                : SuspectNodeAction.likely(
                         write.node(),
                         at,
                         Rules.ANSWERS_AFTER_COMMIT,
@@ -319,7 +319,7 @@ final class WrongAnswerAnalysis {
                         SourcePattern.COMMIT);
     }
 
-    private @Nullable SuspectStep repeatedWrite() {
+    private @Nullable SuspectNodeAction repeatedWrite() {
         LogEntryId second = wrong == null ? null : evidence.cameBack(wrong);
         if (second == null) {
             return null;
@@ -327,11 +327,11 @@ final class WrongAnswerAnalysis {
         String words =
                 "The log has that write a second time, as %s, and %s applied it."
                         .formatted(second, node);
-        return SuspectStep.likely(node, nanos, Rules.ONCE, words, SourcePattern.APPLY)
+        return SuspectNodeAction.likely(node, nanos, Rules.ONCE, words, SourcePattern.APPLY)
                 .about(second);
     }
 
-    private @Nullable SuspectStep isolatedWrite() {
+    private @Nullable SuspectNodeAction isolatedWrite() {
         Call write = write();
         return write != null && evidence.wasIsolated(write)
                 ? acknowledged(write, "could not reach a majority").about(entry())
@@ -339,7 +339,7 @@ final class WrongAnswerAnalysis {
     }
 
     /** A leader lacks a write that was acknowledged, but not yet committed. */
-    private @Nullable SuspectStep earlyAcknowledgement() {
+    private @Nullable SuspectNodeAction earlyAcknowledgement() {
         Call write = write();
         LogEntryId entry = entry();
         ObservedRole role = facts.role(node, nanos);
@@ -357,7 +357,7 @@ final class WrongAnswerAnalysis {
                 : null;
     }
 
-    private @Nullable SuspectStep forgottenWrite() {
+    private @Nullable SuspectNodeAction forgottenWrite() {
         Call write = write();
         if (wrong == null || write == null || wrong.kind() != WrongAnswer.Kind.LOST_WRITE) {
             return null;
@@ -368,7 +368,7 @@ final class WrongAnswerAnalysis {
             return null;
         }
         SourcePattern first = ending.isPowerLoss() ? SourcePattern.UNSYNCED : SourcePattern.LOAD;
-        return SuspectStep.likely(
+        return SuspectNodeAction.likely(
                         node,
                         nanos,
                         Rules.PERSISTENT_STATE,
@@ -386,7 +386,7 @@ final class WrongAnswerAnalysis {
     }
 
     /** A request that waited for its entry got the result of the entry that replaced it. */
-    private @Nullable SuspectStep answeredAfterDeposition() {
+    private @Nullable SuspectNodeAction answeredAfterDeposition() {
         long began = answer.invocation().timeNanos();
         ObservedRole then = facts.role(node, began);
         if (then == null || !then.isLeader() || then.sampled()) {
@@ -414,7 +414,7 @@ final class WrongAnswerAnalysis {
                                 then.term(),
                                 accepted.request().from(),
                                 accepted.request().term());
-        return SuspectStep.likely(
+        return SuspectNodeAction.likely(
                         node, nanos, Rules.ANSWERS_AFTER_COMMIT, words, SourcePattern.ANSWER_CLIENT)
                 .shownBy(List.of(accepted.request()));
     }

@@ -37,14 +37,14 @@ final class WrongAppendAnalysis {
     }
 
     /** Returns a step that may have left a node in the state in which it crashed, or null. */
-    @Nullable SuspectStep beforeCrash(String node) {
-        SuspectStep unchecked = isComplete(node) ? crashedAtMismatch(node) : null;
+    @Nullable SuspectNodeAction beforeCrash(String node) {
+        SuspectNodeAction unchecked = isComplete(node) ? crashedAtMismatch(node) : null;
         if (unchecked != null) {
             return unchecked;
         }
         // A wrong commit index gives wrong answers, but no crash.
-        SuspectStep append = ofFollower(node);
-        SuspectStep follower =
+        SuspectNodeAction append = ofFollower(node);
+        SuspectNodeAction follower =
                 append != null && append.rule().equals(Rules.LOG_MATCHING) ? append : null;
         ObservedRole role = facts.role(node, untilNanos - 2_000_000);
         if (follower != null || role == null || !role.isLeader()) {
@@ -66,7 +66,7 @@ final class WrongAppendAnalysis {
         String words =
                 "%s led term %d when it got a success of term %d, which says nothing about its present log."
                         .formatted(node, role.term(), late.term());
-        return SuspectStep.likely(
+        return SuspectNodeAction.likely(
                         node,
                         late.arrivedNanos(),
                         Rules.COMMITTED_ON_MAJORITY,
@@ -75,7 +75,7 @@ final class WrongAppendAnalysis {
                 .shownBy(List.of(late));
     }
 
-    private @Nullable SuspectStep crashedAtMismatch(String node) {
+    private @Nullable SuspectNodeAction crashedAtMismatch(String node) {
         Map<LogEntryId, Long> arrivals = arrivals(node);
         List<SentMessage> unanswered =
                 messages.stream()
@@ -99,7 +99,7 @@ final class WrongAppendAnalysis {
                 String words =
                         "%s got an append behind %s, which had not reached it, and crashed instead of rejecting it."
                                 .formatted(node, unknown);
-                return SuspectStep.likely(
+                return SuspectNodeAction.likely(
                                 node,
                                 append.arrivedNanos(),
                                 Rules.LOG_MATCHING,
@@ -115,26 +115,26 @@ final class WrongAppendAnalysis {
      * Returns the last append that may have made a node commit a wrong entry in its present life,
      * or null.
      */
-    @Nullable SuspectStep ofFollower(String node) {
+    @Nullable SuspectNodeAction ofFollower(String node) {
         return isComplete(node) ? suspect(node, arrivals(node), Long.MIN_VALUE) : null;
     }
 
     /**
      * As {@link #ofFollower}, but only for a recent commit index. A snapshot does not hide that.
      */
-    @Nullable SuspectStep uncheckedCommit(String node) {
-        return suspect(node, null, untilNanos - BrokenRuleAnalysis.DELIVERY_LAG_NANOS);
+    @Nullable SuspectNodeAction uncheckedCommit(String node) {
+        return suspect(node, null, untilNanos - BrokenRuleCauseFinder.DELIVERY_LAG_NANOS);
     }
 
     /**
      * @param arrivals null if they are not complete
      */
-    private @Nullable SuspectStep suspect(
+    private @Nullable SuspectNodeAction suspect(
             String node, @Nullable Map<LogEntryId, Long> arrivals, long sinceNanos) {
         List<Event> own = logs.events().filter(event -> event.node().equals(node)).toList();
         NavigableMap<Long, Long> log = new TreeMap<>();
         Set<LogEntryId> checked = new HashSet<>();
-        SuspectStep suspect = null;
+        SuspectNodeAction suspect = null;
         int next = 0;
         for (Exchange exchange : messages.accepted()) {
             SentMessage answer = exchange.answer();
@@ -147,7 +147,7 @@ final class WrongAppendAnalysis {
             for (; next < own.size() && own.get(next).nanos() <= answer.nanos(); next++) {
                 own.get(next).applyTo(log);
             }
-            SuspectStep step = arrivals == null ? null : mismatch(exchange, arrivals);
+            SuspectNodeAction step = arrivals == null ? null : mismatch(exchange, arrivals);
             step = step != null ? step : beyond(exchange, log, checked);
             if (step != null
                     && (suspect == null || !Objects.equals(suspect.entry(), step.entry()))
@@ -206,7 +206,8 @@ final class WrongAppendAnalysis {
     }
 
     /** The node accepts an append although it cannot have the previous entry. */
-    private @Nullable SuspectStep mismatch(Exchange exchange, Map<LogEntryId, Long> arrivals) {
+    private @Nullable SuspectNodeAction mismatch(
+            Exchange exchange, Map<LogEntryId, Long> arrivals) {
         String node = exchange.answer().from();
         LogEntryId previous =
                 unknownPrevious(exchange.request(), exchange.answer().nanos(), arrivals);
@@ -216,7 +217,7 @@ final class WrongAppendAnalysis {
         String words =
                 "%s accepted an append behind %s, which had never reached it."
                         .formatted(node, previous);
-        return SuspectStep.likely(
+        return SuspectNodeAction.likely(
                         node,
                         exchange.answer().nanos(),
                         Rules.LOG_MATCHING,
@@ -229,7 +230,7 @@ final class WrongAppendAnalysis {
     /**
      * The append's commit index covers a wrong entry of the node, which the append does not reach.
      */
-    private @Nullable SuspectStep beyond(
+    private @Nullable SuspectNodeAction beyond(
             Exchange exchange, NavigableMap<Long, Long> log, Set<LogEntryId> checked) {
         SentMessage append = exchange.request();
         var after = log.higherEntry(append.end());
@@ -245,7 +246,7 @@ final class WrongAppendAnalysis {
                 String words =
                         "%s held %s, which was never committed. An append told it the commit index %d, but confirmed its log only up to index %d."
                                 .formatted(node, entry, append.commit(), append.end());
-                return SuspectStep.likely(
+                return SuspectNodeAction.likely(
                                 node,
                                 exchange.answer().nanos(),
                                 Rules.COMMIT_INDEX,

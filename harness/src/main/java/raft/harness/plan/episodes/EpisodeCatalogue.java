@@ -55,7 +55,7 @@ public final class EpisodeCatalogue {
                     new Row(new DeafLeader(), 1),
                     new Row(new FaultAfterMessage(), 2),
                     new Row(new DoubleVoteAfterRestart(), 1),
-                    new Row(new SlowSync(), 1),
+                    new Row(new PowerLossAfterAck(), 1),
                     new Row(new LateVotes(), 1),
                     new Row(new LateRival(), 3),
                     new Row(new LateAnswers(), 1),
@@ -66,9 +66,9 @@ public final class EpisodeCatalogue {
                     new Row(new SimultaneousCrash(), 3),
                     new Row(new RandomFaults(), 4),
                     new Row(new BareMajority(), 1),
-                    new Row(new DivergedMajority(), 2),
+                    new Row(new LongestVsNewestLogElection(), 2),
                     new Row(new SnapshotCatchUp(), 3),
-                    new Row(new SlowFailover(), 0),
+                    new Row(new WriteRetriesAcrossFailover(), 0),
                     new Row(new DuplicatedOldAcks(), 0),
                     new Row(MEMBER_REMOVAL, 2),
                     new Row(new LongAbsence(), 0),
@@ -143,8 +143,8 @@ public final class EpisodeCatalogue {
      */
     static final List<List<Episode>> OF_SWARMS =
             List.of(
-                    List.of(new FaultMix()),
-                    List.of(new SlowLink()),
+                    List.of(new RandomOverlappingFaults()),
+                    List.of(new StaleLeaderWithSlowFollower()),
                     List.of(new IdleCatchUp(), new IdleRestart()),
                     List.of(new CrashInBackgroundWrite()),
                     List.of(
@@ -221,7 +221,7 @@ public final class EpisodeCatalogue {
     /** Returns the kinds that a search of real processes may use. */
     public static Set<FaultKind> faultsInRealTime() {
         Set<FaultKind> kinds = faultsOfScripts();
-        kinds.addAll(FaultMix.KINDS);
+        kinds.addAll(RandomOverlappingFaults.KINDS);
         kinds.add(FaultKind.DISK_HANG_BACKGROUND);
         return kinds;
     }

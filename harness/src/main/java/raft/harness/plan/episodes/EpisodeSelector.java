@@ -60,7 +60,7 @@ public final class EpisodeSelector {
             Episode episode, FaultPlan plan, int requestsPerElection, boolean isPatient) {}
 
     /** An episode that should end with a snapshot, after this absence. */
-    private record SnapshotTrial(EpisodeRotation.Place place, NodeAbsence absence) {}
+    private record SnapshotTrial(EpisodeRotation.Place place, EventsMissedWhileAbsent absence) {}
 
     /** Some turns of one cluster. Each is planned when it comes, for the cluster as it is then. */
     public static final class Storm {

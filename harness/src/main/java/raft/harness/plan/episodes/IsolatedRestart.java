@@ -21,7 +21,7 @@ final class IsolatedRestart extends Episode {
     @Override
     void write(PlanBuilder plan) {
         int away = plan.begin(FaultKind.PARTITION_ONE, Target.LEADER);
-        NodeAbsence.ofWrites(1).withTerms(plan.oneOf(0, 1)).write(plan, away);
+        EventsMissedWhileAbsent.ofWrites(1).withTerms(plan.oneOf(0, 1)).write(plan, away);
         plan.idle(plan.between(0.2, 0.8));
         int cut = plan.begin(FaultKind.PARTITION_ONE, Target.ANY);
         plan.like(cut, away);

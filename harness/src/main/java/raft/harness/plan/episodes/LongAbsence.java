@@ -21,7 +21,7 @@ final class LongAbsence extends Episode {
                         plan.oneOf(Target.LEADER, Target.NOT_LEADER));
         int writes = plan.oneOf(1, 3, 10, 40);
         plan.setClients(away, writes >= 10 ? ClientPattern.BURST : ClientPattern.USUAL);
-        new NodeAbsence(
+        new EventsMissedWhileAbsent(
                         writes,
                         plan.oneOf(0, 1, 2, 3),
                         writes >= 10 ? 0 : plan.oneOf(0, 0, 12),

@@ -47,7 +47,7 @@ final class PlanBuilder {
     boolean hurries;
 
     /** What a node must miss to need a snapshot. */
-    NodeAbsence snapshotAbsence = SnapshotThresholdEstimator.FIRST_GUESS;
+    EventsMissedWhileAbsent snapshotAbsence = SnapshotThresholdEstimator.FIRST_GUESS;
 
     /** Whether a node that is cut off loses its messages, if the cluster can have that. */
     boolean resets;

@@ -13,19 +13,19 @@ public final class SnapshotThresholdEstimator {
      */
     public static final int MAX = 640;
 
-    static final NodeAbsence FIRST_GUESS = NodeAbsence.ofWrites(40);
+    static final EventsMissedWhileAbsent FIRST_GUESS = EventsMissedWhileAbsent.ofWrites(40);
 
     /** Without readable messages, nothing corrects the guess. */
-    static final NodeAbsence BLIND_GUESS = NodeAbsence.ofWrites(160);
+    static final EventsMissedWhileAbsent BLIND_GUESS = EventsMissedWhileAbsent.ofWrites(160);
 
     /** The cheapest comes first. The last is also for stores that compact their logs on a timer. */
-    private static final List<NodeAbsence> WAYS =
+    private static final List<EventsMissedWhileAbsent> WAYS =
             List.of(
                     FIRST_GUESS,
                     BLIND_GUESS,
-                    new NodeAbsence(BLIND_GUESS.writes(), 0, 0, true),
-                    NodeAbsence.ofWrites(MAX),
-                    new NodeAbsence(MAX, 0, 15, true));
+                    new EventsMissedWhileAbsent(BLIND_GUESS.writes(), 0, 0, true),
+                    EventsMissedWhileAbsent.ofWrites(MAX),
+                    new EventsMissedWhileAbsent(MAX, 0, 15, true));
 
     /** An interruption may prevent a snapshot, so a way that has worked gets this many tries. */
     private static final int MISSES_MAX = 3;
@@ -35,12 +35,12 @@ public final class SnapshotThresholdEstimator {
     private boolean hasSeenSnapshot;
     private boolean hasMissedLongest;
 
-    NodeAbsence absence() {
+    EventsMissedWhileAbsent absence() {
         return WAYS.get(way);
     }
 
     /** Takes the result of an absence. Returns whether it should be repeated in another way. */
-    boolean tried(NodeAbsence absence, boolean sawSnapshot) {
+    boolean tried(EventsMissedWhileAbsent absence, boolean sawSnapshot) {
         hasSeenSnapshot |= sawSnapshot;
         if (!absence.equals(absence())) {
             return false;

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  * @param <M> a message on its way
  */
 public final class HeldMessages<M> {
-    private final LinkFaults links;
+    private final ActiveLinkFaults links;
     private final Predicate<String> mayCopy;
 
     /** The active faults by their IDs, oldest first. */
@@ -29,7 +29,7 @@ public final class HeldMessages<M> {
      * @param links counts the messages that each fault affects
      * @param mayCopy whether messages of a type may arrive twice
      */
-    public HeldMessages(LinkFaults links, Predicate<String> mayCopy) {
+    public HeldMessages(ActiveLinkFaults links, Predicate<String> mayCopy) {
         this.mayCopy = mayCopy;
         this.links = links;
     }
@@ -56,16 +56,17 @@ public final class HeldMessages<M> {
             if (!hold.action.links().contains(link)) {
                 continue;
             }
-            HeldMessageFate fate =
-                    HeldMessageFate.of(hold.action, nowNanos - hold.sinceNanos, type, link.from());
-            if (fate == HeldMessageFate.HELD
-                    || (fate == HeldMessageFate.COPIED && mayCopy.test(type))) {
+            HoldFaultDecision fate =
+                    HoldFaultDecision.of(
+                            hold.action, nowNanos - hold.sinceNanos, type, link.from());
+            if (fate == HoldFaultDecision.HELD
+                    || (fate == HoldFaultDecision.COPIED && mayCopy.test(type))) {
                 hold.held.add(delivery);
             }
-            if (fate != HeldMessageFate.PASSED) {
+            if (fate != HoldFaultDecision.PASSED) {
                 links.countAffected(hold.fault);
             }
-            if (fate == HeldMessageFate.HELD || fate == HeldMessageFate.LOST) {
+            if (fate == HoldFaultDecision.HELD || fate == HoldFaultDecision.LOST) {
                 return false;
             }
         }

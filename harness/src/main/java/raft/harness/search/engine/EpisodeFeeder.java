@@ -20,10 +20,10 @@ import raft.harness.plan.episodes.SwarmTestingConfig;
 import raft.harness.search.Deadline;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.SearchStatistics;
-import raft.harness.search.WarmScenarios;
-import raft.harness.search.warm.ClusterProgress;
-import raft.harness.search.warm.ClusterRunner;
+import raft.harness.search.WarmScenarioFactory;
 import raft.harness.search.warm.OptionalStoreFeature;
+import raft.harness.search.warm.ScenarioRunner;
+import raft.harness.search.warm.WarmClusterStatus;
 
 import java.time.Duration;
 import java.util.Objects;
@@ -35,7 +35,7 @@ import java.util.function.Predicate;
  * Episodes with one seed form a storm. Most clusters retire as soon as their start has paid off,
  * because some bugs need an empty log. Others grow old.
  */
-final class EpisodeFeeder implements ClusterRunner.EpisodeSource {
+final class EpisodeFeeder implements ScenarioRunner.EpisodeSource {
     /** A cluster lives at least this many times as long as its start took. */
     static final int STARTS_PER_LIFE = 6;
 
@@ -128,7 +128,8 @@ final class EpisodeFeeder implements ClusterRunner.EpisodeSource {
 
         this.growsOld = shape.number() % 8 == 3;
         Scenario usual =
-                WarmScenarios.emptyCluster(options.seed(shape.number()), shape.size(), options);
+                WarmScenarioFactory.emptyCluster(
+                        options.seed(shape.number()), shape.size(), options);
         // The simple cases, the tiny clusters and young Rafts get the usual load.
         boolean isPlain = shape.number() == 0 || shape.isExtra() || !agenda.playsSwarms();
         this.trial = isPlain ? null : supportedStoreFeatures.nextTrial(mode);
@@ -145,17 +146,19 @@ final class EpisodeFeeder implements ClusterRunner.EpisodeSource {
         return empty;
     }
 
-    ClusterRunner.Conditions conditions(boolean endsAtWrongAnswer, boolean playsOn) {
-        return ClusterRunner.Conditions.toTheEnd(waived)
+    ScenarioRunner.Conditions conditions(boolean endsAtWrongAnswer, boolean playsOn) {
+        return ScenarioRunner.Conditions.toTheEnd(waived)
                 .withIf(
                         simpleFaults.stream().anyMatch(FaultKind::cutsPower),
-                        ClusterRunner.Condition.DISK_FAULTS)
-                .withIf(endsAtWrongAnswer && !playsOn, ClusterRunner.Condition.ENDS_AT_WRONG_ANSWER)
-                .withIf(!playsOn, ClusterRunner.Condition.ENDS_AT_BROKEN_RULE);
+                        ScenarioRunner.Condition.DISK_FAULTS)
+                .withIf(
+                        endsAtWrongAnswer && !playsOn,
+                        ScenarioRunner.Condition.ENDS_AT_WRONG_ANSWER)
+                .withIf(!playsOn, ScenarioRunner.Condition.ENDS_AT_BROKEN_RULE);
     }
 
     @Override
-    public @Nullable Scenario next(ClusterProgress progress) {
+    public @Nullable Scenario next(WarmClusterStatus progress) {
         StoreFeatureTrial open = trial;
         if (open != null && !isOnTrial) {
             isOnTrial = true;
@@ -206,7 +209,7 @@ final class EpisodeFeeder implements ClusterRunner.EpisodeSource {
         return isOnTrial;
     }
 
-    private void learnFrom(ClusterProgress progress) {
+    private void learnFrom(WarmClusterStatus progress) {
         supportedStoreFeatures.learnFrom(progress);
         long snapshots = progress.goals().count(CoverageGoal.SNAPSHOT);
         if (storm == null) {
@@ -225,7 +228,8 @@ final class EpisodeFeeder implements ClusterRunner.EpisodeSource {
         }
     }
 
-    private @Nullable Scenario nextEpisode(ClusterProgress progress, ClusterCapabilities cluster) {
+    private @Nullable Scenario nextEpisode(
+            WarmClusterStatus progress, ClusterCapabilities cluster) {
         EpisodeSelector.Storm present = Objects.requireNonNull(storm);
         boolean restarts =
                 (present.restarts() || cutsPower)
@@ -241,14 +245,14 @@ final class EpisodeFeeder implements ClusterRunner.EpisodeSource {
         lastEpisode = turn.episode();
         // Only work costs time in virtual time, so half the requests give a quarter more episodes.
         int requests = turn.requestsPerElection() / (progress.mode().usesScheduler() ? 2 : 1);
-        return WarmScenarios.episode(
+        return WarmScenarioFactory.episode(
                 empty,
                 withSkews(turn.plan(), progress),
                 progress.calibration().load(requests, turn.isPatient()).with(empty.workload()));
     }
 
     private EpisodeSelector.@Nullable Turn nextSimpleCase(
-            EpisodeSelector.Storm present, ClusterProgress progress) {
+            EpisodeSelector.Storm present, WarmClusterStatus progress) {
         if (playsSimpleCase) {
             budget.endedCase();
         }
@@ -267,7 +271,7 @@ final class EpisodeFeeder implements ClusterRunner.EpisodeSource {
      * Searches fill most of a night, so they must bring its wrong clocks. A jump disturbs an
      * episode less than a drift.
      */
-    private FaultPlan withSkews(FaultPlan plan, ClusterProgress progress) {
+    private FaultPlan withSkews(FaultPlan plan, WarmClusterStatus progress) {
         Set<FaultKind> possible = progress.capabilities().faults();
         if (!options.isOfNight()
                 || !faults.contains(FaultKind.CLOCK_DRIFT)
@@ -282,7 +286,7 @@ final class EpisodeFeeder implements ClusterRunner.EpisodeSource {
         return new ClockSkews(seed, Set.of(kind), plan.electionMillis()).addToStorm(plan, 0);
     }
 
-    private boolean beginStorm(ClusterProgress progress, ClusterCapabilities cluster) {
+    private boolean beginStorm(WarmClusterStatus progress, ClusterCapabilities cluster) {
         var next = storm != null && retires(progress) ? null : agenda.nextStorm(cluster);
         if (next == null) {
             return false;
@@ -309,17 +313,17 @@ final class EpisodeFeeder implements ClusterRunner.EpisodeSource {
     }
 
     /** In virtual time, a replay takes as long as its cluster has lived. */
-    private Duration stormTime(ClusterProgress progress) {
+    private Duration stormTime(WarmClusterStatus progress) {
         return progress.mode().usesScheduler()
                 ? Duration.ofMillis((long) (1e3 * STARTS_PER_LIFE * progress.startSeconds()))
-                : WarmScenarios.STORM_TIME_MAX;
+                : WarmScenarioFactory.STORM_TIME_MAX;
     }
 
-    private boolean counts(ClusterProgress progress) {
+    private boolean counts(WarmClusterStatus progress) {
         return options.repeatsIn(progress.mode());
     }
 
-    private boolean retires(ClusterProgress progress) {
+    private boolean retires(WarmClusterStatus progress) {
         if (counts(progress)) {
             return !growsOld || stormCount >= COUNTED_STORMS_PER_LONG_LIFE;
         }
@@ -328,7 +332,7 @@ final class EpisodeFeeder implements ClusterRunner.EpisodeSource {
         boolean staysLong =
                 growsOld
                         && !progress.isWorn()
-                        && (age < WarmScenarios.STORM_TIME_MAX.toSeconds()
+                        && (age < WarmScenarioFactory.STORM_TIME_MAX.toSeconds()
                                 || age < budget.end().secondsLeft() / 10);
         int starts = staysLong ? STARTS_PER_LONG_LIFE : STARTS_PER_LIFE;
         boolean hasTimeForAnother =

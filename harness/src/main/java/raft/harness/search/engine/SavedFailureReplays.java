@@ -13,7 +13,6 @@ import raft.harness.search.SavedFailure;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.SearchStatistics;
-import raft.harness.search.replay.EpisodePlayer;
 import raft.harness.search.replay.FastClockPlayer;
 import raft.harness.search.replay.PlanPlayer;
 import raft.harness.search.replay.Replay;
@@ -21,8 +20,9 @@ import raft.harness.search.replay.ReplayBaseline;
 import raft.harness.search.replay.ReplayQuota;
 import raft.harness.search.replay.ReplayResult;
 import raft.harness.search.replay.ReplayRun;
-import raft.harness.search.warm.ClusterPool;
-import raft.harness.search.warm.ClusterRunner;
+import raft.harness.search.replay.VirtualTimePlayer;
+import raft.harness.search.warm.ClusterRunPool;
+import raft.harness.search.warm.ScenarioRunner;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ final class SavedFailureReplays {
     private static final int ROUNDS_PER_CLUSTER = 12;
 
     private final SearchOptions options;
-    private final ClusterPool pool;
+    private final ClusterRunPool pool;
     private final SearchStatistics statistics;
     private final SearchListener listener;
     private final List<Finding> returned = new ArrayList<>();
@@ -54,7 +54,7 @@ final class SavedFailureReplays {
 
     SavedFailureReplays(
             SearchOptions options,
-            ClusterPool pool,
+            ClusterRunPool pool,
             SearchStatistics statistics,
             SearchListener listener) {
         this.options = options;
@@ -81,7 +81,7 @@ final class SavedFailureReplays {
                 returned.stream().anyMatch(one -> one.kind() == FindingKind.STALE_READ);
         PlanPlayer player =
                 isScheduled
-                        ? new EpisodePlayer(
+                        ? new VirtualTimePlayer(
                                 pool.scheduled(),
                                 saved.episodes(options.names()),
                                 saved.finding(),
@@ -94,7 +94,7 @@ final class SavedFailureReplays {
                                 ROUNDS_PER_CLUSTER,
                                 share,
                                 hasStaleReads);
-        ClusterRunner runner = isScheduled ? pool.scheduled() : pool.real();
+        ScenarioRunner runner = isScheduled ? pool.scheduled() : pool.real();
         ReplayBaseline baseline = ReplayBaseline.of(saved, runner.subject());
         ReplayQuota quota =
                 options.plan() != null

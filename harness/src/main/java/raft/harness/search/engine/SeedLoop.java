@@ -70,7 +70,7 @@ final class SeedLoop implements SearchLoop {
     private final SearchListener listener;
     private final NodeCode code;
     private final ScenarioGenerator storms;
-    private final SeedFindings findings;
+    private final FailingSeedGroups findings;
     private final EpisodeCoverage episodes = new EpisodeCoverage();
     private final long startNanos;
     private final AtomicLong startedCount = new AtomicLong();
@@ -107,7 +107,7 @@ final class SeedLoop implements SearchLoop {
                                 parameters.workSeconds() * 1_000L,
                                 Objects.requireNonNullElse(options.workload(), Scenario.REGISTER));
         episodes.addPossible(EpisodeCatalogue.possibleOn(storms.largest()));
-        this.findings = new SeedFindings(subject, code, options, folder, listener);
+        this.findings = new FailingSeedGroups(subject, code, options, folder, listener);
         String difference =
                 subject instanceof Programs bin
                         ? bin.runs().difference(scenario(options.firstSeed()))

@@ -9,10 +9,10 @@ import raft.harness.faults.Trigger;
 import raft.harness.plan.Load;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.episodes.EpisodeChainPlanner;
-import raft.harness.search.WarmScenarios;
-import raft.harness.search.warm.ClusterProgress;
+import raft.harness.search.WarmScenarioFactory;
 import raft.harness.search.warm.MeasuredTimers;
 import raft.harness.search.warm.OptionalStoreFeature;
+import raft.harness.search.warm.WarmClusterStatus;
 
 import java.util.List;
 import java.util.TreeMap;
@@ -36,7 +36,7 @@ final class StoreFeatureTrial {
         this.optionalStoreFeature = optionalStoreFeature;
     }
 
-    Scenario episode(Scenario cluster, ClusterProgress progress) {
+    Scenario episode(Scenario cluster, WarmClusterStatus progress) {
         MeasuredTimers measured = progress.calibration();
         if (optionalStoreFeature.isOfWorkload()) {
             Load load = measured.load(REQUESTS_PER_ELECTION, true).with(cluster.workload());
@@ -55,7 +55,7 @@ final class StoreFeatureTrial {
                                 new TreeMap<>())
                         .aimedAt(
                                 progress.capabilities().knowsLeader() ? Target.LEADER : Target.ANY);
-        return WarmScenarios.episode(
+        return WarmScenarioFactory.episode(
                 cluster,
                 new FaultPlan(List.of(request), true, measured.electionMillis()),
                 measured.load(EpisodeChainPlanner.requestsPerElection(0), true));
@@ -71,7 +71,7 @@ final class StoreFeatureTrial {
     }
 
     /** Call it if the cluster has come to the end of the episode without a violation. */
-    boolean hasPassed(ClusterProgress progress) {
+    boolean hasPassed(WarmClusterStatus progress) {
         return optionalStoreFeature.isOfWorkload()
                 ? successCount > SUCCESSES_PER_UNKNOWN * unknownCount
                 : progress.hasProvenLastFault();

@@ -8,8 +8,8 @@ import raft.harness.search.Deadline;
 import raft.harness.search.RunResult;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
-import raft.harness.search.triage.RepeatabilityCheck;
-import raft.harness.search.warm.ClusterPool;
+import raft.harness.search.triage.ReplayFidelity;
+import raft.harness.search.warm.ClusterRunPool;
 import raft.harness.subject.Subject;
 
 import java.io.IOException;
@@ -33,7 +33,7 @@ final class TimeModeSelector {
     private static final String HINT = "; --virtual-time overrides this choice";
 
     private final SearchOptions options;
-    private final ClusterPool pool;
+    private final ClusterRunPool pool;
     private final VirtualTimeTrials trials;
     private final SearchListener listener;
 
@@ -42,7 +42,7 @@ final class TimeModeSelector {
 
     TimeModeSelector(
             SearchOptions options,
-            ClusterPool pool,
+            ClusterRunPool pool,
             ClusterShapeRotation rota,
             SupportedStoreFeatures supportedStoreFeatures,
             SearchListener listener) {
@@ -143,7 +143,7 @@ final class TimeModeSelector {
             leave(obstacle(replay));
             return false;
         }
-        RepeatabilityCheck repeatabilityCheck = RepeatabilityCheck.of(run, replay.run());
+        ReplayFidelity repeatabilityCheck = ReplayFidelity.of(run, replay.run());
         if (!repeatabilityCheck.hasSameHistory()) {
             leave("two runs with one seed had different histories in virtual time" + HINT);
         } else if (repeatabilityCheck.difference().isEmpty()) {

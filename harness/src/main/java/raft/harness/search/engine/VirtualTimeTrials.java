@@ -13,10 +13,10 @@ import raft.harness.search.EpisodeScript;
 import raft.harness.search.RunPool;
 import raft.harness.search.RunResult;
 import raft.harness.search.SearchOptions;
-import raft.harness.search.WarmScenarios;
-import raft.harness.search.warm.ClusterPool;
-import raft.harness.search.warm.ClusterRunner;
+import raft.harness.search.WarmScenarioFactory;
+import raft.harness.search.warm.ClusterRunPool;
 import raft.harness.search.warm.MeasuredTimers;
+import raft.harness.search.warm.ScenarioRunner;
 
 import java.io.IOException;
 import java.util.Iterator;
@@ -38,25 +38,25 @@ final class VirtualTimeTrials {
     record Trial(@Nullable RunResult run, TrialCpuCost cost, boolean wasCutShort, String refusal) {}
 
     private final SearchOptions options;
-    private final ClusterPool pool;
+    private final ClusterRunPool pool;
     private final ClusterShapeRotation rota;
     private final SupportedStoreFeatures supportedStoreFeatures;
     private final Scenario empty;
-    private final ClusterRunner.Conditions conditions;
+    private final ScenarioRunner.Conditions conditions;
 
     VirtualTimeTrials(
             SearchOptions options,
-            ClusterPool pool,
+            ClusterRunPool pool,
             ClusterShapeRotation rota,
             SupportedStoreFeatures supportedStoreFeatures) {
         this.supportedStoreFeatures = supportedStoreFeatures;
         this.rota = rota;
         this.options = options;
         this.pool = pool;
-        this.empty = WarmScenarios.emptyCluster(options.seed(0), rota.firstSize(), options);
+        this.empty = WarmScenarioFactory.emptyCluster(options.seed(0), rota.firstSize(), options);
         this.conditions =
-                ClusterRunner.Conditions.untilBrokenRule(options.waived())
-                        .with(ClusterRunner.Condition.ENDS_AT_WRONG_ANSWER);
+                ScenarioRunner.Conditions.untilBrokenRule(options.waived())
+                        .with(ScenarioRunner.Condition.ENDS_AT_WRONG_ANSWER);
     }
 
     /** Plays the run in the pool's present kind of time, until it ends or is too costly. */
@@ -93,7 +93,7 @@ final class VirtualTimeTrials {
         }
     }
 
-    private ClusterRunner.EpisodeSource oneRestart() {
+    private ScenarioRunner.EpisodeSource oneRestart() {
         Iterator<FaultKind> kinds = options.allowed(Set.of(FaultKind.KILL_ONE)).iterator();
         return progress -> {
             // The second cluster can then play the simple cases that change the members.
@@ -106,7 +106,7 @@ final class VirtualTimeTrials {
             }
             var kill = new PlannedFault(1, kinds.next(), 1, 2, progress.capabilities().members());
             MeasuredTimers measured = progress.calibration();
-            return WarmScenarios.episode(
+            return WarmScenarioFactory.episode(
                     empty,
                     new FaultPlan(List.of(kill), true, measured.electionMillis()),
                     measured.load(EpisodeChainPlanner.requestsPerElection(0), false));

@@ -21,9 +21,9 @@ import raft.harness.search.SearchTotals;
 import raft.harness.search.WarmSearchResults;
 import raft.harness.search.replay.ReplayResult;
 import raft.harness.search.triage.Triage;
-import raft.harness.search.warm.ClusterPool;
-import raft.harness.search.warm.ClusterRunner;
+import raft.harness.search.warm.ClusterRunPool;
 import raft.harness.search.warm.ProcessRunner;
+import raft.harness.search.warm.ScenarioRunner;
 import raft.harness.search.warm.VirtualTimeRunner;
 import raft.harness.subject.Subject;
 
@@ -57,7 +57,7 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
 
     private final CampaignFolder folder;
     private final SearchOptions options;
-    private final ClusterPool pool;
+    private final ClusterRunPool pool;
     private final SearchListener listener;
 
     private final ClusterShapeRotation rota;
@@ -106,7 +106,7 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
      * @param size 0 if the sizes take turns
      */
     WarmClusterLoop(
-            ClusterRunner runner,
+            ScenarioRunner runner,
             @Nullable VirtualTimeRunner scheduled,
             int size,
             SearchOptions options,
@@ -116,7 +116,7 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
         this.options = options;
         this.folder = folder;
         this.listener = listener;
-        this.pool = new ClusterPool(runner, scheduled, listener);
+        this.pool = new ClusterRunPool(runner, scheduled, listener);
         long count = options.count() > 0 ? options.share(options.count()) : Integer.MAX_VALUE;
         this.rota = new ClusterShapeRotation(size);
         OutlinePosition start =

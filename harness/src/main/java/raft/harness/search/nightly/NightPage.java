@@ -3,10 +3,10 @@ package raft.harness.search.nightly;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.explain.report.Durations;
-import raft.harness.explain.report.FaultsSection;
 import raft.harness.explain.report.Html;
 import raft.harness.explain.report.HtmlPageFrame;
-import raft.harness.explain.report.MessagesSection;
+import raft.harness.explain.report.MessageAnalysisSection;
+import raft.harness.explain.report.ProvenFaultTotalsSection;
 import raft.harness.judge.Outcome;
 
 import tools.jackson.core.JacksonException;
@@ -146,13 +146,13 @@ public final class NightPage {
         }
         if (summary.provenFaults().values().stream()
                 .anyMatch(faults -> !faults.byFamily().isEmpty())) {
-            body.append(FaultsSection.of(summary.provenFaults()));
+            body.append(ProvenFaultTotalsSection.of(summary.provenFaults()));
         }
         matrix(options.cells());
         if (!options.subject().unserved().isEmpty()) {
             notice(options.subject().unservedWords());
         }
-        body.append(MessagesSection.of(summary.messageLines()));
+        body.append(MessageAnalysisSection.of(summary.messageLines()));
 
         body.append(CoverageSection.of(summary, nights));
         cards();

@@ -11,7 +11,7 @@ import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.FaultTotals;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
-import raft.harness.search.engine.SearchTimeModes;
+import raft.harness.search.engine.TimeModesUsed;
 
 import java.nio.file.Path;
 import java.util.Collections;
@@ -88,8 +88,8 @@ public record NightRun(
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) long count,
         FaultTotals provenFaults,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) int repetition,
-        @Nullable EvidenceGap gap,
-        @Nullable SearchTimeModes searchedTime,
+        @Nullable InconclusiveTestReason gap,
+        @Nullable TimeModesUsed searchedTime,
         @Nullable DiagnosisSummary diagnosis,
         ProgramVersion program,
         @Nullable FailureSighting firstSeen) {

@@ -94,7 +94,7 @@ final class NightVerdict {
                 || (other.isValid() && other.cell().equals(lacking.cell()));
     }
 
-    private static EvidenceGap gap(NightRun test) {
-        return Objects.requireNonNullElse(test.gap(), EvidenceGap.UNKNOWN);
+    private static InconclusiveTestReason gap(NightRun test) {
+        return Objects.requireNonNullElse(test.gap(), InconclusiveTestReason.UNKNOWN);
     }
 }

@@ -92,7 +92,7 @@ record PlannedTest(
      */
     NightRun judged(JsonNode printed, Path log, double wallSeconds, String repeat) {
         Results results = SavedRun.results(printed);
-        SearchJsonFields search = SearchJsonFields.of(printed);
+        PrintedSearchTotals search = PrintedSearchTotals.of(printed);
         double seconds = Math.max(0, results.seconds());
         // The run of a finding is a part of its search, which has chosen its settings.
         boolean isOfSearch = search.signature() != null;
@@ -146,7 +146,7 @@ record PlannedTest(
                         ? search.searchedFaults()
                         : search.searchedFaults().plus(results.provenFaults()),
                 repetition,
-                EvidenceGap.of(results, search),
+                InconclusiveTestReason.of(results, search),
                 search.searchedTime(),
                 DiagnosisSummary.of(printed.path("diagnosis")),
                 program,

@@ -10,7 +10,7 @@ import raft.harness.explain.report.SourceProjectFinder;
 import raft.harness.explain.why.Diagnosis;
 import raft.harness.explain.why.SourceProject;
 import raft.harness.explain.why.TriggeringEvent;
-import raft.harness.plan.NodeEnvironment;
+import raft.harness.plan.SavedNodeEnvironment;
 import raft.harness.real.docker.engine.ProjectFolder;
 import raft.harness.search.RunResult;
 import raft.harness.search.SavedFailure;
@@ -68,8 +68,8 @@ public record DebugReplay(@Nullable String node, @Nullable Duration at, Terminal
                         ? "the run has no wrong step, so only a breakpoint() in Python stops it"
                         : "replaying up to %s, to debug %s"
                                 .formatted(Diagnosis.time(trigger.nanos() / 1e9), trigger.node()));
-        NodeEnvironment then = source.environment();
-        Instant date = Instant.parse(then == null ? NodeEnvironment.OLD_DATE : then.date());
+        SavedNodeEnvironment then = source.environment();
+        Instant date = Instant.parse(then == null ? SavedNodeEnvironment.OLD_DATE : then.date());
         Breakpoint breakpoint = null;
         int readsToSkip = 0;
         if (trigger != null) {
@@ -124,13 +124,15 @@ public record DebugReplay(@Nullable String node, @Nullable Duration at, Terminal
 
     /** The nodes may see the project at its old path, and their symbols may name either. */
     private static List<String> ownFolders(
-            SavedRun saved, @Nullable NodeEnvironment then, @Nullable NodeEnvironment today) {
+            SavedRun saved,
+            @Nullable SavedNodeEnvironment then,
+            @Nullable SavedNodeEnvironment today) {
         SourceProject project = SourceProjectFinder.of(saved);
         return project == null || !project.hasRaft()
                 ? List.of()
                 : Stream.of(then, today)
                         .filter(Objects::nonNull)
-                        .map(NodeEnvironment::folder)
+                        .map(SavedNodeEnvironment::folder)
                         .distinct()
                         .toList();
     }

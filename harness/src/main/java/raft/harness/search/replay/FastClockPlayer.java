@@ -18,9 +18,9 @@ import raft.harness.search.RunHandle;
 import raft.harness.search.RunResult;
 import raft.harness.search.SavedFailure;
 import raft.harness.search.SearchOptions;
-import raft.harness.search.WarmScenarios;
-import raft.harness.search.warm.ClusterProgress;
-import raft.harness.search.warm.ClusterRunner;
+import raft.harness.search.WarmScenarioFactory;
+import raft.harness.search.warm.ScenarioRunner;
+import raft.harness.search.warm.WarmClusterStatus;
 
 import java.io.IOException;
 import java.util.List;
@@ -34,7 +34,7 @@ import java.util.function.UnaryOperator;
  */
 public final class FastClockPlayer implements PlanPlayer {
 
-    private final ClusterRunner runner;
+    private final ScenarioRunner runner;
     private final SavedFailure saved;
     private final SearchOptions options;
     private final int roundsMax;
@@ -52,7 +52,7 @@ public final class FastClockPlayer implements PlanPlayer {
      * @param end after this, a cluster plays only one round
      */
     public FastClockPlayer(
-            ClusterRunner runner,
+            ScenarioRunner runner,
             SavedFailure saved,
             SearchOptions options,
             int roundsMax,
@@ -92,11 +92,11 @@ public final class FastClockPlayer implements PlanPlayer {
                 runner.run(
                         rounds.empty,
                         rounds,
-                        ClusterRunner.Conditions.untilBrokenRule(options.waived())
-                                .withIf(hasDiskFaults, ClusterRunner.Condition.DISK_FAULTS)
+                        ScenarioRunner.Conditions.untilBrokenRule(options.waived())
+                                .withIf(hasDiskFaults, ScenarioRunner.Condition.DISK_FAULTS)
                                 .withIf(
                                         endsAtWrongAnswer,
-                                        ClusterRunner.Condition.ENDS_AT_WRONG_ANSWER),
+                                        ScenarioRunner.Condition.ENDS_AT_WRONG_ANSWER),
                         handle);
         roundCount.addAndGet(Math.max(0, rounds.playedCount));
         Finding seen = run == null ? null : Finding.of(run);
@@ -129,7 +129,7 @@ public final class FastClockPlayer implements PlanPlayer {
     }
 
     /** Hands the plans to one cluster. */
-    private final class Rounds implements ClusterRunner.EpisodeSource {
+    private final class Rounds implements ScenarioRunner.EpisodeSource {
         final Scenario empty;
         final List<FaultPlan> plans;
         int playedCount = -1;
@@ -145,14 +145,14 @@ public final class FastClockPlayer implements PlanPlayer {
                             .map(one -> PlanParts.only(one.plan(), one.plan().faults()))
                             .toList();
             this.empty =
-                    WarmScenarios.emptyCluster(
+                    WarmScenarioFactory.emptyCluster(
                             Objects.requireNonNull(saved.seed()).number() + variation.number(),
                             saved.scenario().options().nodeCount(),
                             options);
         }
 
         @Override
-        public @Nullable Scenario next(ClusterProgress progress) {
+        public @Nullable Scenario next(WarmClusterStatus progress) {
             if (++playedCount == roundsMax * plans.size() || (playedCount > 0 && end.hasPassed())) {
                 return null;
             }
@@ -160,7 +160,7 @@ public final class FastClockPlayer implements PlanPlayer {
             Load load =
                     progress.calibration()
                             .load(EpisodeChainPlanner.requestsPerElection(turn), turn % 2 == 0);
-            return WarmScenarios.episode(
+            return WarmScenarioFactory.episode(
                     empty, varied.apply(plans.get(playedCount % plans.size())), load);
         }
     }

@@ -8,8 +8,8 @@ import raft.harness.explain.report.ReplayDivergence;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.judge.FindingSignature;
 import raft.harness.plan.FailureRate;
-import raft.harness.plan.NodeEnvironment;
 import raft.harness.plan.ReplayMetadata;
+import raft.harness.plan.SavedNodeEnvironment;
 import raft.harness.search.RunResult;
 import raft.harness.search.SavedFailure;
 import raft.harness.subject.Subject;
@@ -31,7 +31,7 @@ public record ReplayBaseline(
         FailureRate rate,
         ProgramChange change,
         ExecutionMode mode,
-        @Nullable NodeEnvironment today) {
+        @Nullable SavedNodeEnvironment today) {
 
     /** How the exact run of a replay relates to the original. */
     enum Likeness {
@@ -71,7 +71,7 @@ public record ReplayBaseline(
 
     /** Returns a sentence for each image that is not the original's. */
     List<String> otherImages() {
-        NodeEnvironment then = then();
+        SavedNodeEnvironment then = then();
         if (then == null || today == null) {
             return List.of();
         }
@@ -87,7 +87,7 @@ public record ReplayBaseline(
     }
 
     /** Returns what the nodes of the original inherited, or null. */
-    @Nullable NodeEnvironment then() {
+    @Nullable SavedNodeEnvironment then() {
         return source.environment();
     }
 

@@ -180,7 +180,7 @@ public final class ReplayLauncher {
             throws IOException {
         Path plan = source.planFile();
         if (subject.mode().usesScheduler() && source.hasEpisodes()) {
-            return new EpisodePlayer(
+            return new VirtualTimePlayer(
                     runner(subject),
                     source.episodes(subject.nodes()),
                     source.finding(),

@@ -6,7 +6,7 @@ import raft.harness.explain.report.SavedRun;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.FailureRate;
-import raft.harness.plan.NodeEnvironment;
+import raft.harness.plan.SavedNodeEnvironment;
 import raft.harness.search.RunResult;
 import raft.harness.subject.ProgramDigest;
 import raft.harness.virtual.sim.Divergence;
@@ -177,8 +177,8 @@ public record ReplaySummary(ReplayResult result) {
     }
 
     private String otherInterpreter() {
-        NodeEnvironment then = result.baseline.then();
-        NodeEnvironment today = result.baseline.today();
+        SavedNodeEnvironment then = result.baseline.then();
+        SavedNodeEnvironment today = result.baseline.today();
         return then == null || today == null
                 ? ""
                 : then.interpreters().stream()
@@ -189,8 +189,8 @@ public record ReplaySummary(ReplayResult result) {
     }
 
     private String otherVariables() {
-        NodeEnvironment then = result.baseline.then();
-        NodeEnvironment today = result.baseline.today();
+        SavedNodeEnvironment then = result.baseline.then();
+        SavedNodeEnvironment today = result.baseline.today();
         List<String> names =
                 then == null || today == null
                         ? List.of()

@@ -20,8 +20,8 @@ import raft.harness.search.Finding;
 import raft.harness.search.PlanParts;
 import raft.harness.search.RunResult;
 import raft.harness.search.SearchListener;
-import raft.harness.search.warm.ClusterPool;
-import raft.harness.search.warm.ClusterRunner;
+import raft.harness.search.warm.ClusterRunPool;
+import raft.harness.search.warm.ScenarioRunner;
 import raft.harness.support.files.FileFormat;
 
 import java.io.IOException;
@@ -49,14 +49,14 @@ final class CounterfactualReplays {
 
     private final Finding finding;
     private final RunResult original;
-    private final ClusterPool pool;
+    private final ClusterRunPool pool;
     private final SearchListener listener;
     private final Deadline end;
     private final Set<Long> needlessFaults = new HashSet<>();
     private boolean needsNoLoss;
 
     CounterfactualReplays(
-            Finding finding, ClusterPool pool, SearchListener listener, Duration time) {
+            Finding finding, ClusterRunPool pool, SearchListener listener, Duration time) {
         this.finding = finding;
         this.original = finding.run();
         this.pool = pool;
@@ -197,7 +197,7 @@ final class CounterfactualReplays {
         RunResult replay =
                 pool.playToEnd(
                         EpisodeScript.of(original).with(intervention),
-                        ClusterRunner.Conditions.ofReplay(finding),
+                        ScenarioRunner.Conditions.ofReplay(finding),
                         end,
                         "replaying it with one change at a time");
         return replay != null && before(replay, millis).equals(before(original, millis))

@@ -7,8 +7,8 @@ import raft.harness.search.EpisodeScript;
 import raft.harness.search.RunPool;
 import raft.harness.search.RunResult;
 import raft.harness.search.SearchListener;
-import raft.harness.search.warm.ClusterPool;
-import raft.harness.search.warm.ClusterRunner;
+import raft.harness.search.warm.ClusterRunPool;
+import raft.harness.search.warm.ScenarioRunner;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -19,13 +19,13 @@ import java.util.function.IntPredicate;
 final class FailureRateSampler {
     static final int USUAL_COUNT = 50;
 
-    private final ClusterPool pool;
+    private final ClusterRunPool pool;
     private final SearchListener listener;
     private final FindingSignature finding;
     private final List<RunResult> failed = new ArrayList<>();
     private final List<RunResult> passed = new ArrayList<>();
 
-    FailureRateSampler(ClusterPool pool, FindingSignature finding, SearchListener listener) {
+    FailureRateSampler(ClusterRunPool pool, FindingSignature finding, SearchListener listener) {
         this.pool = pool;
         this.finding = finding;
         this.listener = listener;
@@ -38,7 +38,7 @@ final class FailureRateSampler {
      */
     void play(
             EpisodeScript episodeScript,
-            ClusterRunner.Conditions conditions,
+            ScenarioRunner.Conditions conditions,
             int width,
             IntPredicate goesOn,
             Deadline end)

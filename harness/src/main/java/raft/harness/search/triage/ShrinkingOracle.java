@@ -15,8 +15,8 @@ import raft.harness.search.RunPool;
 import raft.harness.search.RunResult;
 import raft.harness.search.SearchListener;
 import raft.harness.search.Shrinker;
-import raft.harness.search.warm.ClusterPool;
-import raft.harness.search.warm.ClusterRunner;
+import raft.harness.search.warm.ClusterRunPool;
+import raft.harness.search.warm.ScenarioRunner;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -46,7 +46,7 @@ final class ShrinkingOracle implements Shrinker.Oracle {
     /** A run of the candidate with this index, and the finding if the run has shown it. */
     private record Attempt(int index, @Nullable Finding shown, boolean hasEndedAtLoop) {}
 
-    private final ClusterPool pool;
+    private final ClusterRunPool pool;
     private final int width;
     private final SearchListener listener;
     private final Finding original;
@@ -72,7 +72,7 @@ final class ShrinkingOracle implements Shrinker.Oracle {
     ShrinkingOracle(
             Finding finding,
             String usualWorkload,
-            ClusterPool pool,
+            ClusterRunPool pool,
             int width,
             Duration time,
             SearchListener listener)
@@ -146,7 +146,7 @@ final class ShrinkingOracle implements Shrinker.Oracle {
         RunResult whole =
                 pool.playToEnd(
                         EpisodeScript.of(reproduced.run()),
-                        ClusterRunner.Conditions.ofReplay(original),
+                        ScenarioRunner.Conditions.ofReplay(original),
                         patience,
                         "confirming the smallest plan");
         reproduced = whole == null ? null : original.in(whole);
@@ -190,7 +190,7 @@ final class ShrinkingOracle implements Shrinker.Oracle {
         Deadline starts = Deadline.after(countingTime);
         trials.play(
                 episodeScript,
-                ClusterRunner.Conditions.ofReplay(original),
+                ScenarioRunner.Conditions.ofReplay(original),
                 width,
                 count ->
                         (count < seedsMin && !trials.rate().wasMeasured())

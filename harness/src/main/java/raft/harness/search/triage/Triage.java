@@ -16,8 +16,8 @@ import raft.harness.search.RunResult;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.WarmSearchResults;
-import raft.harness.search.warm.ClusterPool;
-import raft.harness.search.warm.ClusterRunner;
+import raft.harness.search.warm.ClusterRunPool;
+import raft.harness.search.warm.ScenarioRunner;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -49,7 +49,7 @@ public final class Triage {
     private static final int ENOUGH_IN_VIRTUAL_TIME = 3;
 
     private final SearchOptions options;
-    private final ClusterPool pool;
+    private final ClusterRunPool pool;
     private final SearchListener observer;
     private final Deque<Finding> certain = new ArrayDeque<>();
     private final Deque<Finding> suspicions = new ArrayDeque<>();
@@ -68,7 +68,7 @@ public final class Triage {
     private boolean endsSearch;
     private int deepCount;
 
-    public Triage(SearchOptions options, ClusterPool pool, SearchListener observer) {
+    public Triage(SearchOptions options, ClusterRunPool pool, SearchListener observer) {
         this.options = options;
         this.pool = pool;
         this.observer = observer;
@@ -298,7 +298,7 @@ public final class Triage {
         RunResult replay =
                 pool.playToEnd(
                         EpisodeScript.of(sure.run()),
-                        ClusterRunner.Conditions.ofReplay(sure),
+                        ScenarioRunner.Conditions.ofReplay(sure),
                         end,
                         "replaying it");
         if (replay == null) {
@@ -306,10 +306,10 @@ public final class Triage {
         }
         Finding again = sure.in(replay);
         // An aborted run has not played its last episode to the end.
-        RepeatabilityCheck repeatabilityCheck =
+        ReplayFidelity repeatabilityCheck =
                 sure.run().wasAborted()
-                        ? new RepeatabilityCheck(true, "")
-                        : RepeatabilityCheck.of(sure.run(), replay);
+                        ? new ReplayFidelity(true, "")
+                        : ReplayFidelity.of(sure.run(), replay);
         if (again == null || !repeatabilityCheck.hasSameHistory()) {
             observer.tell(
                     "its replay was another run, so this finding may not repeat; see"

@@ -12,11 +12,11 @@ import raft.harness.explain.report.RunParameters;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.plan.FailureRate;
 import raft.harness.plan.Load;
-import raft.harness.plan.NodeEnvironment;
 import raft.harness.plan.PlanFile;
-import raft.harness.plan.Reproducer;
+import raft.harness.plan.ReproductionParameters;
 import raft.harness.plan.RequestedSettings;
 import raft.harness.plan.RunPolicy;
+import raft.harness.plan.SavedNodeEnvironment;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
 import raft.harness.run.Steering;
@@ -134,9 +134,9 @@ public final class ProcessRunner implements VirtualTimeRunner {
         SubjectRun run = SubjectRun.planned(subject, settings, first.options(), null, context);
         List<Path> folders = new ArrayList<>();
         List<UnservedException> unserved = new ArrayList<>();
-        VirtualTimeSteering scheduled =
+        VirtualTimeEpisodeDriver scheduled =
                 profile.mode.usesScheduler()
-                        ? new VirtualTimeSteering(warm, first, episodeScript)
+                        ? new VirtualTimeEpisodeDriver(warm, first, episodeScript)
                         : null;
         SubjectRun.Starter starter =
                 setup -> {
@@ -177,7 +177,7 @@ public final class ProcessRunner implements VirtualTimeRunner {
                 if (scheduled != null) {
                     handle.setEndedAtLoop(scheduled.loopNanos() > 0);
                     PlanFile.keep(
-                            Reproducer.of(scheduled.played(), testsClient),
+                            ReproductionParameters.of(scheduled.played(), testsClient),
                             Iterables.getFirst(results.signatures(), null),
                             Path.of(results.run()).resolve(SavedRun.PLAN));
                 }
@@ -212,12 +212,12 @@ public final class ProcessRunner implements VirtualTimeRunner {
     }
 
     @Override
-    public ClusterRunner apart() {
+    public ScenarioRunner apart() {
         return new ProcessRunner(subject, root, context, _ -> {});
     }
 
     @Override
-    public VirtualTimeRunner inEnvironment(NodeEnvironment saved) throws IOException {
+    public VirtualTimeRunner inEnvironment(SavedNodeEnvironment saved) throws IOException {
         return new ProcessRunner(subject.inEnvironment(saved), root, context, notices);
     }
 

@@ -2,7 +2,7 @@ package raft.harness.search.warm;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.plan.NodeEnvironment;
+import raft.harness.plan.SavedNodeEnvironment;
 import raft.harness.search.EpisodeScript;
 import raft.harness.search.RunHandle;
 import raft.harness.search.RunResult;
@@ -12,7 +12,7 @@ import java.io.IOException;
 /**
  * Runs scenarios in virtual time, where the list of a run's faults and loads repeats it exactly.
  */
-public interface VirtualTimeRunner extends ClusterRunner {
+public interface VirtualTimeRunner extends ScenarioRunner {
     /**
      * Like {@link #run}, for episodes that are given. The search learns nothing from such a run.
      */
@@ -20,7 +20,7 @@ public interface VirtualTimeRunner extends ClusterRunner {
             throws IOException, InterruptedException;
 
     /** Returns a runner of the same nodes, with the paths and variables of a saved run. */
-    VirtualTimeRunner inEnvironment(NodeEnvironment saved) throws IOException;
+    VirtualTimeRunner inEnvironment(SavedNodeEnvironment saved) throws IOException;
 
     /** Builds what all its clusters share, so that their starts do not wait for it. */
     void buildImages() throws IOException;

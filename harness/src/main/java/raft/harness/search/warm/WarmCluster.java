@@ -36,8 +36,8 @@ final class WarmCluster implements Steering, AutoCloseable {
     final ScaledClock clock;
     private final ProgramProfile profile;
     private final Scenario first;
-    private final ClusterRunner.EpisodeSource episodes;
-    private final ClusterRunner.Conditions conditions;
+    private final ScenarioRunner.EpisodeSource episodes;
+    private final ScenarioRunner.Conditions conditions;
     private final RunHandle handle;
     private final IdleClockAccelerator accelerator;
     private final WriteLatencies writes = new WriteLatencies();
@@ -61,8 +61,8 @@ final class WarmCluster implements Steering, AutoCloseable {
     WarmCluster(
             ProgramProfile profile,
             Scenario first,
-            ClusterRunner.EpisodeSource episodes,
-            ClusterRunner.Conditions conditions,
+            ScenarioRunner.EpisodeSource episodes,
+            ScenarioRunner.Conditions conditions,
             RunHandle handle) {
         this.profile = profile;
         this.first = first;
@@ -71,7 +71,7 @@ final class WarmCluster implements Steering, AutoCloseable {
         this.conditions = conditions;
         this.handle = handle;
         this.clock =
-                conditions.has(ClusterRunner.Condition.TRUE_SPEED)
+                conditions.has(ScenarioRunner.Condition.TRUE_SPEED)
                         ? ScaledClock.TRUE
                         : profile.newClock();
         this.accelerator = new IdleClockAccelerator(clock);
@@ -94,7 +94,7 @@ final class WarmCluster implements Steering, AutoCloseable {
             accelerator.start();
         }
         Needs needs =
-                conditions.has(ClusterRunner.Condition.DISK_FAULTS) || profile.mode.usesScheduler()
+                conditions.has(ScenarioRunner.Condition.DISK_FAULTS) || profile.mode.usesScheduler()
                         ? Needs.DISK_FAULTS
                         : usual.needs();
         Cluster started =
@@ -146,7 +146,7 @@ final class WarmCluster implements Steering, AutoCloseable {
         cluster = started;
         costs = new ClusterTimeCosts(age());
         MeasuredTimers known = profile.calibration();
-        if (!conditions.has(ClusterRunner.Condition.TRUE_SPEED) && isTypical()) {
+        if (!conditions.has(ScenarioRunner.Condition.TRUE_SPEED) && isTypical()) {
             // Only the first cluster tests the client.
             profile.started(clock, known == null ? readySeconds : age(), bootSeconds);
         }
@@ -238,7 +238,7 @@ final class WarmCluster implements Steering, AutoCloseable {
 
         Scenario next =
                 episodes.next(
-                        new ClusterProgress(
+                        new WarmClusterStatus(
                                 profile.capabilities(nodes),
                                 Objects.requireNonNull(profile.calibration()),
                                 ReachedGoals.of(record, nodes),
@@ -303,14 +303,14 @@ final class WarmCluster implements Steering, AutoCloseable {
     public boolean isOver() {
         return handle.isFinishing()
                 || (hasWrongAnswer
-                        && conditions.has(ClusterRunner.Condition.ENDS_AT_WRONG_ANSWER)
+                        && conditions.has(ScenarioRunner.Condition.ENDS_AT_WRONG_ANSWER)
                         && calibrator == null);
     }
 
     /** Returns whether it has shown something after which no episode should follow. */
     boolean hasViolation() {
-        return (hasWrongAnswer && conditions.has(ClusterRunner.Condition.ENDS_AT_WRONG_ANSWER))
-                || (conditions.has(ClusterRunner.Condition.ENDS_AT_BROKEN_RULE)
+        return (hasWrongAnswer && conditions.has(ScenarioRunner.Condition.ENDS_AT_WRONG_ANSWER))
+                || (conditions.has(ScenarioRunner.Condition.ENDS_AT_BROKEN_RULE)
                         && Objects.requireNonNull(cluster).messages().progress().breaksRule());
     }
 

@@ -7,7 +7,7 @@ import raft.harness.cluster.LogLine;
 import raft.harness.cluster.LogWindow;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Transition;
-import raft.harness.explain.earlier.OlderTimes;
+import raft.harness.explain.earlier.OlderClockSkewCorrector;
 import raft.harness.run.TransitionFile;
 
 import tools.jackson.databind.JsonNode;
@@ -30,7 +30,7 @@ final class Recording implements Inspection {
     private final Map<String, Node> nodes = new TreeMap<>();
     private final GrowingFile changes;
     private final Path folder;
-    private final Map<String, OlderTimes> olderTimes = new HashMap<>();
+    private final Map<String, OlderClockSkewCorrector> olderTimes = new HashMap<>();
     private final List<Transition> unseen = new ArrayList<>();
     private final List<Transition> all = new ArrayList<>();
     private final LongSupplier untilNanos;
@@ -192,7 +192,9 @@ final class Recording implements Inspection {
         long begin = beginMillis;
         return change.at(
                 olderTimes
-                        .computeIfAbsent(change.node(), node -> new OlderTimes(folder, node, begin))
+                        .computeIfAbsent(
+                                change.node(),
+                                node -> new OlderClockSkewCorrector(folder, node, begin))
                         .next(change.millis()));
     }
 

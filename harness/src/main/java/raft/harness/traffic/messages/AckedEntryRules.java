@@ -37,7 +37,7 @@ final class AckedEntryRules {
     private final ObservedNode node;
     private final DialectConfidence dialectConfidence;
     private final LeaderTerms leaderTerms;
-    private final DurabilityExpectations durabilityExpectations;
+    private final NodesAllowedToLoseState durabilityExpectations;
     private final LogIndexCalibration calibration;
     private @Nullable Held held;
 
@@ -57,7 +57,7 @@ final class AckedEntryRules {
             ObservedNode node,
             DialectConfidence dialectConfidence,
             LeaderTerms leaderTerms,
-            DurabilityExpectations durabilityExpectations,
+            NodesAllowedToLoseState durabilityExpectations,
             LogIndexCalibration calibration) {
         this.node = node;
         this.dialectConfidence = dialectConfidence;
@@ -259,7 +259,7 @@ final class AckedEntryRules {
                                     node,
                                     entryTerm,
                                     index,
-                                    DurabilityExpectations.killed(known.answer, vote),
+                                    NodesAllowedToLoseState.killed(known.answer, vote),
                                     request.term,
                                     request.from,
                                     request.lastTerm,
@@ -311,7 +311,7 @@ final class AckedEntryRules {
         }
         boolean hasCause =
                 known.shorter != null
-                        || DurabilityExpectations.restartedBetween(known.answer, answer);
+                        || NodesAllowedToLoseState.restartedBetween(known.answer, answer);
         if (meansMismatch || (hasCause && ++known.rejectionCount >= 2)) {
             String now = "now says that it does not have index " + request.prevIndex;
             lost(known, known.index, now, List.of(request, answer), RulePrerequisite.LOGS);
@@ -336,7 +336,7 @@ final class AckedEntryRules {
                                 node,
                                 index,
                                 known.leaderTerm.term,
-                                DurabilityExpectations.killed(known.answer, shown.getLast()),
+                                NodesAllowedToLoseState.killed(known.answer, shown.getLast()),
                                 now,
                                 cause),
                 proof,

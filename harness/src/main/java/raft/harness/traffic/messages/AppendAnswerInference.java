@@ -56,7 +56,7 @@ final class AppendAnswerInference {
         boolean showsNoPlace = append.prevIndex == Rpc.NONE;
         // Where appends show places, a message without one is too easily mistaken for an append.
         if ((showsNoPlace ? links.isEmpty() : !knowsLogs)
-                && !append.marks.containsValue(MessageTrait.BULK)) {
+                && !append.marks.containsValue(MessageFieldPredicate.BULK)) {
             count(append, Sign.IN_SEQUENCE);
         }
         if (showsNoPlace) {
@@ -118,7 +118,7 @@ final class AppendAnswerInference {
 
     private void count(@Nullable Rpc rpc, Sign sign) {
         if (rpc != null) {
-            census.count(MessageTrait.Sort.of(rpc), rpc.marks, sign);
+            census.count(MessageFieldPredicate.Sort.of(rpc), rpc.marks, sign);
         }
     }
 

@@ -31,9 +31,10 @@ final class AssumptionAdvice {
                             "A follower may take at most " + count + " of the entries in an append",
                             "",
                             "assume = " + UserFieldNames.WHOLE_APPENDS);
-            case DialectAssumption.Receipt(MessageTrait trait) -> noPromise(trait, check);
-            case DialectAssumption.NoPromise(MessageTrait trait) -> noPromise(trait, check);
-            case DialectAssumption.Opaque(MessageTrait trait) ->
+            case DialectAssumption.Receipt(MessageFieldPredicate trait) -> noPromise(trait, check);
+            case DialectAssumption.NoPromise(MessageFieldPredicate trait) ->
+                    noPromise(trait, check);
+            case DialectAssumption.Opaque(MessageFieldPredicate trait) ->
                     doubt(
                             subject(trait)
                                     + " may have a meaning for Raft that the lab does not know",
@@ -98,21 +99,21 @@ final class AssumptionAdvice {
                         Math.abs(choice.shift()));
     }
 
-    private static String noPromise(MessageTrait trait, RuleCheck check) {
+    private static String noPromise(MessageFieldPredicate trait, RuleCheck check) {
         RpcKind kind = trait.sort().kind();
         boolean isLiteral = !trait.isNegated() && !trait.value().startsWith("(");
         String test = trait.isOfField() ? trait.path() + " is " + trait.value() : trait.value();
         return kind == RpcKind.VOTE_REQUEST
                 ? doubt(
                         subject(trait) + " may be a pre-vote",
-                        isLiteral && !trait.path().equals(MessageTrait.FIELDS)
+                        isLiteral && !trait.path().equals(MessageFieldPredicate.FIELDS)
                                 ? "preVote = " + test
                                 : "",
                         denial(trait, check))
                 : doubt(subject(trait) + " may promise nothing", "", denial(trait, check));
     }
 
-    private static String subject(MessageTrait trait) {
+    private static String subject(MessageFieldPredicate trait) {
         String noun =
                 switch (trait.sort().kind()) {
                     case VOTE_REQUEST -> "A request for a vote";
@@ -125,18 +126,22 @@ final class AssumptionAdvice {
     }
 
     /** Returns the line which says that messages with a trait are what they seem. */
-    private static String denial(MessageTrait trait, RuleCheck check) {
+    private static String denial(MessageFieldPredicate trait, RuleCheck check) {
         if (trait.isOfField()) {
             return "ignore = " + trait.path();
         }
         String types =
                 check.census.traitsOf(trait.sort()).stream()
-                        .filter(one -> one.path().equals(MessageTrait.TYPE) && !one.isNegated())
+                        .filter(
+                                one ->
+                                        one.path().equals(MessageFieldPredicate.TYPE)
+                                                && !one.isNegated())
                         .filter(
                                 one ->
                                         one.equals(trait)
-                                                || trait.path().equals(MessageTrait.FIELDS))
-                        .map(MessageTrait::value)
+                                                || trait.path()
+                                                        .equals(MessageFieldPredicate.FIELDS))
+                        .map(MessageFieldPredicate::value)
                         .filter(type -> !type.isEmpty())
                         .collect(Collectors.joining(", "));
         return types.isEmpty()

@@ -42,7 +42,7 @@ public final class ClusterObserver implements MessageView {
     private final LeaderGuesser leaderGuesser;
 
     private final ClientRequestCoverage clientRequestCoverage;
-    private final AppliedStateCheck appliedStateCheck;
+    private final StateMachineDigestCheck appliedStateCheck;
 
     private long writtenCount;
     private long electionCount;
@@ -62,7 +62,7 @@ public final class ClusterObserver implements MessageView {
         this.nodes = List.copyOf(nodes);
         this.onElection = onElection;
 
-        this.appliedStateCheck = new AppliedStateCheck(rules);
+        this.appliedStateCheck = new StateMachineDigestCheck(rules);
         this.raftMessages = new RaftMessages(names, true);
         this.clientRequestCoverage = new ClientRequestCoverage(this.nodes, raftMessages.goals);
         if (!keepsState) {

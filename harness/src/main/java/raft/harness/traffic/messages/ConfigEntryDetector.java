@@ -116,7 +116,7 @@ final class ConfigEntryDetector {
         long count = forms.getOrDefault(words, 0L);
         return (count > FREQUENT && count * FREQUENT > entryCount)
                 || (words.stream().anyMatch(OF_CLIENTS.asMatchPredicate())
-                        && words.stream().noneMatch(ProtocolDeviations::namesMembers));
+                        && words.stream().noneMatch(ProtocolDeviationDetector::namesMembers));
     }
 
     /** Returns the words of a form that no command has, the longest first. */

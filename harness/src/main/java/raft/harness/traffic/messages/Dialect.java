@@ -59,7 +59,7 @@ final class Dialect {
     /** Changes the plain reading of a message that has an assumed trait. */
     void apply(Rpc rpc) {
         for (DialectAssumption one : assumptions) {
-            if (one instanceof DialectAssumption.NoPromise(MessageTrait trait)
+            if (one instanceof DialectAssumption.NoPromise(MessageFieldPredicate trait)
                     && trait.matches(rpc)) {
                 rpc.isVoid = true;
                 if (rpc.kind == RpcKind.APPEND_ANSWER) {
@@ -67,11 +67,11 @@ final class Dialect {
                 } else {
                     rpc.kind = RpcKind.PRE_VOTE;
                 }
-            } else if (one instanceof DialectAssumption.Receipt(MessageTrait trait)
+            } else if (one instanceof DialectAssumption.Receipt(MessageFieldPredicate trait)
                     && trait.matches(rpc)) {
                 rpc.isVoid = true;
                 rpc.kind = RpcKind.OTHER;
-            } else if (one instanceof DialectAssumption.Opaque(MessageTrait trait)
+            } else if (one instanceof DialectAssumption.Opaque(MessageFieldPredicate trait)
                     && trait.matches(rpc)) {
                 rpc.isOpaque = true;
                 rpc.yes = null;

@@ -23,16 +23,16 @@ sealed interface DialectAssumption {
     record AppendLimit(long count) implements DialectAssumption {}
 
     /** A success with this trait only says that an append has arrived. The real answer follows. */
-    record Receipt(MessageTrait trait) implements DialectAssumption {}
+    record Receipt(MessageFieldPredicate trait) implements DialectAssumption {}
 
     /** An answer of this type says yes only if it has this flag. */
     record RequiredFlag(RpcKind kind, String type, String path) implements DialectAssumption {}
 
     /** A message with this trait is no promise: it refuses, or it belongs to a pre-vote. */
-    record NoPromise(MessageTrait trait) implements DialectAssumption {}
+    record NoPromise(MessageFieldPredicate trait) implements DialectAssumption {}
 
     /** A message with this trait may mean anything that excuses a node. */
-    record Opaque(MessageTrait trait) implements DialectAssumption {}
+    record Opaque(MessageFieldPredicate trait) implements DialectAssumption {}
 
     /** These nodes count for no majority. */
     record Learners(Set<String> nodes) implements DialectAssumption {}

@@ -35,7 +35,7 @@ final class ElectionRules {
 
     private final DialectConfidence dialectConfidence;
     private final LeaderTerms leaderTerms;
-    private final DurabilityExpectations durabilityExpectations;
+    private final NodesAllowedToLoseState durabilityExpectations;
     private final Map<ObservedNode, TreeMap<Long, Candidacy>> candidacies = new HashMap<>();
 
     /** The votes of each node by term, with their requests. */
@@ -55,7 +55,7 @@ final class ElectionRules {
     ElectionRules(
             DialectConfidence dialectConfidence,
             LeaderTerms leaderTerms,
-            DurabilityExpectations durabilityExpectations,
+            NodesAllowedToLoseState durabilityExpectations,
             Dialect dialect) {
         this.hasOlderTerms = dialect.has(DialectAssumption.Habit.OLDER_TERMS);
         this.dialectConfidence = dialectConfidence;
@@ -85,7 +85,7 @@ final class ElectionRules {
             Rpc promised = promise.getLast();
             // A candidate may ask again after a restart, but not in a term that it had left.
             if (request.term < promise.getFirst().term
-                    && DurabilityExpectations.restartedBetween(promised, request)
+                    && NodesAllowedToLoseState.restartedBetween(promised, request)
                     && durabilityExpectations.bind(promised, request)) {
                 wentBack(promise, request.term, "asks for votes", List.of(request));
             }
@@ -167,7 +167,7 @@ final class ElectionRules {
                                     vote.from,
                                     before.to,
                                     request.term,
-                                    DurabilityExpectations.killed(before, vote),
+                                    NodesAllowedToLoseState.killed(before, vote),
                                     vote.to),
                     List.of(
                             before.request == null ? before : before.request,
@@ -204,7 +204,7 @@ final class ElectionRules {
                             .formatted(
                                     leaderTerm.leader,
                                     leaderTerm.term,
-                                    DurabilityExpectations.killed(leaderTerm.first, vote),
+                                    NodesAllowedToLoseState.killed(leaderTerm.first, vote),
                                     vote.to),
                     List.of(candidacy, leaderTerm.first, vote.request, vote),
                     RulePrerequisite.VOTES);
@@ -252,7 +252,7 @@ final class ElectionRules {
                         .formatted(
                                 last.from,
                                 promise.getFirst().term,
-                                DurabilityExpectations.killed(promise.getLast(), last),
+                                NodesAllowedToLoseState.killed(promise.getLast(), last),
                                 deed,
                                 term),
                 proof,

@@ -157,7 +157,7 @@ final class FieldNameGlossary {
                 role,
                 word.contains("snap") && !word.contains("index") && !word.contains("term"),
                 MEASURE.matcher(word).matches(),
-                ProtocolDeviations.namesGroup(path),
+                ProtocolDeviationDetector.namesGroup(path),
                 isIgnored);
     }
 

@@ -1,6 +1,6 @@
 package raft.harness.traffic.messages;
 
-import raft.harness.traffic.messages.MessageTrait.Sort;
+import raft.harness.traffic.messages.MessageFieldPredicate.Sort;
 
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 
 /**
  * Counts the shapes of a run's messages, and what the program did after each shape. It tells which
- * {@link MessageTrait}s set a message apart, and whether the program's behaviour has shown what
- * they mean.
+ * {@link MessageFieldPredicate}s set a message apart, and whether the program's behaviour has shown
+ * what they mean.
  */
 final class MessageShapeStatistics {
     /** A field with more values is a counter or an ID, and not a choice between meanings. */
@@ -106,10 +106,10 @@ final class MessageShapeStatistics {
     }
 
     /** Returns how many messages with a trait have shown a sign. */
-    long countOf(MessageTrait trait, Sign sign) {
+    long countOf(MessageFieldPredicate trait, Sign sign) {
         Column column = columnsOf(trait.sort()).getOrDefault(trait.path(), new Column());
         Tally tally =
-                trait.value().equals(MessageTrait.ANY)
+                trait.value().equals(MessageFieldPredicate.ANY)
                         ? column.present
                         : column.values.getOrDefault(trait.value(), new Tally());
         return trait.isNegated() ? total(trait.sort(), sign) - tally.of(sign) : tally.of(sign);
@@ -124,7 +124,7 @@ final class MessageShapeStatistics {
     }
 
     /** Returns whether every message of its sort has a trait. */
-    boolean isUniversal(MessageTrait trait) {
+    boolean isUniversal(MessageFieldPredicate trait) {
         return countOf(trait, Sign.SEEN) == total(trait.sort(), Sign.SEEN);
     }
 
@@ -143,21 +143,24 @@ final class MessageShapeStatistics {
     }
 
     /** Returns the traits of a message that could carry a meaning. */
-    List<MessageTrait> traitsOf(Rpc rpc) {
+    List<MessageFieldPredicate> traitsOf(Rpc rpc) {
         return traitsOf(Sort.of(rpc)).stream().filter(trait -> trait.matches(rpc)).toList();
     }
 
     /** Returns the traits that messages of a sort have had, the more general ones first. */
-    List<MessageTrait> traitsOf(Sort sort) {
-        Set<MessageTrait> traits = new LinkedHashSet<>();
+    List<MessageFieldPredicate> traitsOf(Sort sort) {
+        Set<MessageFieldPredicate> traits = new LinkedHashSet<>();
         columnsOf(sort)
                 .forEach(
                         (path, column) -> {
-                            MessageTrait present =
-                                    new MessageTrait(sort, path, MessageTrait.ANY, false);
+                            MessageFieldPredicate present =
+                                    new MessageFieldPredicate(
+                                            sort, path, MessageFieldPredicate.ANY, false);
                             if (present.isOfField()) {
                                 traits.add(present);
-                                traits.add(new MessageTrait(sort, path, MessageTrait.ANY, true));
+                                traits.add(
+                                        new MessageFieldPredicate(
+                                                sort, path, MessageFieldPredicate.ANY, true));
                             }
                             if (!namesNode(path)) {
                                 addValues(present, column, traits);
@@ -166,16 +169,23 @@ final class MessageShapeStatistics {
         return traits.stream().filter(trait -> countOf(trait, Sign.SEEN) > 0).toList();
     }
 
-    private static void addValues(MessageTrait present, Column column, Set<MessageTrait> traits) {
+    private static void addValues(
+            MessageFieldPredicate present, Column column, Set<MessageFieldPredicate> traits) {
         boolean isChoice = column.values.size() <= VALUES_MAX;
         column.values.forEach(
                 (value, tally) -> {
-                    if (isChoice || !present.isOfField() || value.equals(MessageTrait.BULK)) {
-                        traits.add(new MessageTrait(present.sort(), present.path(), value, false));
+                    if (isChoice
+                            || !present.isOfField()
+                            || value.equals(MessageFieldPredicate.BULK)) {
+                        traits.add(
+                                new MessageFieldPredicate(
+                                        present.sort(), present.path(), value, false));
                     }
                     // A status may be "ok", or else a text that is never the same.
                     if (!isChoice && 2 * tally.of(Sign.SEEN) > column.present.of(Sign.SEEN)) {
-                        traits.add(new MessageTrait(present.sort(), present.path(), value, true));
+                        traits.add(
+                                new MessageFieldPredicate(
+                                        present.sort(), present.path(), value, true));
                     }
                 });
     }

@@ -64,7 +64,7 @@ final class NodeIdInference {
             return null;
         }
         return meant.equals(rpc.to) || (meant.equals(rpc.from) && !isElected)
-                ? MessageTrait.ANY
+                ? MessageFieldPredicate.ANY
                 : "(another node)";
     }
 

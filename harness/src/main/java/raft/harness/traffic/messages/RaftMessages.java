@@ -173,7 +173,7 @@ public final class RaftMessages {
     /** Notes that a node has reported its state. */
     void reported(ObservedNode node) {
         for (Rpc rpc : reports.reported(node)) {
-            MessageTrait.Sort sort = MessageTrait.Sort.of(rpc);
+            MessageFieldPredicate.Sort sort = MessageFieldPredicate.Sort.of(rpc);
             Map<String, String> marks = rpc.marks;
             tell(each -> each.census.count(sort, marks, MessageShapeStatistics.Sign.CONTRADICTED));
         }
@@ -259,7 +259,7 @@ public final class RaftMessages {
         return hasSeenAll() ? firstElection.progress() : ElectionProgress.UNKNOWN;
     }
 
-    /** See {@link CatchUpDetector#isUnderWay}. */
+    /** See {@link OngoingCatchUpDetector#isUnderWay}. */
     public boolean isRepairing(long nowMillis) {
         return check.catchUpDetector.isUnderWay(nowMillis);
     }

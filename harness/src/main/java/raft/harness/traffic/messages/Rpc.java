@@ -145,7 +145,7 @@ final class Rpc {
 
     /**
      * All that could set it apart from other messages of its kind, by path; see {@link
-     * MessageTrait}.
+     * MessageFieldPredicate}.
      */
     final Map<String, String> marks = new HashMap<>();
 

@@ -28,7 +28,7 @@ final class RpcClassifier {
     }
 
     /** Returns the program's word for the kind. An envelope may have a type that tells nothing. */
-    String typeOf(FieldValues values) {
+    String typeOf(ConsumableMessageFields values) {
         String outer = values.text(FieldNameGlossary.Role.TYPE);
         MessageTypeMeaning words = glossary.words(outer);
         if (words.topic() == RpcKind.OTHER && !words.isForClients()) {
@@ -41,14 +41,14 @@ final class RpcClassifier {
         return outer;
     }
 
-    MessageTypeMeaning wordsOf(Rpc rpc, FieldValues values) {
+    MessageTypeMeaning wordsOf(Rpc rpc, ConsumableMessageFields values) {
         MessageTypeMeaning words = glossary.words(rpc.label + " " + rpc.type);
         return glossary.words(values.text(FieldNameGlossary.Role.TYPE)).isAnswer()
                 ? words.ofAnswer()
                 : words;
     }
 
-    RpcKind of(Rpc rpc, FieldValues values, MessageTypeMeaning words) {
+    RpcKind of(Rpc rpc, ConsumableMessageFields values, MessageTypeMeaning words) {
         RpcKind given = names.kind(rpc.label, rpc.type, values.all());
         rpc.isNamedByUser = given != null || names.assumes(UserFieldNames.PLAIN_MESSAGES);
         Rpc request = rpc.request;
@@ -70,7 +70,7 @@ final class RpcClassifier {
                 : PRE.matcher(field.value().asString("")).matches();
     }
 
-    private RpcKind guess(Rpc rpc, FieldValues values, MessageTypeMeaning words) {
+    private RpcKind guess(Rpc rpc, ConsumableMessageFields values, MessageTypeMeaning words) {
         boolean asksVote =
                 values.has(RaftFieldName.LAST_LOG_INDEX) || values.has(RaftFieldName.LAST_LOG_TERM);
         boolean appends =

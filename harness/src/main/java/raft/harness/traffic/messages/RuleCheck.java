@@ -48,13 +48,13 @@ final class RuleCheck {
     final UserFieldNames names;
     final Dialect dialect;
     final DialectConfidence dialectConfidence = new DialectConfidence();
-    final DurabilityExpectations durabilityExpectations = new DurabilityExpectations();
-    final CatchUpDetector catchUpDetector = new CatchUpDetector();
+    final NodesAllowedToLoseState durabilityExpectations = new NodesAllowedToLoseState();
+    final OngoingCatchUpDetector catchUpDetector = new OngoingCatchUpDetector();
     final MessageShapeStatistics census = new MessageShapeStatistics();
     final AppendAnswerInference appendAnswerInference = new AppendAnswerInference(census);
     final MatchIndexInference matchIndexInference = new MatchIndexInference();
     final UnknownMessages unknown;
-    final RpcParser rpcParser;
+    final RpcInterpreter rpcParser;
     final LeaderTerms leaderTerms;
     final LogIndexCalibration calibration;
     final ElectionRules elections;
@@ -62,7 +62,7 @@ final class RuleCheck {
     private final NodeIdInference nodeIdInference = new NodeIdInference(dialectConfidence);
     private final EntryTermInference entryTermInference;
     private final BatchSplitter batchSplitter;
-    private final ProtocolDeviations deviations;
+    private final ProtocolDeviationDetector deviations;
     private final CommitRules commits;
     private final Map<ObservedNode, Receiver> receivers = new HashMap<>();
 
@@ -83,8 +83,8 @@ final class RuleCheck {
         leaderTerms = new LeaderTerms(node -> learners.contains(node) || names.isLearner(node));
         unknown = new UnknownMessages(glossary, dialectConfidence);
         batchSplitter = new BatchSplitter(glossary);
-        rpcParser = new RpcParser(glossary, dialect, dialectConfidence, nodeIdInference);
-        deviations = new ProtocolDeviations(dialectConfidence, glossary);
+        rpcParser = new RpcInterpreter(glossary, dialect, dialectConfidence, nodeIdInference);
+        deviations = new ProtocolDeviationDetector(dialectConfidence, glossary);
         calibration = new LogIndexCalibration(dialectConfidence, dialect);
         entries = new ConfigEntryDetector(names, dialect, dialectConfidence);
         entryTermInference = new EntryTermInference(dialect, dialectConfidence);
@@ -177,7 +177,7 @@ final class RuleCheck {
         if (!rpc.isOpaque) {
             unknown.see(rpc);
         } else if (rpc.hasData
-                || rpc.marks.containsValue(MessageTrait.BULK)
+                || rpc.marks.containsValue(MessageFieldPredicate.BULK)
                 || rpc.mentionsSnapshot
                 || UnknownMessages.mayHideMessages(rpc)) {
             dialectConfidence.stop(RulePrerequisite.COMPLETE, "a message was not understood");

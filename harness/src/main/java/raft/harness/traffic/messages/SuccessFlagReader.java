@@ -28,7 +28,7 @@ final class SuccessFlagReader {
     }
 
     /** Sets {@link Rpc#yes} and {@link Rpc#isImplied}. */
-    void read(Rpc answer, FieldValues values, MessageTypeMeaning type) {
+    void read(Rpc answer, ConsumableMessageFields values, MessageTypeMeaning type) {
         boolean isVote = answer.kind != RpcKind.APPEND_ANSWER;
         RaftFieldName name =
                 isVote && values.has(RaftFieldName.VOTE_GRANTED)
@@ -77,7 +77,8 @@ final class SuccessFlagReader {
         return false;
     }
 
-    private boolean impliesYes(Rpc answer, FieldValues values, MessageTypeMeaning type) {
+    private boolean impliesYes(
+            Rpc answer, ConsumableMessageFields values, MessageTypeMeaning type) {
         boolean isVote = answer.kind != RpcKind.APPEND_ANSWER;
         UserFieldNames.Source source =
                 glossary.names.source(isVote ? RaftFieldName.VOTE_GRANTED : RaftFieldName.SUCCESS);
@@ -93,7 +94,7 @@ final class SuccessFlagReader {
     }
 
     /** Some programs answer only if they grant their vote. Nothing in such an answer can refuse. */
-    private static boolean isBareVote(Rpc answer, FieldValues values) {
+    private static boolean isBareVote(Rpc answer, ConsumableMessageFields values) {
         return !values.hasUnexplained()
                 && !answer.isAnswer
                 && BARE_VOTE.matcher(FieldFlattener.plain(answer.type)).matches();

@@ -13,7 +13,7 @@ final class UnknownMessages {
     private static final Pattern NESTED =
             Pattern.compile("(?i)prev_?log|granted|append_?entries|request_?vote");
 
-    private final Set<MessageTrait> traits = new LinkedHashSet<>();
+    private final Set<MessageFieldPredicate> traits = new LinkedHashSet<>();
 
     private final FieldNameGlossary glossary;
     private final DialectConfidence dialectConfidence;
@@ -24,12 +24,16 @@ final class UnknownMessages {
     }
 
     void see(Rpc rpc) {
-        String type = rpc.marks.get(MessageTrait.TYPE);
+        String type = rpc.marks.get(MessageFieldPredicate.TYPE);
         if (type == null || rpc.isNamedByUser || rpc.isVoid || traits.size() == TYPES_MAX) {
             return;
         }
-        MessageTrait trait =
-                new MessageTrait(MessageTrait.Sort.of(rpc), MessageTrait.TYPE, type, false);
+        MessageFieldPredicate trait =
+                new MessageFieldPredicate(
+                        MessageFieldPredicate.Sort.of(rpc),
+                        MessageFieldPredicate.TYPE,
+                        type,
+                        false);
         if (!traits.contains(trait) && (mayBeOfRaft(rpc) || mayHideMessages(rpc))) {
             traits.add(trait);
             if (glossary.words(rpc.type).topic() == RpcKind.APPEND || mayHideMessages(rpc)) {
@@ -50,11 +54,11 @@ final class UnknownMessages {
     static boolean mayHideMessages(Rpc rpc) {
         return (!rpc.isForClients
                         && rpc.type.matches("(?i).*(batch|bundle|zip|compress|pack|chunk|frag).*"))
-                || (rpc.marks.containsValue(MessageTrait.BULK)
+                || (rpc.marks.containsValue(MessageFieldPredicate.BULK)
                         && NESTED.matcher(rpc.body.toString()).find());
     }
 
-    Set<MessageTrait> traits() {
+    Set<MessageFieldPredicate> traits() {
         return traits;
     }
 }

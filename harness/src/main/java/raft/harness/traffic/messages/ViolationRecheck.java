@@ -6,7 +6,7 @@ import raft.harness.judge.Judgment;
 import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
 import raft.harness.judge.Suspicion;
-import raft.harness.traffic.messages.DialectHypotheses.Hypothesis;
+import raft.harness.traffic.messages.FalseAlarmHypotheses.Hypothesis;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -119,7 +119,7 @@ final class ViolationRecheck {
         for (SuspectedViolation suspectedViolation : last.dialectConfidence.breaches()) {
             List<Hypothesis> untried =
                     replaysLeft < 0
-                            ? DialectHypotheses.about(last, List.of(suspectedViolation))
+                            ? FalseAlarmHypotheses.about(last, List.of(suspectedViolation))
                             : List.of();
             file(suspectedViolation, untried, sure, doubtful);
         }
@@ -172,7 +172,7 @@ final class ViolationRecheck {
 
     /** A breach after the end of the trace stands only if the trace refutes every hypothesis. */
     private List<Hypothesis> unrefuted(RuleCheck live, RuleCheck first, SuspectedViolation late) {
-        for (Hypothesis hypothesis : DialectHypotheses.about(live, List.of(late))) {
+        for (Hypothesis hypothesis : FalseAlarmHypotheses.about(live, List.of(late))) {
             Step step = step(first, hypothesis);
             if (step != null && !step.addsBreaches) {
                 return List.of(hypothesis);
@@ -188,7 +188,7 @@ final class ViolationRecheck {
                 breaches.stream().map(SuspectedViolation::key).toList();
         int breachCount = from.dialectConfidence.breachKeys().size();
         Step best = null;
-        for (Hypothesis hypothesis : DialectHypotheses.about(from, breaches)) {
+        for (Hypothesis hypothesis : FalseAlarmHypotheses.about(from, breaches)) {
             if ((best != null && best.breachCount == 0) || --replaysLeft < 0) {
                 break;
             }

@@ -11,7 +11,7 @@ import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.Findings;
 import raft.harness.faults.Link;
 import raft.harness.faults.MessageTrigger;
-import raft.harness.plan.links.LinkFaults;
+import raft.harness.plan.links.ActiveLinkFaults;
 import raft.harness.real.host.Carrier;
 import raft.harness.traffic.messages.ObservedNode;
 import raft.harness.traffic.messages.RaftMessages;
@@ -299,7 +299,7 @@ final class Relay implements Source, Carrier {
                 transit.inject(fault, clock.nanoTime());
                 words = "all packets pass through the lab, which now applies " + fault.action();
             } else {
-                LinkFaults.Effect effect = transit.heal(fault, clock.nanoTime());
+                ActiveLinkFaults.Effect effect = transit.heal(fault, clock.nanoTime());
                 words =
                         effect == null
                                 ? "the links had been healed before"

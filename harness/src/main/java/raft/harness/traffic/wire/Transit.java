@@ -6,8 +6,8 @@ import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Link;
-import raft.harness.plan.links.HeldMessageFate;
-import raft.harness.plan.links.LinkFaults;
+import raft.harness.plan.links.ActiveLinkFaults;
+import raft.harness.plan.links.HoldFaultDecision;
 import raft.harness.traffic.decode.Backlog;
 
 import java.util.ArrayDeque;
@@ -70,7 +70,7 @@ final class Transit {
 
     private record Active(ActiveFault fault, long sinceNanos) {}
 
-    private final LinkFaults links = new LinkFaults();
+    private final ActiveLinkFaults links = new ActiveLinkFaults();
     private final Map<Long, Active> active = new LinkedHashMap<>();
     private final SplittableRandom random;
 
@@ -96,7 +96,7 @@ final class Transit {
     }
 
     /** Returns null if the fault is not active. Most of the packets that it held go on at once. */
-    LinkFaults.@Nullable Effect heal(ActiveFault fault, long nowNanos) {
+    ActiveLinkFaults.@Nullable Effect heal(ActiveFault fault, long nowNanos) {
         Active was = active.remove(fault.id());
         if (was == null) {
             return null;
@@ -138,7 +138,7 @@ final class Transit {
     }
 
     void send(Parcel parcel, long nowNanos) {
-        LinkFaults.Passage passage =
+        ActiveLinkFaults.Passage passage =
                 links.passage(parcel.link, parcel.bytes, random.nextLong(), nowNanos, _ -> {});
         boolean isDatagram = parcel.flow == null;
         if (isDatagram && passage.isLost()) {
@@ -146,12 +146,12 @@ final class Transit {
         }
         Set<Long> holders = new HashSet<>();
         for (Active one : active.values()) {
-            HeldMessageFate fate = fate(one, parcel, nowNanos);
-            if (isDatagram && fate == HeldMessageFate.LOST) {
+            HoldFaultDecision fate = fate(one, parcel, nowNanos);
+            if (isDatagram && fate == HoldFaultDecision.LOST) {
                 return;
-            } else if (fate == HeldMessageFate.HELD || fate == HeldMessageFate.LOST) {
+            } else if (fate == HoldFaultDecision.HELD || fate == HoldFaultDecision.LOST) {
                 holders.add(one.fault.id());
-            } else if (isDatagram && fate == HeldMessageFate.COPIED) {
+            } else if (isDatagram && fate == HoldFaultDecision.COPIED) {
                 add(new Waiting(parcel, new HashSet<>(Set.of(one.fault.id())), nowNanos), nowNanos);
             }
         }
@@ -165,21 +165,23 @@ final class Transit {
         }
     }
 
-    private HeldMessageFate fate(Active one, Parcel parcel, long nowNanos) {
+    private HoldFaultDecision fate(Active one, Parcel parcel, long nowNanos) {
         FaultAction action = one.fault.action();
-        if (!LinkFaults.linksOf(action).contains(parcel.link)) {
-            return HeldMessageFate.PASSED;
+        if (!ActiveLinkFaults.linksOf(action).contains(parcel.link)) {
+            return HoldFaultDecision.PASSED;
         }
         if (action instanceof FaultAction.PacketHold hold) {
-            HeldMessageFate fate =
-                    HeldMessageFate.of(
+            HoldFaultDecision fate =
+                    HoldFaultDecision.of(
                             hold, nowNanos - one.sinceNanos, parcel.type, parcel.link.from());
-            if (fate != HeldMessageFate.PASSED) {
+            if (fate != HoldFaultDecision.PASSED) {
                 links.countAffected(one.fault);
             }
             return fate;
         }
-        return action instanceof FaultAction.Cut ? HeldMessageFate.LOST : HeldMessageFate.PASSED;
+        return action instanceof FaultAction.Cut
+                ? HoldFaultDecision.LOST
+                : HoldFaultDecision.PASSED;
     }
 
     private void add(Waiting one, long nowNanos) {

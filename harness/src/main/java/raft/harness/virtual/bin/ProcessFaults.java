@@ -7,7 +7,7 @@ import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultOutcome.Status;
-import raft.harness.plan.links.LinkFaults;
+import raft.harness.plan.links.ActiveLinkFaults;
 
 import java.util.List;
 import java.util.Map;
@@ -107,7 +107,7 @@ final class ProcessFaults {
             done(change, Status.SKIPPED, List.of(reason));
             return;
         }
-        if (!LinkFaults.linksOf(action).isEmpty()) {
+        if (!ActiveLinkFaults.linksOf(action).isEmpty()) {
             done(
                     change,
                     Status.INSTALLED,

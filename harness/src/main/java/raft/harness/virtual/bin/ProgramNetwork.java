@@ -14,8 +14,8 @@ import raft.harness.faults.Link;
 import raft.harness.faults.MessageTrigger;
 import raft.harness.plan.Keyed;
 import raft.harness.plan.Keyed.Purpose;
+import raft.harness.plan.links.ActiveLinkFaults;
 import raft.harness.plan.links.HeldMessages;
-import raft.harness.plan.links.LinkFaults;
 import raft.harness.traffic.messages.ClusterObserver;
 import raft.harness.traffic.messages.MessageLog;
 
@@ -47,7 +47,7 @@ final class ProgramNetwork {
     private final ClientRequests clients;
     private final MessageLog messages;
     private final Services services = new Services();
-    private final LinkFaults links = new LinkFaults();
+    private final ActiveLinkFaults links = new ActiveLinkFaults();
 
     /** A copy of a client's request would be a second write, which Raft alone cannot prevent. */
     private final HeldMessages<Event.Delivery> holds =
@@ -164,7 +164,7 @@ final class ProgramNetwork {
         Link link = new Link(from.name(), to.name());
         long nth = sentCounts.merge(link, 1L, Long::sum);
         long draw = Keyed.key(settings.seed(), Purpose.NETWORK, from.number(), to.number(), nth);
-        LinkFaults.Passage passage =
+        ActiveLinkFaults.Passage passage =
                 links.passage(link, message.line().length(), draw, now, _ -> {});
         var network = settings.network();
         boolean lost =
@@ -279,7 +279,7 @@ final class ProgramNetwork {
             record(held.message(), cluster.nowNanos() + delay);
             cluster.later(delay, held);
         }
-        LinkFaults.Effect effect = links.heal(fault);
+        ActiveLinkFaults.Effect effect = links.heal(fault);
         return effect == null
                 ? "the links had been healed before"
                 : "the links work again; the fault affected " + effect;

@@ -2,7 +2,7 @@ package raft.harness.virtual.scheduled;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.plan.NodeEnvironment;
+import raft.harness.plan.SavedNodeEnvironment;
 import raft.harness.real.netns.WritableFolders;
 import raft.harness.support.files.ShellWords;
 
@@ -72,7 +72,7 @@ public final class RestoredEnvironment {
     }
 
     private final List<Move> moves;
-    private final @Nullable NodeEnvironment saved;
+    private final @Nullable SavedNodeEnvironment saved;
     private final Map<String, String> inherited;
 
     /** What the wall clocks show at the start. */
@@ -80,7 +80,7 @@ public final class RestoredEnvironment {
 
     private RestoredEnvironment(
             List<Move> moves,
-            @Nullable NodeEnvironment saved,
+            @Nullable SavedNodeEnvironment saved,
             Map<String, String> inherited,
             Instant date) {
         this.moves = moves;
@@ -103,7 +103,7 @@ public final class RestoredEnvironment {
      * @param folder the one in which the nodes start today
      * @param levelsUp how many folders above that one belong to the project
      */
-    public static RestoredEnvironment of(NodeEnvironment saved, Path folder, int levelsUp)
+    public static RestoredEnvironment of(SavedNodeEnvironment saved, Path folder, int levelsUp)
             throws IOException {
         Map<String, String> inherited = Variables.inherited();
         List<Move> moves = new ArrayList<>();
@@ -115,7 +115,7 @@ public final class RestoredEnvironment {
     /**
      * @throws IOException with one sentence for the user
      */
-    public static Instant dateOf(NodeEnvironment saved) throws IOException {
+    public static Instant dateOf(SavedNodeEnvironment saved) throws IOException {
         Instant date = StartDate.parse(saved.date());
         if (date == null) {
             throw new IOException(
@@ -183,7 +183,7 @@ public final class RestoredEnvironment {
     }
 
     /** Returns what nodes get that start in this folder. */
-    public NodeEnvironment given(Path folder, List<Path> interpreters) throws IOException {
+    public SavedNodeEnvironment given(Path folder, List<Path> interpreters) throws IOException {
         return saved == null ? Variables.today(folder, interpreters, date) : saved;
     }
 

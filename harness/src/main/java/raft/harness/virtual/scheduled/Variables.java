@@ -2,7 +2,7 @@ package raft.harness.virtual.scheduled;
 
 import com.google.common.collect.Maps;
 
-import raft.harness.plan.NodeEnvironment;
+import raft.harness.plan.SavedNodeEnvironment;
 import raft.harness.real.netns.NodeCommand;
 import raft.harness.support.os.User;
 
@@ -72,11 +72,11 @@ public final class Variables {
     }
 
     /** Returns what nodes get that start in this folder. */
-    static NodeEnvironment today(Path folder, List<Path> interpreters, Instant date)
+    static SavedNodeEnvironment today(Path folder, List<Path> interpreters, Instant date)
             throws IOException {
         Map<String, String> all = inherited();
         User user = User.atKeyboard();
-        return new NodeEnvironment(
+        return new SavedNodeEnvironment(
                 folder.toRealPath().toString(),
                 user.uid() + ":" + user.gid(),
                 lengths(all),

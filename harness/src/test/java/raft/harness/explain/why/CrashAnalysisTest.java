@@ -77,7 +77,7 @@ func (rf *Raft) onAnswer() {
                         List.of(),
                         new RecordedFacts.Coverage(true, false, true, true, true, false),
                         SourceProject.of(folder, "./node", ""));
-        return new DiagnosisBuilder(facts)
+        return new FailureDiagnoser(facts)
                 .diagnosis().pointers().stream().map(Diagnosis.Pointer::function).toList();
     }
 

@@ -46,7 +46,7 @@ final class LogDivergenceAnalysisTest {
     }
 
     /** n1 commits entry 2 and votes for n2, which then puts another entry in its place. */
-    private SuspectStep afterVoteFor(LogEntryId claimed, boolean gotSnapshot) {
+    private SuspectNodeAction afterVoteFor(LogEntryId claimed, boolean gotSnapshot) {
         LogEntryId first = new LogEntryId(1, 1);
         send("n2", Kind.APPEND, 1, new LogEntryId(0, 0), 1L);
         send("n1", Kind.APPEND, 2, first, 2L);

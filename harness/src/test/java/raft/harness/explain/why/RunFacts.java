@@ -169,7 +169,7 @@ final class RunFacts {
 
     /** Explains a rule that a node breaks now. */
     Diagnosis explain(Rule rule, String node, Long... proof) {
-        return new DiagnosisBuilder(
+        return new FailureDiagnoser(
                         facts(
                                 new DetectedFailure(
                                         rule, "broken", node, tick(), now, List.of(proof))))

@@ -46,11 +46,11 @@ final class StallAnalysisTest {
         return new StallAnalysis(evidence, new StallPeriod(evidence, END_NANOS));
     }
 
-    private SuspectStep step() {
+    private SuspectNodeAction step() {
         return steps(messages).find(_ -> List.of());
     }
 
-    private static SuspectStep stepWithBlockedThreads(int count, boolean holdsLock) {
+    private static SuspectNodeAction stepWithBlockedThreads(int count, boolean holdsLock) {
         var frame = new Diagnosis.Pointer("node.py", 7, "step_down", "", "");
         var stack = new Diagnosis.Stack(count, true, holdsLock, List.of(frame));
         return steps(List.of()).find(node -> node.equals("n2") ? List.of(stack) : List.of());

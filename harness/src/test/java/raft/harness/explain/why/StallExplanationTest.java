@@ -140,9 +140,9 @@ final class StallExplanationTest {
 
         assertThat(told.step().words()).endsWith("But no read succeeds.");
         assertThat(told.claims())
-                .extracting(Claim::kind)
-                .contains(Claim.Kind.NO_READ)
-                .doesNotContain(Claim.Kind.NO_WRITE);
+                .extracting(NonOccurrenceClaim::kind)
+                .contains(NonOccurrenceClaim.Kind.NO_READ)
+                .doesNotContain(NonOccurrenceClaim.Kind.NO_WRITE);
     }
 
     @Test

@@ -15,8 +15,8 @@ import java.util.List;
 final class TriggeringEventFinderTest {
     private final RunFacts run = new RunFacts("n1", "n2", "n3");
 
-    private DiagnosisBuilder broken(Rule rule, String node, Long... proof) {
-        return new DiagnosisBuilder(
+    private FailureDiagnoser broken(Rule rule, String node, Long... proof) {
+        return new FailureDiagnoser(
                 run.facts(
                         new DetectedFailure(
                                 rule, "broken", node, run.now, run.now, List.of(proof))));
@@ -49,7 +49,7 @@ final class TriggeringEventFinderTest {
         heartbeat(2);
         stand("n2", 2, 0);
 
-        DiagnosisBuilder diagnosisBuilder = broken(Rules.ACKNOWLEDGED_ARE_KEPT, "n2", 0L, 1L, 11L);
+        FailureDiagnoser diagnosisBuilder = broken(Rules.ACKNOWLEDGED_ARE_KEPT, "n2", 0L, 1L, 11L);
 
         assertThat(diagnosisBuilder.trigger().message()).isEqualTo(cut);
         assertThat(diagnosisBuilder.diagnosis().step().seconds()).isEqualTo(cut.nanos() / 1e9);
@@ -78,7 +78,7 @@ final class TriggeringEventFinderTest {
         SentMessage request = run.messages.getLast();
         run.answer(Kind.VOTE_ANSWER, true);
 
-        DiagnosisBuilder diagnosisBuilder = broken(Rules.UP_TO_DATE, "n2", 0L, 1L, 4L, 5L);
+        FailureDiagnoser diagnosisBuilder = broken(Rules.UP_TO_DATE, "n2", 0L, 1L, 4L, 5L);
 
         assertThat(diagnosisBuilder.trigger().message()).isEqualTo(request);
         assertThat(diagnosisBuilder.diagnosis().name()).endsWith(Rules.UP_TO_DATE.name());
@@ -91,7 +91,7 @@ final class TriggeringEventFinderTest {
         SentMessage late = run.messages.getLast();
         run.send("n1", "n2", Kind.APPEND, "'term': 2, 'index': 0");
 
-        DiagnosisBuilder diagnosisBuilder = broken(Rules.ELECTION, "n1", 2L);
+        FailureDiagnoser diagnosisBuilder = broken(Rules.ELECTION, "n1", 2L);
 
         assertThat(diagnosisBuilder.trigger().message()).isEqualTo(late);
         assertThat(diagnosisBuilder.diagnosis().messages())

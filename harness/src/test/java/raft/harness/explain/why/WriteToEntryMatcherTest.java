@@ -17,12 +17,12 @@ import java.util.TreeMap;
 /** A workload may write the same value to the same key again. */
 final class WriteToEntryMatcherTest {
     private final List<HistoryEvent> events = new ArrayList<>();
-    private final List<NodeStateChange> changes = new ArrayList<>();
+    private final List<LogOrVoteChange> changes = new ArrayList<>();
 
     /** Adds a write that takes one second, and its entry. Returns its invocation. */
     private HistoryEvent write(long second) {
         changes.add(
-                new NodeStateChange(
+                new LogOrVoteChange(
                         second * 1_000_000, "log", 1, (changes.size() + 1) + "/1", "write 7 8"));
         HistoryEvent invocation = event(second, Type.INVOKE);
         var _ = event(second + 1, Type.OK);

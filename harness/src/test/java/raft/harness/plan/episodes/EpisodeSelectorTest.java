@@ -12,7 +12,7 @@ import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Trigger;
 import raft.harness.plan.Load;
-import raft.harness.plan.Reproducer;
+import raft.harness.plan.ReproductionParameters;
 import raft.harness.plan.Scenario;
 
 import java.util.EnumSet;
@@ -162,7 +162,7 @@ final class EpisodeSelectorTest {
                                                 .lasting(1_000_000))
                         .toList();
         FaultPlan whole = joined(played);
-        Reproducer reproducer = Reproducer.of(played, false);
+        ReproductionParameters reproducer = ReproductionParameters.of(played, false);
         assertThat(joined(reproducer.scenarios(whole))).isEqualTo(whole);
         assertThat(reproducer.fits(whole)).isTrue();
         assertThat(reproducer.fits(played.getFirst().plan())).isFalse();

@@ -74,7 +74,7 @@ final class InterruptedOperationTest {
         List<Boolean> bursts = new ArrayList<>();
         for (int seed = 0; seed < 20; seed++) {
             PlanBuilder plan = new PlanBuilder(seed, FOUR);
-            plan.snapshotAbsence = NodeAbsence.ofWrites(writes);
+            plan.snapshotAbsence = EventsMissedWhileAbsent.ofWrites(writes);
             removal.write(plan);
             PlannedFault first = plan.build().faults().getFirst();
             bursts.add(

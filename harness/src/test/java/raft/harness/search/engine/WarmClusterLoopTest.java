@@ -33,8 +33,8 @@ import raft.harness.search.SearchTotals;
 import raft.harness.search.TestSubjects;
 import raft.harness.search.WarmSearchResults;
 import raft.harness.search.replay.ReplaySummary;
-import raft.harness.search.warm.ClusterRunner;
 import raft.harness.search.warm.FakeRunner;
+import raft.harness.search.warm.ScenarioRunner;
 import raft.harness.subject.Subject;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -99,7 +99,7 @@ final class WarmClusterLoopTest {
         return search(runner, 6, Duration.ofHours(1));
     }
 
-    private WarmSearchResults search(ClusterRunner nodes, int count, Duration budget)
+    private WarmSearchResults search(ScenarioRunner nodes, int count, Duration budget)
             throws Exception {
         var options = new SearchOptions.Builder(root);
         options.count = count;
@@ -129,7 +129,7 @@ final class WarmClusterLoopTest {
                 search, search.failures().getFirst(), runner.subject(), usualOptions());
     }
 
-    private String retry(SavedFailure saved, ClusterRunner nodes) throws Exception {
+    private String retry(SavedFailure saved, ScenarioRunner nodes) throws Exception {
         Deadline far = Deadline.after(Duration.ofHours(1));
         CampaignFolder search = CampaignFolder.newestFirst(root).getFirst();
         try (var loop =
@@ -333,7 +333,7 @@ final class WarmClusterLoopTest {
         WarmSearchResults totals =
                 search(
                         (run, results) -> {
-                            if (run.conditions().has(ClusterRunner.Condition.DISK_FAULTS)) {
+                            if (run.conditions().has(ScenarioRunner.Condition.DISK_FAULTS)) {
                                 results.put("verdict", "error").withArray("reasons").add("late");
                             }
                         });
@@ -401,8 +401,8 @@ final class WarmClusterLoopTest {
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void theBudgetEndsASearchWhoseNodesNeverAnswer() throws Exception {
-        ClusterRunner hanging =
-                new ClusterRunner() {
+        ScenarioRunner hanging =
+                new ScenarioRunner() {
                     @Override
                     public RunResult run(
                             Scenario first,
@@ -504,7 +504,7 @@ final class WarmClusterLoopTest {
         SavedFailure saved = savedFailure();
         assertThat(saved.scenarios().getFirst().plan().faults()).hasSize(1);
 
-        ClusterRunner harder =
+        ScenarioRunner harder =
                 new FakeRunner(
                         Files.createDirectory(root.resolve("later")),
                         (run, results) -> {
@@ -527,7 +527,7 @@ final class WarmClusterLoopTest {
                     }
                 });
         SavedFailure saved = savedFailure();
-        ClusterRunner fixed =
+        ScenarioRunner fixed =
                 new FakeRunner(
                         Files.createDirectory(root.resolve("later")),
                         (run, results) -> {

@@ -16,9 +16,9 @@ import raft.harness.search.Finding;
 import raft.harness.search.RunHandle;
 import raft.harness.search.RunResult;
 import raft.harness.search.SearchListener;
-import raft.harness.search.warm.ClusterPool;
-import raft.harness.search.warm.ClusterRunner;
+import raft.harness.search.warm.ClusterRunPool;
 import raft.harness.search.warm.FakeRunner;
+import raft.harness.search.warm.ScenarioRunner;
 import raft.harness.support.files.FileFormat;
 
 import tools.jackson.databind.node.ObjectNode;
@@ -53,8 +53,8 @@ final class CounterfactualReplaysTest {
                 new FakeRunner(folder, (_, results) -> breaksAtStart(rule, results))
                         .run(
                                 CALM,
-                                ClusterRunner.EpisodeSource.NONE,
-                                ClusterRunner.Conditions.toTheEnd(Set.of()),
+                                ScenarioRunner.EpisodeSource.NONE,
+                                ScenarioRunner.Conditions.toTheEnd(Set.of()),
                                 new RunHandle());
         return Objects.requireNonNull(
                 Finding.of(
@@ -74,7 +74,7 @@ final class CounterfactualReplaysTest {
         Finding finding = simulated(rule);
         var real = new FakeRunner(folder, (_, results) -> inRealTime.accept(results));
         var listener = new SearchListener() {};
-        try (var pool = new ClusterPool(real, null, listener)) {
+        try (var pool = new ClusterRunPool(real, null, listener)) {
             new CounterfactualReplays(finding, pool, listener, Duration.ofHours(1)).run();
         }
         assertThat(real.runs).hasSizeLessThan(2).noneMatch(FakeRunner.Played::isFast);

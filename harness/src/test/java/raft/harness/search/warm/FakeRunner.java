@@ -36,7 +36,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /** Nodes that only pretend to run. A cluster plays episodes until its results have a flaw. */
-public final class FakeRunner implements ClusterRunner {
+public final class FakeRunner implements ScenarioRunner {
     public static final MeasuredTimers CALIBRATION =
             new MeasuredTimers(1_000, 100, 2, Load.USUAL, false);
     private static final JsonMapper JSON =
@@ -50,7 +50,7 @@ public final class FakeRunner implements ClusterRunner {
         }
 
         public boolean isFast() {
-            return !conditions.has(ClusterRunner.Condition.TRUE_SPEED);
+            return !conditions.has(ScenarioRunner.Condition.TRUE_SPEED);
         }
 
         public int faultCount() {
@@ -101,7 +101,7 @@ public final class FakeRunner implements ClusterRunner {
         while (goesOn(results, conditions) && !handle.isFinishing()) {
             Scenario next =
                     more.next(
-                            new ClusterProgress(
+                            new WarmClusterStatus(
                                     all,
                                     CALIBRATION,
                                     new GoalCounts(),
@@ -157,7 +157,7 @@ public final class FakeRunner implements ClusterRunner {
                 results.has("explanation") && results.path("brokenRules").isEmpty();
         return results.path("verdict").asString().equals("valid")
                 || (hasOnlyWrongAnswer
-                        && !conditions.has(ClusterRunner.Condition.ENDS_AT_WRONG_ANSWER));
+                        && !conditions.has(ScenarioRunner.Condition.ENDS_AT_WRONG_ANSWER));
     }
 
     private static List<FindingSignature> signatures(ObjectNode results) {

@@ -8,9 +8,9 @@ import raft.harness.cluster.Intervention;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.PlannedFault;
 import raft.harness.judge.Outcome;
-import raft.harness.plan.NodeEnvironment;
 import raft.harness.plan.PlanFile;
-import raft.harness.plan.Reproducer;
+import raft.harness.plan.ReproductionParameters;
+import raft.harness.plan.SavedNodeEnvironment;
 import raft.harness.plan.Scenario;
 import raft.harness.search.EpisodeScript;
 import raft.harness.search.RunHandle;
@@ -94,7 +94,7 @@ public final class FakeScheduler implements VirtualTimeRunner {
         RunResult run = nodes.run(first, noted, conditions, handle);
         hasStarted |= run.outcome() != Outcome.ERROR;
         PlanFile.keep(
-                Reproducer.of(episodes, false),
+                ReproductionParameters.of(episodes, false),
                 Iterables.getFirst(run.results().signatures(), null),
                 run.planFile());
         return run;
@@ -119,7 +119,7 @@ public final class FakeScheduler implements VirtualTimeRunner {
     }
 
     @Override
-    public VirtualTimeRunner inEnvironment(NodeEnvironment saved) {
+    public VirtualTimeRunner inEnvironment(SavedNodeEnvironment saved) {
         return this;
     }
 

@@ -15,7 +15,7 @@ import raft.harness.search.RunResult;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.SubjectRun;
 import raft.harness.search.TestSubjects;
-import raft.harness.search.WarmScenarios;
+import raft.harness.search.WarmScenarioFactory;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ import java.util.Set;
 final class WarmClusterTest {
     @TempDir private Path root;
     private final List<String> notices = new ArrayList<>();
-    private final List<ClusterProgress> asked = new ArrayList<>();
+    private final List<WarmClusterStatus> asked = new ArrayList<>();
 
     private ProcessRunner runner(String bug) {
         return new ProcessRunner(
@@ -39,9 +39,9 @@ final class WarmClusterTest {
     private RunResult play(ProcessRunner runner, int episodeCount, RunHandle handle)
             throws Exception {
         SearchOptions options = new SearchOptions.Builder(root).build(List.of(), Set.of());
-        Scenario empty = WarmScenarios.emptyCluster(1, 3, options);
+        Scenario empty = WarmScenarioFactory.emptyCluster(1, 3, options);
         asked.clear();
-        ClusterRunner.EpisodeSource episodes =
+        ScenarioRunner.EpisodeSource episodes =
                 progress -> {
                     asked.add(progress);
                     MeasuredTimers measured = progress.calibration();
@@ -56,13 +56,13 @@ final class WarmClusterTest {
                                     .aimedAt(Target.LEADER);
                     return asked.size() > episodeCount
                             ? null
-                            : WarmScenarios.episode(
+                            : WarmScenarioFactory.episode(
                                     empty,
                                     new FaultPlan(List.of(cut), true, election),
                                     measured.load(10, false));
                 };
         return runner.run(
-                empty, episodes, ClusterRunner.Conditions.untilBrokenRule(Set.of()), handle);
+                empty, episodes, ScenarioRunner.Conditions.untilBrokenRule(Set.of()), handle);
     }
 
     @Test
@@ -77,7 +77,7 @@ final class WarmClusterTest {
         assertThat(runner.startSeconds()).isPositive();
 
         RunResult second = play(runner, 2, new RunHandle());
-        assertThat(asked).extracting(ClusterProgress::calibration).containsOnly(measured);
+        assertThat(asked).extracting(WarmClusterStatus::calibration).containsOnly(measured);
         assertThat(second.scenario().plan().faults()).hasSize(2);
         assertThat(second.isComplete()).isTrue();
         assertThat(second.results().signatures()).isEmpty();
@@ -92,7 +92,7 @@ final class WarmClusterTest {
 
         assertThat(asked).hasSize(4);
         assertThat(asked)
-                .extracting(ClusterProgress::nodeSeconds)
+                .extracting(WarmClusterStatus::nodeSeconds)
                 .isSorted()
                 .doesNotHaveDuplicates();
         assertThat(asked.getLast().hasProvenLastFault()).isTrue();

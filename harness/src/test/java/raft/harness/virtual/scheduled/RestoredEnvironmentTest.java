@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import raft.harness.explain.report.RunParameters;
-import raft.harness.plan.NodeEnvironment;
+import raft.harness.plan.SavedNodeEnvironment;
 
 import tools.jackson.databind.json.JsonMapper;
 
@@ -27,7 +27,7 @@ final class RestoredEnvironmentTest {
             throws IOException {
         Map<String, Long> lengths = Maps.transformValues(then, Variables::length);
         return RestoredEnvironment.of(
-                new NodeEnvironment(
+                new SavedNodeEnvironment(
                         folder, "0:0", lengths, then, List.of(), "2030-01-02T00:00:00Z", Map.of()),
                 project,
                 0);
@@ -40,7 +40,7 @@ final class RestoredEnvironmentTest {
 
     @Test
     void aPlanWithoutADateHasThatOfEarlierReleases() throws IOException {
-        NodeEnvironment old = JsonMapper.shared().readValue("{}", NodeEnvironment.class);
+        SavedNodeEnvironment old = JsonMapper.shared().readValue("{}", SavedNodeEnvironment.class);
         assertThat(RestoredEnvironment.of(old, project, 0).date).isEqualTo("2027-01-15T08:00:00Z");
     }
 

@@ -3,9 +3,9 @@ package raft.testing.claims;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import raft.harness.explain.why.Claim;
-import raft.harness.explain.why.Claim.Kind;
 import raft.harness.explain.why.Diagnosis;
+import raft.harness.explain.why.NonOccurrenceClaim;
+import raft.harness.explain.why.NonOccurrenceClaim.Kind;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -71,7 +71,7 @@ public final class RawRun {
                     if (Pattern.compile(words).matcher(text).find()) {
                         assertThat(diagnosis.claims())
                                 .as(text)
-                                .extracting(Claim::kind)
+                                .extracting(NonOccurrenceClaim::kind)
                                 .contains(kind);
                     }
                 });
@@ -102,7 +102,7 @@ public final class RawRun {
         }
     }
 
-    public boolean holds(Claim claim) {
+    public boolean holds(NonOccurrenceClaim claim) {
         return switch (claim.kind()) {
             case SILENT -> traffic(claim).findAny().isEmpty() && gists(claim).findAny().isEmpty();
             case NO_WRITE, NO_READ ->
@@ -118,7 +118,7 @@ public final class RawRun {
         };
     }
 
-    private Predicate<JsonNode> refutation(Claim claim) {
+    private Predicate<JsonNode> refutation(NonOccurrenceClaim claim) {
         Predicate<JsonNode> hasEntries = gist -> !gist.path("terms").isEmpty();
         Set<JsonNode> heartbeats =
                 lines("messages.jsonl")
@@ -157,7 +157,7 @@ public final class RawRun {
     /**
      * Either the node's report after its start or one of its messages must show the shorter log.
      */
-    private boolean showsLoss(Claim claim) {
+    private boolean showsLoss(NonOccurrenceClaim claim) {
         double atMillis = (begin() + claim.toSeconds()) * 1e3;
         List<JsonNode> report =
                 lines("raft.jsonl")
@@ -174,8 +174,8 @@ public final class RawRun {
             return report.stream().noneMatch(line -> is(line, "value", claim.subject()));
         }
         long[] entry = Stream.of(claim.subject().split("/")).mapToLong(Long::parseLong).toArray();
-        Claim sign =
-                new Claim(
+        NonOccurrenceClaim sign =
+                new NonOccurrenceClaim(
                         claim.kind(),
                         claim.node(),
                         "",
@@ -236,7 +236,7 @@ public final class RawRun {
                                                                                                 "r")))));
     }
 
-    private Stream<JsonNode> traffic(Claim claim) {
+    private Stream<JsonNode> traffic(NonOccurrenceClaim claim) {
         double begin = begin();
         return lines("links.jsonl")
                 .filter(
@@ -248,7 +248,7 @@ public final class RawRun {
                                                 line.path("lastMicros").asDouble() / 1e6 - begin));
     }
 
-    private Stream<JsonNode> gists(Claim claim) {
+    private Stream<JsonNode> gists(NonOccurrenceClaim claim) {
         double begin = beginOfMessages();
         return lines("messages.jsonl")
                 .filter(
@@ -273,13 +273,13 @@ public final class RawRun {
                                         .put("type", type));
     }
 
-    private boolean isOn(Claim claim, JsonNode from, JsonNode to) {
+    private boolean isOn(NonOccurrenceClaim claim, JsonNode from, JsonNode to) {
         return nodes().containsAll(List.of(from.asString(""), to.asString("")))
                 && List.of("", from.asString()).contains(claim.node())
                 && List.of("", to.asString()).contains(claim.peer());
     }
 
-    private static boolean overlaps(Claim claim, double first, double last) {
+    private static boolean overlaps(NonOccurrenceClaim claim, double first, double last) {
         return last > claim.fromSeconds() + SLACK && first < claim.toSeconds() - SLACK;
     }
 

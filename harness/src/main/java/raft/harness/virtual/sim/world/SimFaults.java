@@ -15,11 +15,11 @@ import raft.harness.judge.Rules;
 import raft.harness.plan.Keyed;
 import raft.harness.plan.Keyed.Purpose;
 import raft.harness.plan.SimulatedFaults;
-import raft.harness.plan.coverage.KnownLimitExemption;
 import raft.harness.plan.coverage.Sometimes;
+import raft.harness.plan.coverage.ToleratedNodeLimitation;
+import raft.harness.plan.links.ActiveLinkFaults;
+import raft.harness.plan.links.ActiveLinkFaults.Passage;
 import raft.harness.plan.links.HeldMessages;
-import raft.harness.plan.links.LinkFaults;
-import raft.harness.plan.links.LinkFaults.Passage;
 import raft.harness.virtual.sim.world.PowerSupply.During;
 
 import java.util.ArrayList;
@@ -55,7 +55,7 @@ final class SimFaults {
     private final List<SimNode> nodes;
     private final SimAdministration administration;
 
-    private final LinkFaults linkFaults = new LinkFaults();
+    private final ActiveLinkFaults linkFaults = new ActiveLinkFaults();
     private final HeldMessages<Delivery> holds = new HeldMessages<>(linkFaults, _ -> true);
     private final Set<Long> activeIds = new TreeSet<>();
 
@@ -182,8 +182,8 @@ final class SimFaults {
         if (change.injected && (endangersLease || action instanceof FaultAction.OldFile)) {
             world.census.used(
                     endangersLease
-                            ? KnownLimitExemption.LEASE_DRIFT
-                            : KnownLimitExemption.OLDER_COPY);
+                            ? ToleratedNodeLimitation.LEASE_DRIFT
+                            : ToleratedNodeLimitation.OLDER_COPY);
         }
         return endangersLease
                 ? "leases are on, and a clock that drifts could make them unsafe"

@@ -3,7 +3,7 @@ package raft.harness.virtual.sim.world;
 import raft.core.Message;
 import raft.harness.plan.Keyed;
 import raft.harness.plan.Keyed.Purpose;
-import raft.harness.plan.links.LinkFaults;
+import raft.harness.plan.links.ActiveLinkFaults;
 
 /** Carries the messages between simulated nodes. It delays, loses and duplicates them at random. */
 final class SimNetwork {
@@ -53,7 +53,7 @@ final class SimNetwork {
             world.recorder.sent(from, receiver, message, -1);
             return;
         }
-        LinkFaults.Passage passage = world.faults.passage(from, receiver, message, draw);
+        ActiveLinkFaults.Passage passage = world.faults.passage(from, receiver, message, draw);
         if (passage.isLost()) {
             world.recorder.sent(from, receiver, message, -1);
             return;

@@ -1,0 +1,32 @@
+package raft.harness.search.engine;
+
+import raft.harness.search.SearchResult;
+import raft.harness.search.WarmSearchResults;
+
+/**
+ * Whether a search has run in virtual time, in real time, or in both.
+ *
+ * @param whyReal why it has left virtual time or never used it, as a clause after "because"; "" if
+ *     there was no choice
+ * @param nodeSeconds how long its clusters have run, on their own clocks
+ */
+public record TimeModesUsed(boolean virtual, boolean real, String whyReal, double nodeSeconds) {
+    public static TimeModesUsed of(SearchResult result, String whyReal) {
+        WarmSearchResults clusters = result.clusters();
+        // A search without clusters runs in memory, which is virtual time.
+
+        return new TimeModesUsed(
+                clusters == null || clusters.statistics().hasVirtualEpisode(),
+                clusters != null && clusters.statistics().hasRealEpisode(),
+                clusters == null ? "" : whyReal,
+                result.totals().simulatedSeconds());
+    }
+
+    public String words() {
+        if (!real) {
+            return virtual ? "virtual time" : "it ended before its first fault schedule";
+        }
+        return (virtual ? "virtual and then real time" : "real time")
+                + (whyReal.isEmpty() ? "" : ", because " + whyReal);
+    }
+}

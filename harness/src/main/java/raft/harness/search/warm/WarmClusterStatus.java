@@ -1,0 +1,30 @@
+package raft.harness.search.warm;
+
+import raft.harness.cluster.ExecutionMode;
+import raft.harness.faults.GoalCounts;
+import raft.harness.plan.episodes.ClusterCapabilities;
+
+import java.util.Set;
+
+/**
+ * A running cluster between two episodes.
+ *
+ * @param constellations see {@link raft.harness.cluster.MessageProgress#constellations}
+ * @param nodeSeconds its age in the nodes' time
+ * @param startSeconds the true time that its start took
+ * @param affordsRestart whether restarts have left a part of their ration
+ * @param isWorn whether it has lost more time by slowing down than a new start would cost
+ * @param offered see {@link OptionalStoreFeature#offeredBy}
+ */
+public record WarmClusterStatus(
+        ClusterCapabilities capabilities,
+        MeasuredTimers calibration,
+        GoalCounts goals,
+        Set<String> constellations,
+        double nodeSeconds,
+        double startSeconds,
+        boolean affordsRestart,
+        boolean isWorn,
+        ExecutionMode mode,
+        Set<OptionalStoreFeature> offered,
+        boolean hasProvenLastFault) {}
