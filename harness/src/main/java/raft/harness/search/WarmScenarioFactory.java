@@ -8,7 +8,10 @@ import raft.harness.plan.ScenarioGenerator;
 import java.time.Duration;
 import java.util.List;
 
-/** Builds the scenarios that a warm cluster plays: one for its start, and one for each episode. */
+/**
+ * Builds the scenarios for a cluster that keeps running: one for its start, and one for each short
+ * fault sequence (episode) after that.
+ */
 public final class WarmScenarioFactory {
     /** The longest storm of a cluster in real time. */
     public static final Duration STORM_TIME_MAX = Duration.ofSeconds(20);

@@ -1,7 +1,7 @@
 package raft.harness.explain.why;
 
 /**
- * A change of a node's state other than its role.
+ * A recorded change of a node's state other than its role, such as a vote, an append or a commit.
  *
  * @param micros since the start of the run, in whole milliseconds
  * @param topic "vote", "log", "commit", "truncate", "snapshot" or "config"

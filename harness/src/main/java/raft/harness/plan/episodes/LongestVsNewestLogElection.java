@@ -6,7 +6,10 @@ import raft.harness.faults.MessageTrigger;
 import raft.harness.faults.Target;
 import raft.harness.faults.Trigger;
 
-/** A bare majority must elect a leader, while one log is the longest and another the newest. */
+/**
+ * A fault sequence after which a bare majority must elect a leader, while one log is the longest
+ * and another the newest.
+ */
 final class LongestVsNewestLogElection extends Episode {
 
     LongestVsNewestLogElection() {

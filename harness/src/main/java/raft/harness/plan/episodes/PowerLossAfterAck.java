@@ -5,7 +5,10 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.MessageTrigger;
 import raft.harness.faults.Target;
 
-/** A follower loses power right after its answer, while its syncs are slow. */
+/**
+ * A fault sequence in which a follower loses power right after its answer, while its syncs are
+ * slow.
+ */
 final class PowerLossAfterAck extends Episode {
 
     PowerLossAfterAck() {

@@ -14,7 +14,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 
-/** A few of the cluster's favourite faults overlap, in no scripted order. */
+/**
+ * A fault sequence in which a few faults overlap, in no scripted order. It uses the kinds that this
+ * cluster favours.
+ */
 final class RandomOverlappingFaults extends Episode {
 
     /** These leave the cluster working, and last for the whole episode. */

@@ -8,8 +8,9 @@ import raft.harness.faults.Target;
 import raft.harness.faults.Trigger;
 
 /**
- * One follower is so far away that requests are repeated before their answers come. Then another
- * node takes over, and that follower is all that the old leader still hears.
+ * A fault sequence in which one follower is so far away that requests are repeated before their
+ * answers come. Then another node takes over, and that follower is all that the old leader still
+ * hears.
  */
 final class StaleLeaderWithSlowFollower extends Episode {
     private static final int ROUNDS = 3;

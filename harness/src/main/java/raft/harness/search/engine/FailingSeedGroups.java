@@ -41,8 +41,9 @@ import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
 
 /**
- * Groups the failing seeds of a search in virtual time by their signatures. At the end, it shrinks
- * one seed of each group and records it as a run, which has a report like any other.
+ * Groups the failing seeds of a search in virtual time by the violation that they show (their
+ * signature). At the end, it shrinks one seed of each group and records it as a run, which has a
+ * report like any other.
  */
 final class FailingSeedGroups {
     private static final int SHRINK_SECONDS = 20;

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What an inconclusive test lacks.
+ * Why a test of a nightly run has no verdict: the evidence that it lacks.
  *
  * @param unproven the items of {@code --faults} without a proven fault, and {@link Gate#SEARCH} if
  *     its search proves too little

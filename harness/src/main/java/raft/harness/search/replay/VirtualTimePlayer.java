@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * Plays the episodes of a search's finding under the scheduler.
+ * Plays the saved fault sequences of a search's finding in virtual time.
  *
  * @param environment that of the original, or null
  */

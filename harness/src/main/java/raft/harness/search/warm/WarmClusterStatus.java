@@ -7,7 +7,8 @@ import raft.harness.plan.episodes.ClusterCapabilities;
 import java.util.Set;
 
 /**
- * A running cluster between two episodes.
+ * The state of a running cluster between two fault sequences, from which the search chooses the
+ * next one.
  *
  * @param constellations see {@link raft.harness.cluster.MessageProgress#constellations}
  * @param nodeSeconds its age in the nodes' time
