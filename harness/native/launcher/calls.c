@@ -13,11 +13,6 @@
 #include <sys/socket.h>
 #include <sys/timerfd.h>
 
-/* Older kernel headers lack these numbers. They are the same on x86-64 and arm64. */
-#define CALL_EPOLL_PWAIT2 441
-#define CALL_FUTEX_WAITV 449
-#define CALL_FUTEX_WAIT 455
-#define OPERATION_LOCK_PI2 13
 #define REGISTER_RING_DESCRIPTORS 20
 #define REGISTER_RESIZE_RINGS 33
 #define REGISTER_OPERATION_MASK 0x7fffffffU

@@ -73,7 +73,8 @@ static bool shorten_wait(struct thread *thread, int argument, int64_t unit) {
   bool is_read =
       applies_to(thread) && memory_read(thread->process->memory, machine_argument(&thread->registers, argument), &length, sizeof length);
   int64_t given = is_read ? nanoseconds_in(length, unit) : 0;
-  if (!given) {
+  /* The timeout of a repeated sleep may be short, because the kernel has overwritten it with the true time that was left. */
+  if (!given && !(is_read && retiming_is_repetition(thread))) {
     retiming_skip(thread);
     return false;
   }

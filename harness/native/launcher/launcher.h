@@ -5,6 +5,14 @@
 #include "../tracing/tracing.h"
 #include "skew.h"
 
+#include <sys/select.h>
+
+/* Older kernel headers lack these numbers. They are the same on x86-64 and arm64. */
+#define CALL_EPOLL_PWAIT2 441
+#define CALL_FUTEX_WAITV 449
+#define CALL_FUTEX_WAIT 455
+#define OPERATION_LOCK_PI2 13
+
 /* Flags of io_uring_enter. Older kernel headers lack some of them. */
 #define ENTER_EXTENDED_ARGUMENT (1U << 3)
 #define ENTER_REGISTERED_RING (1U << 4)
@@ -88,6 +96,9 @@ struct timed_wait {
   /* Tells the repeated call from a call of a signal handler. */
   uint64_t stack;
   struct user_regs_struct start;
+  /* The three sets of a select, which the kernel clears at a timeout. */
+  fd_set sets[3];
+  bool has_sets;
 };
 
 /* Since when a thread has been asleep (sleeps.c). */
@@ -236,6 +247,7 @@ void haste_sleep(struct thread *thread);
 extern pid_t program_id;
 
 /* retiming.c */
+bool retiming_is_repetition(const struct thread *thread);
 bool retiming_follow(struct thread *thread);
 int64_t retiming_time_left(struct thread *thread, int64_t timeout);
 void retiming_skip(struct thread *thread);

@@ -46,29 +46,34 @@ print(round(time.time() * 1000))
 """;
 
     /**
-     * Each kind of wait is under way in a thread of its own, while the main thread reads the clock.
+     * Each kind of wait is under way in several threads, while the main thread reads the clock.
+     * Their lengths differ, so that some end just when the speed changes. It prints by how many
+     * seconds a wait has ended early.
      */
     private static final String WAITING =
             """
-            import ctypes, select, threading, time
-            def measure(wait):
+            import ctypes, os, select, threading, time
+            def measure(wait, seconds):
                 began = time.monotonic()
-                wait()
-                lengths.append(round(time.monotonic() - began))
-            lengths, waits = [], (
-                lambda: time.sleep(1000), lambda: threading.Event().wait(1000),
-                lambda: select.select([], [], [], 1000), lambda: select.epoll().poll(1000),
-                lambda: ctypes.CDLL(None).poll(0, 0, 1000_000), lambda: ctypes.CDLL(None).sleep(1000))
+                wait(seconds)
+                gaps.append(round(seconds - (time.monotonic() - began)))
+            libc, silent = ctypes.CDLL(None), os.pipe()[0]
+            gaps, waits = [], (
+                time.sleep, lambda s: threading.Event().wait(s),
+                lambda s: select.select([silent], [], [], s), lambda s: select.epoll().poll(s),
+                lambda s: libc.poll(0, 0, 1000 * s), libc.sleep)
+            lengths = range(100, 1001, 20)
             for wait in waits:
-                threading.Thread(target=measure, args=[wait]).start()
+                for seconds in lengths:
+                    threading.Thread(target=measure, args=[wait, seconds]).start()
             time.sleep(0.1)
             print("waiting", flush=True)
             last = 0
-            while len(lengths) < len(waits):
+            while len(gaps) < len(waits) * len(lengths):
                 before, last = last, time.monotonic()
                 assert before <= last
                 time.sleep(0.001)
-            print(min(lengths))
+            print(max(gaps))
             """;
 
     private static Process start(String program, Path folder, ScaledClock clock)
@@ -98,8 +103,7 @@ print(round(time.time() * 1000))
             while (!program.waitFor(Duration.ofMillis(70))) {
                 clock.setSpeed(clock.speed() == 2_000 ? 3 : 2_000);
             }
-            assertThat(Long.valueOf(program.inputReader().readLine()))
-                    .isGreaterThanOrEqualTo(1_000);
+            assertThat(Long.valueOf(program.inputReader().readLine())).isLessThanOrEqualTo(0);
         } finally {
             program.destroyForcibly();
         }
