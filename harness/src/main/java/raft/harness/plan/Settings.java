@@ -59,7 +59,7 @@ public record Settings(
      * @throws IllegalArgumentException if the faults need a promise that is waived
      */
     public static Settings of(
-            RequestedSettings byUser, RunPolicy policy, List<String> members, long seed) {
+            RequestedSettings byUser, SubjectRunDefaults policy, List<String> members, long seed) {
         RequestedSettings requestedSettings = byUser.waiving(policy.waived(byUser.waived()));
         List<Family> unusual =
                 Stream.of(FaultKind.KILL_ONE, FaultKind.CLOCK_DRIFT)
@@ -101,7 +101,7 @@ public record Settings(
     }
 
     private static String faultNames(
-            RequestedSettings requestedSettings, RunPolicy policy, int nodeCount) {
+            RequestedSettings requestedSettings, SubjectRunDefaults policy, int nodeCount) {
         RequestedSettings.Faults faults = requestedSettings.faults();
         if (faults.names() != null) {
             return faults.names();
@@ -248,9 +248,11 @@ public record Settings(
     }
 
     /** Returns whether the faults follow the nodes' own timers; see {@link FaultPlan#isPaced}. */
-    public boolean isPaced(RunPolicy policy) {
+    public boolean isPaced(SubjectRunDefaults policy) {
         FaultPlan plan = plan();
-        return plan != null ? plan.isPaced() : isStorm() && policy.has(RunPolicy.Trait.HAS_RELAY);
+        return plan != null
+                ? plan.isPaced()
+                : isStorm() && policy.has(SubjectRunDefaults.Trait.HAS_RELAY);
     }
 
     /** Returns the settings that repeat a run whose plan has grown. */

@@ -11,9 +11,9 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Recipe;
 import raft.harness.judge.Gate;
-import raft.harness.plan.RunPolicy;
-import raft.harness.plan.RunPolicy.Trait;
 import raft.harness.plan.Settings;
+import raft.harness.plan.SubjectRunDefaults;
+import raft.harness.plan.SubjectRunDefaults.Trait;
 import raft.harness.plan.episodes.ClusterCapabilities;
 import raft.harness.plan.episodes.EpisodeChainPlanner;
 
@@ -27,7 +27,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Fits the faults that a run was asked for to the cluster that has started. */
-record Planner(Settings settings, RunPolicy policy, Cluster cluster, Consumer<String> progress) {
+record Planner(
+        Settings settings, SubjectRunDefaults policy, Cluster cluster, Consumer<String> progress) {
     /**
      * @param choice the part of the requested faults that the cluster can have
      */

@@ -8,8 +8,8 @@ import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Promise;
 import raft.harness.judge.Gate;
 import raft.harness.judge.Judgment;
-import raft.harness.plan.RunPolicy;
 import raft.harness.plan.Settings;
+import raft.harness.plan.SubjectRunDefaults;
 import raft.harness.workload.Workload;
 
 import java.util.List;
@@ -96,9 +96,11 @@ record PreparedRun(
     }
 
     /** Returns how long the cluster may need to recover. One that is given long faults is slow. */
-    long recoveryNanos(RunPolicy policy) {
+    long recoveryNanos(SubjectRunDefaults policy) {
         Long faultMillis =
-                policy.has(RunPolicy.Trait.MEASURES_PACE) ? settings.faultIntervalMillis() : null;
+                policy.has(SubjectRunDefaults.Trait.MEASURES_PACE)
+                        ? settings.faultIntervalMillis()
+                        : null;
         long millis =
                 Math.max(
                         FaultPlan.stallMillis(plan.electionMillis()),

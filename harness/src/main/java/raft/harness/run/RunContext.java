@@ -13,8 +13,8 @@ import raft.harness.judge.Outcome;
 import raft.harness.judge.Rules;
 import raft.harness.judge.RunRecord;
 import raft.harness.plan.PlanFile;
-import raft.harness.plan.RunPolicy;
 import raft.harness.plan.Settings;
+import raft.harness.plan.SubjectRunDefaults;
 import raft.harness.support.files.FileFormat;
 
 import java.io.IOException;
@@ -23,7 +23,10 @@ import java.util.List;
 
 /** What all stages of a test share. */
 record RunContext(
-        RunPolicy policy, RunParameters.Origin origin, RunFolder folder, TestRun.Control control) {
+        SubjectRunDefaults policy,
+        RunParameters.Origin origin,
+        RunFolder folder,
+        TestRun.Control control) {
     Path path() {
         return folder.path();
     }

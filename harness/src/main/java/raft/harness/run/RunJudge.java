@@ -14,8 +14,8 @@ import raft.harness.judge.Judges;
 import raft.harness.judge.RunRecord;
 import raft.harness.judge.StaleReads;
 import raft.harness.plan.RequestedSettings;
-import raft.harness.plan.RunPolicy;
-import raft.harness.plan.RunPolicy.Trait;
+import raft.harness.plan.SubjectRunDefaults;
+import raft.harness.plan.SubjectRunDefaults.Trait;
 import raft.harness.workload.DataType;
 import raft.harness.workload.Profile;
 
@@ -46,7 +46,7 @@ public record RunJudge(Profile profile, Budget budget) {
     /**
      * @param searchGates see {@link TestRun.Control#searchGates}
      */
-    JudgedRun judge(RecordedRun run, RunPolicy policy, List<Gate> searchGates) {
+    JudgedRun judge(RecordedRun run, SubjectRunDefaults policy, List<Gate> searchGates) {
         PreparedRun played = run.played();
         List<Judge> judges = new ArrayList<>(List.of(Judges.SEEN_LIVE));
         Double availability = played.settings().asked().availability();
@@ -95,7 +95,8 @@ public record RunJudge(Profile profile, Budget budget) {
         return new JudgedRun(evidence, decision, gates, onlyStaleReads, seconds);
     }
 
-    private static List<Gate> gates(RecordedRun run, RunPolicy policy, List<Gate> searchGates) {
+    private static List<Gate> gates(
+            RecordedRun run, SubjectRunDefaults policy, List<Gate> searchGates) {
         List<Gate> gates =
                 new ArrayList<>(gatesOfRecord(run.evidence().record(), run.played(), policy));
         gates.addAll(searchGates);
@@ -108,7 +109,8 @@ public record RunJudge(Profile profile, Budget budget) {
         return List.copyOf(gates);
     }
 
-    private static List<Gate> gatesOfRecord(RunRecord record, PreparedRun run, RunPolicy policy) {
+    private static List<Gate> gatesOfRecord(
+            RunRecord record, PreparedRun run, SubjectRunDefaults policy) {
         // A shrunk run is small on purpose: it only tests whether one failure still occurs.
         if (run.workload().isShrunk()) {
             return Gate.ofFinalPhase(record);

@@ -12,8 +12,8 @@ import raft.harness.faults.FaultPlan;
 import raft.harness.judge.Gate;
 import raft.harness.judge.Judgment;
 import raft.harness.plan.ClusterSpeed;
-import raft.harness.plan.RunPolicy.Trait;
 import raft.harness.plan.Settings;
+import raft.harness.plan.SubjectRunDefaults.Trait;
 import raft.harness.run.PreparedRun.Obstacle;
 import raft.harness.support.files.ShellWords;
 

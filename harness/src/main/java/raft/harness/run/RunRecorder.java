@@ -25,8 +25,8 @@ import raft.harness.judge.ReachedGoals;
 import raft.harness.judge.ReportedGoals;
 import raft.harness.judge.Rules;
 import raft.harness.judge.RunRecord;
-import raft.harness.plan.RunPolicy.Trait;
 import raft.harness.plan.Settings;
+import raft.harness.plan.SubjectRunDefaults.Trait;
 import raft.harness.workload.DataType;
 import raft.harness.workload.Profile;
 

@@ -12,8 +12,8 @@ import raft.harness.judge.Evidence;
 import raft.harness.judge.Judges;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.NodeLogs;
-import raft.harness.plan.RunPolicy;
-import raft.harness.plan.RunPolicy.Trait;
+import raft.harness.plan.SubjectRunDefaults;
+import raft.harness.plan.SubjectRunDefaults.Trait;
 import raft.harness.support.files.FileFormat;
 import raft.harness.support.files.Scrubber;
 import raft.harness.support.files.Secrets;
@@ -60,7 +60,7 @@ public final class SessionResults {
     public Results save(
             SessionRecord session,
             @Nullable History history,
-            @Nullable RunPolicy policy,
+            @Nullable SubjectRunDefaults policy,
             SessionWaivers waivers) {
         // A mask could hide a crash, so the output is read first.
         NodeLogs logs = policy == null ? null : nodeLogs(session, policy);
@@ -104,7 +104,7 @@ public final class SessionResults {
                 : "";
     }
 
-    private @Nullable NodeLogs nodeLogs(SessionRecord session, RunPolicy policy) {
+    private @Nullable NodeLogs nodeLogs(SessionRecord session, SubjectRunDefaults policy) {
         try {
             new DeliveryWatch(folder.path(), policy.has(Trait.REPORTS_DELIVERIES))
                     .look()

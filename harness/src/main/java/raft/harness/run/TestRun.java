@@ -13,8 +13,8 @@ import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.ShortPath;
 import raft.harness.explain.report.StartupStallDiagnosis;
 import raft.harness.judge.Gate;
-import raft.harness.plan.RunPolicy;
 import raft.harness.plan.Settings;
+import raft.harness.plan.SubjectRunDefaults;
 import raft.harness.support.files.Scrubber;
 import raft.harness.support.files.Secrets;
 import raft.harness.workload.Workloads;
@@ -95,7 +95,7 @@ public final class TestRun {
      */
     public static Results run(
             Settings settings,
-            RunPolicy policy,
+            SubjectRunDefaults policy,
             RunParameters.Origin origin,
             ClusterStarter starter,
             Control control)
@@ -107,7 +107,7 @@ public final class TestRun {
                         settings.seed(),
                         Instant.now());
         RunContext context = new RunContext(policy, origin, folder, control);
-        boolean ownsPlan = context.isOfSearch() || policy.has(RunPolicy.Trait.OWNS_PLAN);
+        boolean ownsPlan = context.isOfSearch() || policy.has(SubjectRunDefaults.Trait.OWNS_PLAN);
         Path ownPlan = Path.of(ShortPath.of(folder.path().resolve(SavedRun.PLAN)));
         RecordedRun recorded =
                 record(context, ownsPlan ? settings.withPlanFile(ownPlan) : settings, starter);

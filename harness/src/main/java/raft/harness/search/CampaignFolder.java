@@ -16,7 +16,7 @@ import raft.harness.plan.NodeImplementation;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Seed;
 import raft.harness.plan.coverage.Coverage;
-import raft.harness.plan.episodes.EpisodeCoverage;
+import raft.harness.plan.episodes.PlayedEpisodeTally;
 import raft.harness.search.shards.Shard;
 import raft.harness.search.shards.ShardFolders;
 import raft.harness.support.files.FileFormat;
@@ -299,7 +299,13 @@ public final class CampaignFolder {
         missing.removeAll(largest.keySet());
         SearchResult result =
                 new SearchResult(
-                        merged, parameters, totals, failures, missing, null, new EpisodeCoverage());
+                        merged,
+                        parameters,
+                        totals,
+                        failures,
+                        missing,
+                        null,
+                        new PlayedEpisodeTally());
         String cluster =
                 first.document("campaign.json", FileFormat.SEARCH).path("cluster").asString("");
         merged.ended(result, Map.of("cluster", cluster));

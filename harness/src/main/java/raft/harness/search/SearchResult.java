@@ -6,7 +6,7 @@ import raft.harness.judge.Gate;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.coverage.Coverage;
 import raft.harness.plan.coverage.Sometimes;
-import raft.harness.plan.episodes.EpisodeCoverage;
+import raft.harness.plan.episodes.PlayedEpisodeTally;
 import raft.harness.search.shards.Shard;
 
 import java.util.List;
@@ -26,7 +26,7 @@ public record SearchResult(
         List<CampaignFolder.Failure> failures,
         List<Shard> missing,
         @Nullable WarmSearchResults clusters,
-        EpisodeCoverage episodes) {
+        PlayedEpisodeTally episodes) {
     /** With this many one-minute runs, our node should often meet every rare situation. */
     private static final int ENOUGH_SEEDS = 2_000;
 

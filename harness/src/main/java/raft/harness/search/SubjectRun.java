@@ -19,11 +19,11 @@ import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Gate;
 import raft.harness.plan.Load;
 import raft.harness.plan.PlanFile;
-import raft.harness.plan.RunPolicy;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
 import raft.harness.plan.SimOptions;
 import raft.harness.plan.Simulation;
+import raft.harness.plan.SubjectRunDefaults;
 import raft.harness.run.Steering;
 import raft.harness.run.TestRun;
 import raft.harness.subject.Choice;
@@ -172,7 +172,7 @@ public final class SubjectRun {
     /**
      * @throws IOException if the run cannot be saved; the message is for the user
      */
-    public Results run(RunPolicy policy, Starter starter, Supervision supervision)
+    public Results run(SubjectRunDefaults policy, Starter starter, Supervision supervision)
             throws IOException, InterruptedException {
         TestRun.Control control = supervision.control(subject.choice().nodes().newSecrets());
         try {
@@ -216,7 +216,8 @@ public final class SubjectRun {
                 .lasting(saved.timeMillis() * 1_000_000);
     }
 
-    private Setup setup(RunPolicy policy, Path folder, Consumer<String> progress, Secrets secrets) {
+    private Setup setup(
+            SubjectRunDefaults policy, Path folder, Consumer<String> progress, Secrets secrets) {
         FaultPlan plan = settings.plan();
         FaultChoice choice = settings.faults().choice();
         boolean needsSpare =

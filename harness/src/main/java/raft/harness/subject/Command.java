@@ -12,8 +12,8 @@ import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.ExecutionMode;
 import raft.harness.cluster.ScaledClock;
 import raft.harness.faults.Needs;
-import raft.harness.plan.RunPolicy;
 import raft.harness.plan.SavedNodeEnvironment;
+import raft.harness.plan.SubjectRunDefaults;
 import raft.harness.real.compose.ComposedSystem;
 import raft.harness.real.docker.DockerCluster;
 import raft.harness.real.docker.engine.DockerOptions;
@@ -334,17 +334,19 @@ final class Command implements Subject {
     }
 
     @Override
-    public RunPolicy policy() {
-        RunPolicy plain =
-                RunPolicy.STORE
-                        .with(RunPolicy.Trait.MEASURES_PACE, true)
-                        .with(RunPolicy.Trait.IS_SCHEDULED, isScheduled)
-                        .with(RunPolicy.Trait.RETRIES_FAULTS, !isScheduled);
-        RunPolicy placed = isLocal ? plain.withRelay() : plain;
+    public SubjectRunDefaults policy() {
+        SubjectRunDefaults plain =
+                SubjectRunDefaults.STORE
+                        .with(SubjectRunDefaults.Trait.MEASURES_PACE, true)
+                        .with(SubjectRunDefaults.Trait.IS_SCHEDULED, isScheduled)
+                        .with(SubjectRunDefaults.Trait.RETRIES_FAULTS, !isScheduled);
+        SubjectRunDefaults placed = isLocal ? plain.withRelay() : plain;
         if (build != null) {
-            return placed.with(RunPolicy.Trait.TESTS_CLIENT, false)
-                    .with(RunPolicy.Trait.REPORTS_DELIVERIES, true)
-                    .with(RunPolicy.Trait.LACKS_PERSISTENCE, !build.solution().hasPersistence());
+            return placed.with(SubjectRunDefaults.Trait.TESTS_CLIENT, false)
+                    .with(SubjectRunDefaults.Trait.REPORTS_DELIVERIES, true)
+                    .with(
+                            SubjectRunDefaults.Trait.LACKS_PERSISTENCE,
+                            !build.solution().hasPersistence());
         }
         return placed;
     }

@@ -7,7 +7,7 @@ import raft.harness.clients.program.Program;
 import raft.harness.clients.program.UserClient;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.SlowStep;
-import raft.harness.plan.RunPolicy;
+import raft.harness.plan.SubjectRunDefaults;
 import raft.harness.real.compose.ComposedSystem;
 import raft.harness.real.compose.ServicePorts;
 import raft.harness.real.docker.DockerCluster;
@@ -79,8 +79,8 @@ final class Composed extends InContainers {
     }
 
     @Override
-    public RunPolicy policy() {
-        return RunPolicy.STORE;
+    public SubjectRunDefaults policy() {
+        return SubjectRunDefaults.STORE;
     }
 
     @Override

@@ -2,7 +2,7 @@ package raft.harness.subject;
 
 import raft.harness.clients.protocol.ProtocolSystem;
 import raft.harness.cluster.Cluster;
-import raft.harness.plan.RunPolicy;
+import raft.harness.plan.SubjectRunDefaults;
 import raft.harness.real.docker.engine.Images;
 import raft.harness.real.docker.engine.RunningCluster;
 import raft.harness.subject.follow.FollowedCluster;
@@ -23,9 +23,11 @@ final class Image extends InContainers {
     }
 
     @Override
-    public RunPolicy policy() {
-        RunPolicy store = RunPolicy.STORE.with(RunPolicy.Trait.TESTS_CLIENT, false);
-        return new RunPolicy(store.load(), store.traits(), RunPolicy.SIMULATED.judges());
+    public SubjectRunDefaults policy() {
+        SubjectRunDefaults store =
+                SubjectRunDefaults.STORE.with(SubjectRunDefaults.Trait.TESTS_CLIENT, false);
+        return new SubjectRunDefaults(
+                store.load(), store.traits(), SubjectRunDefaults.SIMULATED.judges());
     }
 
     @Override

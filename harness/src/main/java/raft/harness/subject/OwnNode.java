@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.clients.protocol.ProtocolSystem;
 import raft.harness.cluster.Cluster;
-import raft.harness.plan.RunPolicy;
+import raft.harness.plan.SubjectRunDefaults;
 import raft.harness.real.docker.engine.Images;
 import raft.harness.real.docker.engine.RunAuthority;
 import raft.harness.real.docker.engine.RunningCluster;
@@ -26,10 +26,10 @@ final class OwnNode extends InContainers {
     }
 
     @Override
-    public RunPolicy policy() {
-        return RunPolicy.SIMULATED
-                .with(RunPolicy.Trait.ENDS_AT_VIOLATION, true)
-                .with(RunPolicy.Trait.RETRIES_FAULTS, true);
+    public SubjectRunDefaults policy() {
+        return SubjectRunDefaults.SIMULATED
+                .with(SubjectRunDefaults.Trait.ENDS_AT_VIOLATION, true)
+                .with(SubjectRunDefaults.Trait.RETRIES_FAULTS, true);
     }
 
     @Override

@@ -13,8 +13,8 @@ import raft.harness.cluster.ExecutionMode;
 import raft.harness.explain.why.SourceProject;
 import raft.harness.faults.FaultKind.Family;
 import raft.harness.plan.Chapter;
-import raft.harness.plan.RunPolicy;
 import raft.harness.plan.SimOptions;
+import raft.harness.plan.SubjectRunDefaults;
 import raft.harness.virtual.bin.ProgramClusters;
 import raft.harness.virtual.bin.ProgramRuns;
 import raft.harness.virtual.bin.ProgramSettings;
@@ -91,8 +91,10 @@ public final class Programs implements Subject {
     }
 
     @Override
-    public RunPolicy policy() {
-        return (abilities.steps() ? RunPolicy.PROGRAM : RunPolicy.REAL_TIME_PROGRAM)
+    public SubjectRunDefaults policy() {
+        return (abilities.steps()
+                        ? SubjectRunDefaults.PROGRAM
+                        : SubjectRunDefaults.REAL_TIME_PROGRAM)
                 .without(lacks());
     }
 

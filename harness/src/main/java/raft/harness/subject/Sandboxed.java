@@ -9,8 +9,8 @@ import raft.harness.cluster.ExecutionMode;
 import raft.harness.cluster.ScaledClock;
 import raft.harness.cluster.SlowStep;
 import raft.harness.faults.FaultKind.Family;
-import raft.harness.plan.RunPolicy;
 import raft.harness.plan.SavedNodeEnvironment;
+import raft.harness.plan.SubjectRunDefaults;
 import raft.harness.real.docker.engine.ContainerSpec;
 import raft.harness.real.docker.engine.Engine;
 import raft.harness.real.docker.engine.ProjectFolder;
@@ -104,11 +104,11 @@ final class Sandboxed implements Subject {
     }
 
     @Override
-    public RunPolicy policy() {
+    public SubjectRunDefaults policy() {
         return real.policy()
-                .with(RunPolicy.Trait.MEASURES_PACE, true)
-                .with(RunPolicy.Trait.IS_SCHEDULED, true)
-                .with(RunPolicy.Trait.RETRIES_FAULTS, false)
+                .with(SubjectRunDefaults.Trait.MEASURES_PACE, true)
+                .with(SubjectRunDefaults.Trait.IS_SCHEDULED, true)
+                .with(SubjectRunDefaults.Trait.RETRIES_FAULTS, false)
                 .withRelay();
     }
 

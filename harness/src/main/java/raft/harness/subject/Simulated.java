@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.ExecutionMode;
-import raft.harness.plan.RunPolicy;
+import raft.harness.plan.SubjectRunDefaults;
 import raft.harness.run.PlantedBug;
 import raft.harness.virtual.sim.NodeCode;
 import raft.harness.virtual.sim.NodeLogFiles;
@@ -48,8 +48,8 @@ public final class Simulated implements Subject {
     }
 
     @Override
-    public RunPolicy policy() {
-        return RunPolicy.SIMULATED;
+    public SubjectRunDefaults policy() {
+        return SubjectRunDefaults.SIMULATED;
     }
 
     @Override

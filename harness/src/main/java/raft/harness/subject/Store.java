@@ -2,7 +2,7 @@ package raft.harness.subject;
 
 import raft.harness.cluster.Cluster;
 import raft.harness.faults.FaultKind.Family;
-import raft.harness.plan.RunPolicy;
+import raft.harness.plan.SubjectRunDefaults;
 import raft.harness.real.docker.engine.Images;
 import raft.harness.real.docker.engine.RunningCluster;
 import raft.harness.subject.follow.FollowedCluster;
@@ -40,8 +40,8 @@ final class Store extends InContainers {
     }
 
     @Override
-    public RunPolicy policy() {
-        return RunPolicy.STORE.without(lacks());
+    public SubjectRunDefaults policy() {
+        return SubjectRunDefaults.STORE.without(lacks());
     }
 
     @Override

@@ -9,9 +9,9 @@ import raft.harness.faults.FaultKind.Family;
 import raft.harness.faults.FaultPlan;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.RequestedSettings;
-import raft.harness.plan.RunPolicy;
 import raft.harness.plan.SavedNodeEnvironment;
 import raft.harness.plan.Settings;
+import raft.harness.plan.SubjectRunDefaults;
 import raft.harness.real.docker.engine.Cleaner;
 import raft.harness.real.docker.engine.RunningCluster;
 import raft.harness.subject.follow.FollowedCluster;
@@ -52,14 +52,16 @@ public sealed interface Subject permits InContainers, Simulated, Programs, Comma
     /** Finds out what the nodes support. Call it before {@link #policy} and the methods below. */
     default void prepare(List<String> members) throws IOException, InterruptedException {}
 
-    RunPolicy policy();
+    SubjectRunDefaults policy();
 
     /**
      * Returns the policy for one test. A costly replay has nothing more to show after a violation.
      */
-    default RunPolicy policyFor(Settings test) {
+    default SubjectRunDefaults policyFor(Settings test) {
         boolean endsEarly = test.asked().faults().finding() != null && !mode().runsInMemory();
-        return endsEarly ? policy().with(RunPolicy.Trait.ENDS_AT_VIOLATION, true) : policy();
+        return endsEarly
+                ? policy().with(SubjectRunDefaults.Trait.ENDS_AT_VIOLATION, true)
+                : policy();
     }
 
     /**

@@ -26,7 +26,7 @@ final class SettingsTest {
                 null);
     }
 
-    private static Settings of(RequestedSettings requestedSettings, RunPolicy policy) {
+    private static Settings of(RequestedSettings requestedSettings, SubjectRunDefaults policy) {
         return Settings.of(requestedSettings, policy, NODES, 7);
     }
 
@@ -37,26 +37,34 @@ final class SettingsTest {
     @ParameterizedTest
     @CsvSource({", 100, 20", "kill, 100, 20", "storm, 100, 20", "none, 200, 10"})
     void storeWithFaultsGetsFewerRequestsFromMoreClients(String names, double rate, int clients) {
-        assertThat(of(faults(names), RunPolicy.STORE).load())
+        assertThat(of(faults(names), SubjectRunDefaults.STORE).load())
                 .isEqualTo(new Load("register", rate, clients, Duration.ofMillis(500)));
     }
 
     @Test
     void programInRealTimeGetsAStormIfItHasThreeNodes() {
-        Settings three = of(NOTHING, RunPolicy.REAL_TIME_PROGRAM);
-        Settings two = Settings.of(NOTHING, RunPolicy.REAL_TIME_PROGRAM, NODES.subList(0, 2), 7);
+        Settings three = of(NOTHING, SubjectRunDefaults.REAL_TIME_PROGRAM);
+        Settings two =
+                Settings.of(NOTHING, SubjectRunDefaults.REAL_TIME_PROGRAM, NODES.subList(0, 2), 7);
 
         assertThat(three.isUnaskedStorm()).isTrue();
         assertThat(three.load().clients()).isEqualTo(40);
-        assertThat(two.faults().names()).isEqualTo(RunPolicy.USUAL_FAULTS);
-        assertThat(of(faults("storm"), RunPolicy.REAL_TIME_PROGRAM).isUnaskedStorm()).isFalse();
+        assertThat(two.faults().names()).isEqualTo(SubjectRunDefaults.USUAL_FAULTS);
+        assertThat(of(faults("storm"), SubjectRunDefaults.REAL_TIME_PROGRAM).isUnaskedStorm())
+                .isFalse();
     }
 
     @Test
     void commandOfAnEarlierReleaseGetsNeitherStormNorClocks() {
-        assertThat(of(NOTHING.inEarlierRelease(), RunPolicy.REAL_TIME_PROGRAM).faults().names())
+        assertThat(
+                        of(NOTHING.inEarlierRelease(), SubjectRunDefaults.REAL_TIME_PROGRAM)
+                                .faults()
+                                .names())
                 .isEqualTo("partition,kill,pause");
-        assertThat(of(faults("clock").inEarlierRelease(), RunPolicy.PROGRAM).faults().names())
+        assertThat(
+                        of(faults("clock").inEarlierRelease(), SubjectRunDefaults.PROGRAM)
+                                .faults()
+                                .names())
                 .isEqualTo("clock");
     }
 
@@ -66,7 +74,7 @@ final class SettingsTest {
         Settings settings =
                 Settings.of(
                         NOTHING.repeating(saved),
-                        RunPolicy.PROGRAM,
+                        SubjectRunDefaults.PROGRAM,
                         Scenario.members(saved.options()),
                         11);
 
@@ -75,7 +83,7 @@ final class SettingsTest {
 
     @Test
     void slowClusterChangesAllThatWasLeftOpen() {
-        Settings first = of(faults("partition,kill"), RunPolicy.STORE);
+        Settings first = of(faults("partition,kill"), SubjectRunDefaults.STORE);
         Settings adapted = first.adaptedTo(SLOW);
 
         assertThat(String.join(" ", adapted.changesSince(first)))
@@ -99,14 +107,14 @@ final class SettingsTest {
                                 "kill", Duration.ofSeconds(9), null, null, null, false, null),
                         Duration.ofSeconds(10),
                         null);
-        Settings settings = of(all, RunPolicy.STORE);
+        Settings settings = of(all, SubjectRunDefaults.STORE);
 
         assertThat(settings.adaptedTo(SLOW)).isEqualTo(settings);
     }
 
     @Test
     void fastClusterChangesNothing() {
-        Settings settings = of(NOTHING, RunPolicy.STORE);
+        Settings settings = of(NOTHING, SubjectRunDefaults.STORE);
 
         assertThat(settings.adaptedTo(new ClusterSpeed(1_500, 20, 200))).isEqualTo(settings);
     }
@@ -114,7 +122,8 @@ final class SettingsTest {
     @Test
     void savedPlanKeepsTheLengthOfItsFaults() {
         FaultPlan plan = Scenario.ofSeed(11, 8_000).plan();
-        Settings adapted = of(NOTHING.withPlan(plan, null), RunPolicy.STORE).adaptedTo(SLOW);
+        Settings adapted =
+                of(NOTHING.withPlan(plan, null), SubjectRunDefaults.STORE).adaptedTo(SLOW);
 
         assertThat(adapted.faults().length()).isNull();
         assertThat(words(adapted)).doesNotContain("--faults");
@@ -127,11 +136,11 @@ final class SettingsTest {
                 of(
                         new RequestedSettings(
                                 open.clients(), open.faults(), Duration.ofSeconds(40), null),
-                        RunPolicy.STORE);
+                        SubjectRunDefaults.STORE);
         Settings adapted = first.adaptedTo(SLOW);
 
         assertThat(adapted.changesSince(first)).doesNotContain("--fault-length");
         assertThat(adapted.whyShorterFaults()).contains("shorter than 54s", "--time-limit 218s");
-        assertThat(of(open, RunPolicy.STORE).adaptedTo(SLOW).whyShorterFaults()).isEmpty();
+        assertThat(of(open, SubjectRunDefaults.STORE).adaptedTo(SLOW).whyShorterFaults()).isEmpty();
     }
 }

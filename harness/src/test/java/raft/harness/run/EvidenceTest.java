@@ -22,7 +22,7 @@ import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
 import raft.harness.plan.Load;
-import raft.harness.plan.RunPolicy;
+import raft.harness.plan.SubjectRunDefaults;
 import raft.harness.support.files.Secrets;
 import raft.harness.workload.Workloads;
 
@@ -48,8 +48,9 @@ final class EvidenceTest {
 
     private final FakeCluster cluster = new FakeCluster();
     private final MemoryStore store = new MemoryStore();
-    private RunPolicy policy =
-            new RunPolicy(Load.USUAL, Set.of(RunPolicy.Trait.CHECKS_LOAD), List.of());
+    private SubjectRunDefaults policy =
+            new SubjectRunDefaults(
+                    Load.USUAL, Set.of(SubjectRunDefaults.Trait.CHECKS_LOAD), List.of());
     private double rate = 100;
     private boolean namesRate;
 
@@ -214,7 +215,7 @@ final class EvidenceTest {
 
     @Test
     void programWhoseWritesNeverReturnIsStuck() throws Exception {
-        policy = RunPolicy.PROGRAM;
+        policy = SubjectRunDefaults.PROGRAM;
         cluster.refusal =
                 asked -> !asked.isRead() && cluster.nowNanos() > 10 * SECOND ? "refused" : null;
         assertThat(run("register", KILL).brokenRules())

@@ -7,8 +7,8 @@ import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultPlan;
 import raft.harness.plan.Load;
 import raft.harness.plan.RequestedSettings;
-import raft.harness.plan.RunPolicy;
 import raft.harness.plan.Settings;
+import raft.harness.plan.SubjectRunDefaults;
 import raft.harness.support.files.Secrets;
 
 import java.io.IOException;
@@ -96,10 +96,12 @@ public final class Runs {
             Consumer<String> progress,
             BooleanSupplier stop)
             throws IOException, InterruptedException {
-        RunPolicy policy =
+        SubjectRunDefaults policy =
                 given.cluster().equals("bin")
-                        ? RunPolicy.PROGRAM
-                        : given.system().equals("raft") ? RunPolicy.SIMULATED : RunPolicy.STORE;
+                        ? SubjectRunDefaults.PROGRAM
+                        : given.system().equals("raft")
+                                ? SubjectRunDefaults.SIMULATED
+                                : SubjectRunDefaults.STORE;
         return TestRun.run(
                 given.settings(choice, plan, false),
                 policy,

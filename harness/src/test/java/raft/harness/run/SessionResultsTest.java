@@ -18,7 +18,7 @@ import raft.harness.explain.report.RunParameters;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.Promise;
-import raft.harness.plan.RunPolicy;
+import raft.harness.plan.SubjectRunDefaults;
 import raft.harness.support.files.Secrets;
 
 import java.io.IOException;
@@ -85,7 +85,11 @@ final class SessionResultsTest {
                                 RunParameters.ofSession(origin, 1, 1),
                                 new Secrets(),
                                 _ -> {})
-                        .save(session, new History(header, events), RunPolicy.SIMULATED, waivers);
+                        .save(
+                                session,
+                                new History(header, events),
+                                SubjectRunDefaults.SIMULATED,
+                                waivers);
         return results.verdict();
     }
 

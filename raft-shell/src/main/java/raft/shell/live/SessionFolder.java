@@ -7,7 +7,7 @@ import raft.harness.explain.report.Results;
 import raft.harness.explain.report.RunParameters;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.judge.Judgment;
-import raft.harness.plan.RunPolicy;
+import raft.harness.plan.SubjectRunDefaults;
 import raft.harness.run.RunFolder;
 import raft.harness.run.SessionRecord;
 import raft.harness.run.SessionResults;
@@ -148,7 +148,7 @@ final class SessionFolder {
      */
     Results saveResults(SessionRecord record, @Nullable History history) {
         Subject subject = origin.subject();
-        RunPolicy policy = subject == null ? null : subject.policy();
+        SubjectRunDefaults policy = subject == null ? null : subject.policy();
         try {
             return results().save(record, history, policy, origin.waivers());
         } catch (RuntimeException | OutOfMemoryError e) {

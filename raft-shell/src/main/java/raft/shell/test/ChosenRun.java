@@ -12,7 +12,7 @@ import raft.harness.plan.NodeImplementation;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Seed;
 import raft.harness.search.SavedFailure;
-import raft.harness.search.replay.CrossVersionReplay;
+import raft.harness.search.replay.OlderSimulationReplay;
 import raft.harness.virtual.bin.ProgramRuns;
 import raft.harness.virtual.sim.NodeCode;
 import raft.harness.virtual.sim.ScenarioFile;
@@ -117,7 +117,7 @@ final class ChosenRun implements InSession {
                                 seed,
                                 scenario,
                                 programs.query(scenario, bug, workload, nodes));
-        SimOutput.note(spec.commandLine().getOut(), CrossVersionReplay.substitution(original));
+        SimOutput.note(spec.commandLine().getOut(), OlderSimulationReplay.substitution(original));
         return original;
     }
 

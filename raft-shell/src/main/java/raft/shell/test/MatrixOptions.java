@@ -15,7 +15,7 @@ import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind.Family;
 import raft.harness.faults.Promise;
 import raft.harness.plan.RequestedSettings;
-import raft.harness.plan.RunPolicy;
+import raft.harness.plan.SubjectRunDefaults;
 import raft.harness.real.docker.engine.EngineException;
 import raft.harness.search.nightly.Cell;
 import raft.harness.search.nightly.NightOptions;
@@ -167,7 +167,8 @@ final class MatrixOptions {
         if (!isGiven("--rate")) {
             leftOut.add("--rate");
         }
-        if (subject.policy().has(RunPolicy.Trait.MEASURES_PACE) && !isGiven("--time-limit")) {
+        if (subject.policy().has(SubjectRunDefaults.Trait.MEASURES_PACE)
+                && !isGiven("--time-limit")) {
             leftOut.add("--time-limit");
         }
         return new NightOptions.Tested(

@@ -6,8 +6,8 @@ import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.search.RunResult;
 import raft.harness.search.replay.ReplayResult;
+import raft.harness.search.replay.ReplayResultWording;
 import raft.harness.search.replay.ReplayRun;
-import raft.harness.search.replay.ReplaySummary;
 import raft.harness.virtual.sim.ScenarioFile;
 import raft.shell.command.OutputForm;
 
@@ -23,7 +23,7 @@ import java.nio.file.Path;
 record ReplayOutput(TestOutput printer, ReplayResult result) {
 
     void print() throws IOException {
-        ReplaySummary words = new ReplaySummary(result);
+        ReplayResultWording words = new ReplayResultWording(result);
         PrintWriter out = printer.command().getOut();
         if (printer.form() == OutputForm.JSON) {
             printer.printCaveats(words.details());

@@ -9,7 +9,7 @@ import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.coverage.Coverage;
 import raft.harness.plan.coverage.CoverageSummary;
-import raft.harness.plan.episodes.EpisodeCoverage;
+import raft.harness.plan.episodes.PlayedEpisodeTally;
 import raft.harness.plan.episodes.SnapshotThresholdEstimator;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.RunResult;
@@ -18,7 +18,7 @@ import raft.harness.search.SearchResult;
 import raft.harness.search.SearchTotals;
 import raft.harness.search.SearchVerdict;
 import raft.harness.search.WarmSearchResults;
-import raft.harness.search.engine.CoverageAdvisor;
+import raft.harness.search.engine.MissedGoalExplainer;
 import raft.harness.search.shards.ShardFolders;
 import raft.harness.support.files.ShellWords;
 import raft.shell.view.TextLines;
@@ -69,7 +69,7 @@ final class SearchReport {
                                             ? "search longer"
                                             : "allow more --faults"));
         }
-        EpisodeCoverage episodes = result.episodes();
+        PlayedEpisodeTally episodes = result.episodes();
         if (episodes.playedOutlines() > 0) {
             lines.add(
                     "Interrupted Raft's operations in %d of %d ways."
@@ -102,7 +102,7 @@ final class SearchReport {
         if (clusters.statistics().lacksSnapshots()
                 && coverage != null
                 && coverage.remedy(CoverageGoal.SNAPSHOT)
-                        .equals(CoverageAdvisor.FREQUENT_SNAPSHOTS)) {
+                        .equals(MissedGoalExplainer.FREQUENT_SNAPSHOTS)) {
             lines.add(
                     "A node missed %d writes, and the lab saw no snapshot. If your Raft has snapshots, lower their threshold to about 50 entries."
                             .formatted(SnapshotThresholdEstimator.MAX));

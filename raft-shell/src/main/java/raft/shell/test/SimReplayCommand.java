@@ -14,7 +14,7 @@ import raft.harness.plan.NodeImplementation;
 import raft.harness.plan.Scenario;
 import raft.harness.search.SavedFailure;
 import raft.harness.search.SelfCheck;
-import raft.harness.search.replay.CrossVersionReplay;
+import raft.harness.search.replay.OlderSimulationReplay;
 import raft.harness.virtual.sim.NodeCode;
 import raft.harness.virtual.sim.RecordedReplay;
 import raft.harness.virtual.sim.Showed;
@@ -104,7 +104,7 @@ public class SimReplayCommand implements Callable<Integer> {
                 return ExitStatus.VALID;
             }
         }
-        CrossVersionReplay found = CrossVersionReplay.of(original, code);
+        OlderSimulationReplay found = OlderSimulationReplay.of(original, code);
         if (events) {
             SimRun.Result result = SimRun.run(found.scenario(), code, told(out));
             SimOutput.note(out, found.note(result, chosen.nodeChoice()));
@@ -134,7 +134,7 @@ public class SimReplayCommand implements Callable<Integer> {
                         Locale.ROOT, "%7d %11.6f %016x %s%n", number, nanos / 1e9, digest, words);
     }
 
-    private int verdict(PrintWriter out, CrossVersionReplay found, SimRun.Result result) {
+    private int verdict(PrintWriter out, OlderSimulationReplay found, SimRun.Result result) {
         if (result.messages() != null) {
             SimOutput.printWrapped(out, result.messages().lines());
         }

@@ -12,7 +12,7 @@ import raft.harness.plan.Scenario;
 import raft.harness.search.SavedFailure;
 import raft.harness.search.Shrinker;
 import raft.harness.search.ShrunkScenario;
-import raft.harness.search.replay.CrossVersionReplay;
+import raft.harness.search.replay.OlderSimulationReplay;
 import raft.harness.virtual.sim.NodeCode;
 import raft.harness.virtual.sim.SimRun;
 import raft.shell.command.Consent;
@@ -67,7 +67,7 @@ final class SimShrinkCommand implements Callable<Integer> {
         chosen.useNodesOfItsRun(out, consent);
         NodeCode code = chosen.code(spec);
         SavedFailure original = chosen.original(spec, null);
-        CrossVersionReplay found = CrossVersionReplay.of(original, code);
+        OlderSimulationReplay found = OlderSimulationReplay.of(original, code);
         Scenario scenario = found.scenario();
         SimRun.Result first = SimRun.run(scenario, code, null);
         SimOutput.note(out, found.note(first, chosen.nodeChoice()));

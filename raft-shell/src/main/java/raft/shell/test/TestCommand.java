@@ -30,7 +30,7 @@ import raft.harness.search.SearchTotals;
 import raft.harness.search.course.Course;
 import raft.harness.search.engine.Search;
 import raft.harness.search.engine.TimeModesUsed;
-import raft.harness.search.replay.CrossVersionReplay;
+import raft.harness.search.replay.OlderSimulationReplay;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
@@ -495,7 +495,8 @@ public final class TestCommand
         String note = "";
         boolean isDoubtful = false;
         if (saved != null) {
-            CrossVersionReplay found = CrossVersionReplay.ofTest(saved, test.request.subject());
+            OlderSimulationReplay found =
+                    OlderSimulationReplay.ofTest(saved, test.request.subject());
             note = found.note();
             isDoubtful = found.isDoubtful();
         } else if (named != null) {

@@ -23,7 +23,7 @@ import raft.harness.plan.coverage.Coverage;
 import raft.harness.plan.coverage.CoverageSummary;
 import raft.harness.search.SavedFinding;
 import raft.harness.search.SearchTotals;
-import raft.harness.search.engine.CoverageAdvisor;
+import raft.harness.search.engine.MissedGoalExplainer;
 import raft.harness.search.engine.TimeModesUsed;
 import raft.harness.subject.Subject;
 import raft.harness.support.files.FileFormat;
@@ -256,7 +256,7 @@ record TestOutput(
         Coverage coverage = new Coverage();
         coverage.goals().addAll(GoalCounts.of(results.situations()));
         var advisor =
-                new CoverageAdvisor(
+                new MissedGoalExplainer(
                         test.request.subject(),
                         test.request.subject().mode(),
                         test.settings.members().size(),

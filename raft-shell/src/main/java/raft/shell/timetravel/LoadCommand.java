@@ -25,7 +25,7 @@ import raft.harness.plan.SimOptions;
 import raft.harness.run.PlantedBug;
 import raft.harness.run.SessionWaivers;
 import raft.harness.search.SavedFailure;
-import raft.harness.search.replay.CrossVersionReplay;
+import raft.harness.search.replay.OlderSimulationReplay;
 import raft.harness.subject.Simulated;
 import raft.harness.subject.follow.EventCursor;
 import raft.harness.subject.follow.FollowedCluster;
@@ -278,7 +278,7 @@ public final class LoadCommand extends Verb {
                     Session.canCheck(scenario.workload()) ? Recorded.of(scenario, code) : null;
             if (recorded != null && recorded.isSeenToFail()) {
                 SavedFailure original = original(Seed.here(seed), scenario);
-                CrossVersionReplay found = CrossVersionReplay.of(original, code);
+                OlderSimulationReplay found = OlderSimulationReplay.of(original, code);
                 return begin(found, recorded, code, Seed.here(seed).toString());
             }
         }
@@ -298,7 +298,7 @@ public final class LoadCommand extends Verb {
             throws IOException, InterruptedException {
         var _ = checkable(original.scenario());
         NodeCode code = code(bug);
-        CrossVersionReplay found = CrossVersionReplay.of(original, code);
+        OlderSimulationReplay found = OlderSimulationReplay.of(original, code);
         Recorded run = Recorded.of(found.scenario(), code);
         return begin(found, run, code, lastingName(original, run, words));
     }
@@ -314,7 +314,7 @@ public final class LoadCommand extends Verb {
                 : given;
     }
 
-    private int begin(CrossVersionReplay found, Recorded run, NodeCode code, String words)
+    private int begin(OlderSimulationReplay found, Recorded run, NodeCode code, String words)
             throws IOException {
         LiveCluster up =
                 take(
@@ -338,7 +338,7 @@ public final class LoadCommand extends Verb {
         Judgment judgment = run.result().judgment();
         String note =
                 Stream.of(
-                                CrossVersionReplay.substitution(found.saved()),
+                                OlderSimulationReplay.substitution(found.saved()),
                                 found.note(run.result(), programs.with(bug)),
                                 judgment.outcome() == Outcome.VALID ? found.seedCaveat() : "")
                         .filter(sentence -> !sentence.isEmpty())

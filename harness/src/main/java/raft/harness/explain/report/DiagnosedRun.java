@@ -209,13 +209,13 @@ public record DiagnosedRun(
                         : IntStream.range(0, history.size()).mapToObj(history::event).toList();
         long failureMicros =
                 failures.stream().mapToLong(DetectedFailure::toNanos).min().orElse(0) / 1000;
-        List<NodeTimeline> lanes =
-                NodeTimeline.read(run.folder(), failureMicros, Integer.MAX_VALUE, _ -> {});
+        List<RecordedNodeActivity> lanes =
+                RecordedNodeActivity.read(run.folder(), failureMicros, Integer.MAX_VALUE, _ -> {});
         SortedMap<String, List<ObservedRole>> roles = new TreeMap<>();
         header.nodes().forEach(node -> roles.put(node, List.of()));
         Map<String, List<LogOrVoteChange>> changes = new TreeMap<>();
         Map<String, List<Long>> starts = new TreeMap<>();
-        for (NodeTimeline lane : lanes) {
+        for (RecordedNodeActivity lane : lanes) {
             roles.put(lane.id(), lane.roles());
             starts.put(lane.id(), lane.startNanos());
             if (lane.changes().items().stream().anyMatch(change -> change.topic().equals("log"))) {
@@ -234,7 +234,7 @@ public record DiagnosedRun(
         boolean reportsLog =
                 isProgram
                         && !changes.isEmpty()
-                        && lanes.stream().allMatch(NodeTimeline::reportsState);
+                        && lanes.stream().allMatch(RecordedNodeActivity::reportsState);
         // Logs that a client has sampled are late and have gaps.
         boolean prefersMessages =
                 !reportsLog
@@ -243,7 +243,8 @@ public record DiagnosedRun(
                                         one -> one.gist() != null && !one.gist().terms().isEmpty());
         long lastNanos = sent.isEmpty() ? 0 : sent.getLast().nanos();
         var raw =
-                new TrafficAndDiskRecords(run.folder(), NodeTimeline.beginUtcMicros(run.folder()));
+                new TrafficAndDiskRecords(
+                        run.folder(), RecordedNodeActivity.beginUtcMicros(run.folder()));
         return new RecordedFacts(
                 failures,
                 events,
@@ -284,7 +285,10 @@ public record DiagnosedRun(
                                                                 .length()
                                                         > 0),
                         lanes.stream()
-                                .allMatch(lane -> lane.logs().size() < NodeTimeline.LINES_MAX),
+                                .allMatch(
+                                        lane ->
+                                                lane.logs().size()
+                                                        < RecordedNodeActivity.LINES_MAX),
                         raw.isFull(messages)),
                 SourceProjectFinder.of(run));
     }

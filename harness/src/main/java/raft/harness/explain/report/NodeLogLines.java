@@ -21,7 +21,7 @@ public final class NodeLogLines {
      */
     public static List<Line> between(
             Path runFolder, long fromNanos, long toNanos, Consumer<String> problems) {
-        return NodeTimeline.read(runFolder, Long.MAX_VALUE, problems).stream()
+        return RecordedNodeActivity.read(runFolder, Long.MAX_VALUE, problems).stream()
                 .flatMap(
                         lane ->
                                 lane.logs().stream()

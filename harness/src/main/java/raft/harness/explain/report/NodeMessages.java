@@ -64,13 +64,13 @@ final class NodeMessages {
                         && from.matches("c\\d+")
                         && !nodes.contains(from)) {
                     // In virtual time, the messages are on the clock of the nodes' status.
-                    long begin = NodeTimeline.beginUtcMicros(runFolder);
+                    long begin = RecordedNodeActivity.beginUtcMicros(runFolder);
                     boolean isSimulatedClock = begin != Long.MIN_VALUE && begin < UTC_MICROS_MIN;
                     aheadMicros = isSimulatedClock ? begin : sent - firstRequestMicros(history);
                 } else if (aheadMicros == Long.MIN_VALUE
                         && sent > UTC_MICROS_MIN
                         && nodes.contains(from)) {
-                    aheadMicros = NodeTimeline.beginUtcMicros(runFolder);
+                    aheadMicros = RecordedNodeActivity.beginUtcMicros(runFolder);
                     if (aheadMicros == Long.MIN_VALUE) {
                         break;
                     }
@@ -98,7 +98,7 @@ final class NodeMessages {
      */
     static NearFailure<SentMessage> ofStart(Path runFolder, long beginMicros) {
         var kept = new NearFailure<SentMessage>(Long.MAX_VALUE, WAITING_MAX);
-        NodeTimeline.lines(
+        RecordedNodeActivity.lines(
                 runFolder,
                 FILE,
                 FileFormat.MESSAGE_LINES,

@@ -1,6 +1,6 @@
 package raft.harness.explain.report;
 
-import raft.harness.explain.report.NodeTimeline.LogLine;
+import raft.harness.explain.report.RecordedNodeActivity.LogLine;
 import raft.harness.explain.why.RecordedFacts.Thrown;
 import raft.harness.judge.DeliveryRules;
 import raft.harness.judge.Traces;
@@ -85,7 +85,7 @@ final class NodeOutput {
             return;
         }
         if (beginMicros != UNKNOWN) {
-            NodeTimeline.lines(
+            RecordedNodeActivity.lines(
                     runFolder,
                     "nodes/" + node + "/" + OutputTimes.FILE,
                     FileFormat.OUTPUT_LINES,

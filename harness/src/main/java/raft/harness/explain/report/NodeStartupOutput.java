@@ -3,7 +3,7 @@ package raft.harness.explain.report;
 import com.google.common.base.Ascii;
 
 import raft.harness.explain.why.Diagnosis;
-import raft.harness.explain.why.NodeExceptions;
+import raft.harness.explain.why.NodeExceptionTriage;
 import raft.harness.explain.why.RecordedFacts;
 import raft.harness.explain.why.SentenceFormat;
 import raft.harness.explain.why.SourceProject;
@@ -33,14 +33,14 @@ public record NodeStartupOutput(List<Diagnosis.Trace> exceptions, List<String> b
     public static NodeStartupOutput of(Path runFolder) {
         List<RecordedFacts.Thrown> thrown = new ArrayList<>();
         List<String> beginning = List.of();
-        for (NodeTimeline lane : NodeTimeline.read(runFolder, 0, _ -> {})) {
+        for (RecordedNodeActivity lane : RecordedNodeActivity.read(runFolder, 0, _ -> {})) {
             thrown.addAll(lane.exceptions());
             beginning = beginning.isEmpty() ? firstLines(runFolder, lane.id()) : beginning;
         }
         thrown.sort(Comparator.comparingLong(RecordedFacts.Thrown::nanos));
         SourceProject project = SourceProjectFinder.of(new SavedRun(runFolder));
         return new NodeStartupOutput(
-                NodeExceptions.withoutVerdict(thrown, project),
+                NodeExceptionTriage.withoutVerdict(thrown, project),
                 project == null ? List.of() : beginning);
     }
 

@@ -62,7 +62,7 @@ final class PageData {
      */
     String packed(
             List<FaultSpan> faults,
-            List<NodeTimeline> nodes,
+            List<RecordedNodeActivity> nodes,
             NearFailure<SentMessage> messages,
             @Nullable Counterexample why,
             List<DetectedFailure> failures,
@@ -90,7 +90,7 @@ final class PageData {
             operations(json);
             faults(json, faults);
             nodes(json, nodes);
-            messages(json, messages, nodes.stream().map(NodeTimeline::id).toList());
+            messages(json, messages, nodes.stream().map(RecordedNodeActivity::id).toList());
             counterexample(json, why);
             failures(json, failures);
             json.writeEndObject();
@@ -258,9 +258,9 @@ final class PageData {
         json.writeEndArray();
     }
 
-    private static void nodes(JsonGenerator json, List<NodeTimeline> nodes) {
+    private static void nodes(JsonGenerator json, List<RecordedNodeActivity> nodes) {
         json.writeArrayPropertyStart("nodes");
-        for (NodeTimeline node : nodes) {
+        for (RecordedNodeActivity node : nodes) {
             json.writeStartObject();
             json.writeStringProperty("id", node.id());
             json.writeArrayPropertyStart("roles");

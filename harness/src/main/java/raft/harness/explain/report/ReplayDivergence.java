@@ -215,7 +215,7 @@ public record ReplayDivergence(@Nullable Mismatch message, @Nullable Mismatch ev
     }
 
     private static long nanos(SavedRun run, JsonNode millis) {
-        long beginMicros = NodeTimeline.beginUtcMicros(run.folder());
+        long beginMicros = RecordedNodeActivity.beginUtcMicros(run.folder());
         return beginMicros == Long.MIN_VALUE
                 ? -1
                 : 1_000 * (NodeMessages.micros(millis) - beginMicros);

@@ -70,7 +70,7 @@ public final class ReportPage {
     private final List<FaultSpan> faults;
     private final @Nullable DiagnosedRun diagnosedRun;
     private final List<DetectedFailure> failures;
-    private final List<NodeTimeline> nodes;
+    private final List<RecordedNodeActivity> nodes;
 
     private ReportPage(SavedRun run, HistoryIndex history) {
         this.run = run;
@@ -83,7 +83,7 @@ public final class ReportPage {
         this.statistics = Statistics.of(history);
         this.faults = FaultSpan.of(history);
         this.failures = diagnosedRun == null ? List.of() : diagnosedRun.failures();
-        this.nodes = NodeTimeline.read(run.folder(), failureMicros(), problems::add);
+        this.nodes = RecordedNodeActivity.read(run.folder(), failureMicros(), problems::add);
     }
 
     /**
@@ -172,7 +172,7 @@ public final class ReportPage {
         NearFailure<SentMessage> messages =
                 NodeMessages.read(
                         run.folder(),
-                        nodes.stream().map(NodeTimeline::id).toList(),
+                        nodes.stream().map(RecordedNodeActivity::id).toList(),
                         history,
                         new NearFailure<>(failureMicros(), MESSAGES_MAX),
                         problems::add);

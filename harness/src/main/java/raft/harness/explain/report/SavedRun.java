@@ -252,7 +252,7 @@ public final class SavedRun {
      * yet.
      */
     public OptionalLong beginMillis() {
-        long micros = NodeTimeline.beginUtcMicros(folder);
+        long micros = RecordedNodeActivity.beginUtcMicros(folder);
         return micros == Long.MIN_VALUE ? OptionalLong.empty() : OptionalLong.of(micros / 1000);
     }
 
@@ -362,6 +362,6 @@ public final class SavedRun {
 
     /** Returns the moment from which its times count, since 1970. */
     public long beginUtcNanos() {
-        return NodeTimeline.beginUtcMicros(folder()) * 1000;
+        return RecordedNodeActivity.beginUtcMicros(folder()) * 1000;
     }
 }

@@ -68,7 +68,7 @@ public final class StartupStallDiagnosis {
             TrafficAndDiskRecords raw, NearFailure<SentMessage> messages) {
         List<SentMessage> sent = List.copyOf(messages.items());
         SortedMap<String, List<ObservedRole>> roles = new TreeMap<>();
-        NodeTimeline.read(raw.folder(), 0, _ -> {})
+        RecordedNodeActivity.read(raw.folder(), 0, _ -> {})
                 .forEach(lane -> roles.put(lane.id(), List.of()));
         RecordedFacts.Links links = raw.links(messages, false);
         long endNanos =

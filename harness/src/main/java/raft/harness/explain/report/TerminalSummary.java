@@ -126,7 +126,7 @@ public final class TerminalSummary {
                                                 count(byOutcome, "info"))));
         if (!results.faults().isEmpty()) {
             lines.add("");
-            lines.addAll(FaultTable.lines(results.faults()));
+            lines.addAll(FaultOutcomeTable.lines(results.faults()));
             results.gates().stream()
                     .filter(gate -> gate.name().equals(Gate.FAULTS_STARTED) && gate.passed())
                     .forEach(gate -> lines.add("  " + gate.words()));

@@ -153,8 +153,8 @@ public final class FailureDiagnoser {
 
     /** Returns the explanation. */
     public Diagnosis diagnosis() {
-        List<NodeExceptions.Found> exceptions =
-                new NodeExceptions(evidence, failure, node()).all(sourceLocator);
+        List<NodeExceptionTriage.Found> exceptions =
+                new NodeExceptionTriage(evidence, failure, node()).all(sourceLocator);
         StallExplanation account =
                 stall == null
                         ? StallExplanation.NONE
@@ -186,10 +186,10 @@ public final class FailureDiagnoser {
                 failure.hasMoment()
                         ? NodeOutputExcerpts.around(facts, involved(), nanos)
                         : List.of(),
-                exceptions.stream().map(NodeExceptions.Found::trace).toList(),
+                exceptions.stream().map(NodeExceptionTriage.Found::trace).toList(),
                 account.stacks(),
                 places,
-                FailureContext.of(facts, failure, contributingFaults.ending()),
+                LeaderAndFaultSentences.of(facts, failure, contributingFaults.ending()),
                 missing(places, suspectRanking != null && suspectRanking.usesLibrary),
                 account.differences(),
                 replays.sentences(sourceLocator),

@@ -44,8 +44,8 @@ final class SourceLocator {
     /** A function that was seen at work beats one with slightly better names. */
     private static final double OBSERVED_BONUS = 2;
 
-    private static final Pattern LOCK = Pattern.compile(SourceLineScorer.LOCKS);
-    private static final Pattern UNLOCK = Pattern.compile(SourceLineScorer.UNLOCKS);
+    private static final Pattern LOCK = Pattern.compile(WeightedSourceClue.LOCKS);
+    private static final Pattern UNLOCK = Pattern.compile(WeightedSourceClue.UNLOCKS);
 
     private record Place(SourceFile file, Line line, double score) {}
 
@@ -211,10 +211,10 @@ final class SourceLocator {
             SourcePattern sourcePattern, List<Pattern> patterns, SourceFile file, Line line) {
         double score = 0;
         for (int i = 0; i < patterns.size(); i++) {
-            SourceLineScorer clue = sourcePattern.clues.get(i);
+            WeightedSourceClue clue = sourcePattern.clues.get(i);
             Pattern pattern = patterns.get(i);
             boolean fits =
-                    clue.scope() == SourceLineScorer.Scope.FUNCTION_NAME
+                    clue.scope() == WeightedSourceClue.Scope.FUNCTION_NAME
                             ? pattern.matcher(SourceFile.plain(line.function())).find()
                             : within(clue.scope(), file, line).stream()
                                     .anyMatch(other -> pattern.matcher(other.code()).find());
@@ -227,7 +227,7 @@ final class SourceLocator {
         return score;
     }
 
-    private static List<Line> within(SourceLineScorer.Scope scope, SourceFile file, Line line) {
+    private static List<Line> within(WeightedSourceClue.Scope scope, SourceFile file, Line line) {
         return switch (scope) {
             case FUNCTION_NAME, SAME_LINE -> List.of(line);
             case NEAR -> near(file, line, REACH, REACH);

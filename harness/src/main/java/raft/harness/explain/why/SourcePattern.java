@@ -1,26 +1,26 @@
 package raft.harness.explain.why;
 
-import static raft.harness.explain.why.SourceLineScorer.compares;
-import static raft.harness.explain.why.SourceLineScorer.fillsMessage;
-import static raft.harness.explain.why.SourceLineScorer.function;
-import static raft.harness.explain.why.SourceLineScorer.line;
-import static raft.harness.explain.why.SourceLineScorer.saves;
-import static raft.harness.explain.why.SourceLineScorer.sets;
+import static raft.harness.explain.why.WeightedSourceClue.compares;
+import static raft.harness.explain.why.WeightedSourceClue.fillsMessage;
+import static raft.harness.explain.why.WeightedSourceClue.function;
+import static raft.harness.explain.why.WeightedSourceClue.line;
+import static raft.harness.explain.why.WeightedSourceClue.saves;
+import static raft.harness.explain.why.WeightedSourceClue.sets;
 
-import raft.harness.explain.why.SourceLineScorer.Scope;
+import raft.harness.explain.why.WeightedSourceClue.Scope;
 
 import java.util.List;
 
 /**
  * A pattern that recognises one part of every Raft, such as granting a vote, in source code of any
- * language. A line that matches the first {@link SourceLineScorer} is a possible place. The other
+ * language. A line that matches the first {@link WeightedSourceClue} is a possible place. The other
  * clues count if they are near it, in the same function.
  */
 enum SourcePattern {
     START_ELECTION(
             "starts an election",
             6,
-            line(4, SourceLineScorer.NEXT_TERM),
+            line(4, WeightedSourceClue.NEXT_TERM),
             line(2, "candidate"),
             line(2, "<requestVote>|requestvote|voterequest"),
             line(1, "timeout|timer|deadline")),
@@ -28,7 +28,10 @@ enum SourcePattern {
             "decides when to start an election",
             7,
             line(3, "time(?:out|r)|deadline|elapsed"),
-            line(4, "(?:start|begin)election\\(|becomecandidate\\(|" + SourceLineScorer.NEXT_TERM),
+            line(
+                    4,
+                    "(?:start|begin)election\\(|becomecandidate\\(|"
+                            + WeightedSourceClue.NEXT_TERM),
             line(1, "\\bif\\b.*(?:time|deadline|elapsed)"),
             function(1, "tick|timer")),
     BECOME_CANDIDATE(
@@ -41,7 +44,7 @@ enum SourcePattern {
     UNRECORDED_VOTE(
             "starts an election, and does not seem to note its own vote",
             6,
-            line(4, SourceLineScorer.NEXT_TERM),
+            line(4, WeightedSourceClue.NEXT_TERM),
             line(2, "candidate"),
             sets(-4, "<vote>", "(?!.*(?:<nothing>))")),
     HANDLE_VOTE(
@@ -73,25 +76,25 @@ enum SourcePattern {
             5,
             sets(5, "<vote>", ".*(?:<nothing>|\"\")"),
             sets(-3, "<term>", ""),
-            function(-5, SourceLineScorer.SETS_UP),
+            function(-5, WeightedSourceClue.SETS_UP),
             line(1, "follower")),
     /** A helper such as becomeFollower may also be called within a term. */
     UNGUARDED_CLEAR(
             "clears the vote, and does not seem to ask for a term above its own",
             5,
             sets(5, "<vote>", ".*(?:<nothing>|\"\")"),
-            line(-5, "^(?=.*" + SourceLineScorer.OWN_TERM + ").*term\\S* (?:[<>]|!=) .*term")
+            line(-5, "^(?=.*" + WeightedSourceClue.OWN_TERM + ").*term\\S* (?:[<>]|!=) .*term")
                     .in(Scope.ENCLOSING),
             line(
                             -5,
                             "term <= "
-                                    + SourceLineScorer.OWN_TERM
+                                    + WeightedSourceClue.OWN_TERM
                                     + "|"
-                                    + SourceLineScorer.OWN_TERM
+                                    + WeightedSourceClue.OWN_TERM
                                     + " >= ")
                     .in(Scope.BEFORE),
             line(2, "= .*leader\\)?;?$|\\(\\w*leader\\)"),
-            function(-5, SourceLineScorer.SETS_UP),
+            function(-5, WeightedSourceClue.SETS_UP),
             line(1, "follower")),
     COUNT_VOTES(
             "counts votes",
@@ -103,7 +106,7 @@ enum SourcePattern {
                             + " *1|\\+\\+|\\.(?:add|append|push|increment)|\\[.*\\] *=)|countvote"),
             line(2, "<voteGranted>"),
             line(2, "candidate"),
-            line(1, SourceLineScorer.MAJORITY),
+            line(1, WeightedSourceClue.MAJORITY),
             compares(-3, "<lastLogTerm>")),
     ADOPT_TERM(
             "takes over a higher term",
@@ -165,7 +168,7 @@ enum SourcePattern {
                         + " *|^)(?!args|reply)(?:\\w+\\.)+(?:get)?(?:current|curr?|my)?term\\w*(?:\\(\\))?"
                         + " *(?:[,;})]|$)|= *\\w+\\.\\w*append\\w*(?:args|req\\w*)\\("),
             line(4, "<prevLogIndex>.*(?::|=(?!=))|append\\w*(?:args|req\\w*) *[{(]"),
-            line(2, SourceLineScorer.LOCKS).in(Scope.BEFORE),
+            line(2, WeightedSourceClue.LOCKS).in(Scope.BEFORE),
             line(1, "<next>"),
             line(1, "heartbeat"),
             fillsMessage(-1),
@@ -216,7 +219,7 @@ enum SourcePattern {
     COMMIT(
             "decides what is committed",
             7,
-            line(4, SourceLineScorer.MAJORITY),
+            line(4, WeightedSourceClue.MAJORITY),
             line(3, "<match>"),
             line(3, "<commit>(?: *=(?!=)|\\(|\\.set)|apply\\(|setcommit"),
             compares(1, "<term>"),
@@ -386,9 +389,9 @@ enum SourcePattern {
     final int scoreMin;
 
     @SuppressWarnings("ImmutableEnumChecker") // The list is immutable.
-    final List<SourceLineScorer> clues;
+    final List<WeightedSourceClue> clues;
 
-    SourcePattern(String words, int scoreMin, SourceLineScorer... clues) {
+    SourcePattern(String words, int scoreMin, WeightedSourceClue... clues) {
         this.words = words;
         this.scoreMin = scoreMin;
         this.clues = List.of(clues);

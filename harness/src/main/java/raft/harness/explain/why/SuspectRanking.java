@@ -62,13 +62,13 @@ final class SuspectRanking {
      * @param differences those of a stall
      */
     List<Pointer> best(
-            List<NodeExceptions.Found> exceptions,
+            List<NodeExceptionTriage.Found> exceptions,
             List<Pointer> blocked,
             List<Diagnosis.Difference> differences) {
         List<Pointer> thrown =
                 exceptions.stream()
                         .filter(one -> one.trace().isSuspicious())
-                        .map(NodeExceptions.Found::places)
+                        .map(NodeExceptionTriage.Found::places)
                         .filter(places -> !places.isEmpty())
                         .findFirst()
                         .orElse(List.of());
@@ -178,13 +178,13 @@ final class SuspectRanking {
     /**
      * An exception is a better lead than a step that is only likely, unless it follows that step.
      */
-    private boolean stepPrecedes(List<NodeExceptions.Found> exceptions) {
+    private boolean stepPrecedes(List<NodeExceptionTriage.Found> exceptions) {
         return step != null
                 && !(failure.isOfProcess() && step.rule().equals(failure.rule()))
                 && (step.isProven()
                         || failure.isOfProcess()
                         || exceptions.stream()
-                                .map(NodeExceptions.Found::trace)
+                                .map(NodeExceptionTriage.Found::trace)
                                 .noneMatch(this::precedesStep));
     }
 

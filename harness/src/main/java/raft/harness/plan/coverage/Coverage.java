@@ -77,8 +77,8 @@ public final class Coverage {
     private final Map<String, Boolean> operations = new TreeMap<>();
 
     private final long[] sometimes = new long[Sometimes.values().length];
-    private final Multiset<ToleratedNodeLimitation> exemptions =
-            EnumMultiset.create(ToleratedNodeLimitation.class);
+    private final Multiset<FaultOrCheckExemption> exemptions =
+            EnumMultiset.create(FaultOrCheckExemption.class);
 
     /** Creates the coverage of a user's nodes, which has no cells. */
     public Coverage() {
@@ -103,7 +103,7 @@ public final class Coverage {
             coverage.sometimes[situation.ordinal()] =
                     document.path("sometimes").path(situation.words()).asLong(0);
         }
-        for (ToleratedNodeLimitation exemption : ToleratedNodeLimitation.values()) {
+        for (FaultOrCheckExemption exemption : FaultOrCheckExemption.values()) {
             coverage.exemptions.add(
                     exemption, document.path("exemptions").path(exemption.label()).asInt(0));
         }
@@ -146,14 +146,14 @@ public final class Coverage {
         constellations.addAll(states);
     }
 
-    public void used(ToleratedNodeLimitation exemption) {
+    public void used(FaultOrCheckExemption exemption) {
         exemptions.add(exemption);
     }
 
     /** Returns how often each exemption was used, by its label. */
     public Map<String, Integer> exemptions() {
         Map<String, Integer> counts = new LinkedHashMap<>();
-        for (ToleratedNodeLimitation exemption : ToleratedNodeLimitation.values()) {
+        for (FaultOrCheckExemption exemption : FaultOrCheckExemption.values()) {
             counts.put(exemption.label(), exemptions.count(exemption));
         }
         return counts;

@@ -16,7 +16,7 @@ final class AddMemberOperation extends RaftOperation {
     }
 
     @Override
-    void begin(InterruptedOperationFaults faults) {
+    void begin(InterruptedOperationFaultIds faults) {
         faults.peer = faults.ask(FaultKind.MEMBERSHIP_SHRINK, Target.NOT_LEADER);
         faults.changingFollower = faults.peer;
         faults.plan.await(PlanBuilder.WRITTEN);

@@ -26,7 +26,7 @@ final class AdminRequestInterruption extends OperationInterruption {
     }
 
     @Override
-    void interrupt(InterruptedOperationFaults faults) {
+    void interrupt(InterruptedOperationFaultIds faults) {
         PlanBuilder plan = faults.plan;
         if (kind == FaultKind.RAFT_ASK_TRANSFER && faults.interruptedOperation.hitsLeader()) {
             faults.hit = faults.ask(kind, Target.NOT_LEADER);

@@ -37,7 +37,7 @@ final class CrashInterruption extends OperationInterruption {
     }
 
     @Override
-    void interrupt(InterruptedOperationFaults faults) {
+    void interrupt(InterruptedOperationFaultIds faults) {
         PlanBuilder plan = faults.plan;
         boolean hitsLeader = faults.interruptedOperation.hitsLeader();
         int halves =

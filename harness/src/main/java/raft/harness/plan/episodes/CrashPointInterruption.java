@@ -51,7 +51,7 @@ final class CrashPointInterruption extends OperationInterruption {
     }
 
     @Override
-    void interrupt(InterruptedOperationFaults faults) {
+    void interrupt(InterruptedOperationFaultIds faults) {
         PlanBuilder plan = faults.plan;
         faults.aimAtVictim(plan.begin(FaultKind.DISK_HANG, faults.role(false), step));
         int crash = plan.begin(SharedFaultSequences.worstCrash(plan.cluster), Target.ANY);

@@ -10,7 +10,7 @@ final class DoubleRemovalOperation extends RemovalOperation {
     }
 
     @Override
-    void begin(InterruptedOperationFaults faults) {
+    void begin(InterruptedOperationFaultIds faults) {
         remove(faults, Target.NOT_LEADER);
         faults.changingFollower = faults.peer;
         faults.plan.idle(SharedFaultSequences.MOMENT / 3);

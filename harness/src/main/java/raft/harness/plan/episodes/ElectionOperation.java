@@ -16,7 +16,7 @@ final class ElectionOperation extends RaftOperation {
     }
 
     @Override
-    void begin(InterruptedOperationFaults faults) {
+    void begin(InterruptedOperationFaultIds faults) {
         FaultKind cut = faults.plan.pick(FaultKind.PARTITION_ONE, FaultKind.PARTITION_LEADER_MUTE);
         faults.straggler = faults.plan.begin(cut, Target.LEADER);
     }

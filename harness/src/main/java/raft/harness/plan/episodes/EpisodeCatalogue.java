@@ -50,7 +50,7 @@ public final class EpisodeCatalogue {
                     new Row(new MinorityEntry(), 2),
                     new Row(new FailoverAfterCommit(), 1),
                     new Row(new ReelectionAfterOverwrite(), 1),
-                    new Row(new ReelectionByClockJump(), 8),
+                    new Row(new LeaderReturnByClockJump(), 8),
                     new Row(new UncommittedBacklog(), 0),
                     new Row(new DeafLeader(), 1),
                     new Row(new FaultAfterMessage(), 2),

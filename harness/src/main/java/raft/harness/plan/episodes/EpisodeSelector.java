@@ -138,7 +138,7 @@ public final class EpisodeSelector {
     private final CoverageGuidedMixer mixer;
     private final EpisodeRotation rotation;
     private final SnapshotThresholdEstimator threshold = new SnapshotThresholdEstimator();
-    private final EpisodeCoverage coverage = new EpisodeCoverage();
+    private final PlayedEpisodeTally coverage = new PlayedEpisodeTally();
     private boolean isMature;
 
     /** Whether the Raft can transfer leadership, or the user has named only faults of swarms. */
@@ -455,7 +455,7 @@ public final class EpisodeSelector {
         return mixer.constellations();
     }
 
-    public EpisodeCoverage coverage() {
+    public PlayedEpisodeTally coverage() {
         return coverage;
     }
 }

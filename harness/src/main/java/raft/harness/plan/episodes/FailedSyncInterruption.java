@@ -24,7 +24,7 @@ final class FailedSyncInterruption extends OperationInterruption {
     }
 
     @Override
-    void interrupt(InterruptedOperationFaults faults) {
+    void interrupt(InterruptedOperationFaultIds faults) {
         PlanBuilder plan = faults.plan;
         faults.hitVictim(kind(plan.cluster));
         plan.setClients(faults.hit, ClientPattern.BURST);

@@ -14,7 +14,7 @@ final class FollowerRemovalOperation extends RemovalOperation {
     }
 
     @Override
-    void begin(InterruptedOperationFaults faults) {
+    void begin(InterruptedOperationFaultIds faults) {
         remove(faults, Target.NOT_LEADER);
         faults.changingFollower = faults.peer;
     }

@@ -143,10 +143,10 @@ final class InterruptedOperation extends Episode {
         if (needs().changesMembers() && plan.cluster.isPaced() && plan.onceIn(2)) {
             SharedFaultSequences.outgrowLog(plan);
         }
-        write(new InterruptedOperationFaults(this, plan));
+        write(new InterruptedOperationFaultIds(this, plan));
     }
 
-    void write(InterruptedOperationFaults faults) {
+    void write(InterruptedOperationFaultIds faults) {
         if (phase != OperationPhase.UNSENT) {
             operation.begin(faults);
             operation.awaitPhase(faults);
@@ -168,7 +168,7 @@ final class InterruptedOperation extends Episode {
     }
 
     /** What the victim has kept of the operation may show only when it leads. */
-    private void reinstate(InterruptedOperationFaults faults) {
+    private void reinstate(InterruptedOperationFaultIds faults) {
         PlanBuilder plan = faults.plan;
         SharedFaultSequences.settle(plan);
         SharedFaultSequences.elect(plan, faults.hit);

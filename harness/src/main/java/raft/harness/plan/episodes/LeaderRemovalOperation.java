@@ -14,7 +14,7 @@ final class LeaderRemovalOperation extends RemovalOperation {
     }
 
     @Override
-    void begin(InterruptedOperationFaults faults) {
+    void begin(InterruptedOperationFaultIds faults) {
         remove(faults, Target.LEADER);
         faults.leavingLeader = faults.interruptedOperation.phase.isRound() ? faults.peer : 0;
     }

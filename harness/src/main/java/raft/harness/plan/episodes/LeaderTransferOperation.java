@@ -18,7 +18,7 @@ final class LeaderTransferOperation extends RaftOperation {
     }
 
     @Override
-    void begin(InterruptedOperationFaults faults) {
+    void begin(InterruptedOperationFaultIds faults) {
         if (faults.interruptedOperation.phase.isRound()) {
             faults.slowLinks();
         }
@@ -27,7 +27,7 @@ final class LeaderTransferOperation extends RaftOperation {
 
     /** The leader takes no write meanwhile. */
     @Override
-    void awaitSecondRound(InterruptedOperationFaults faults) {
-        faults.plan.idle(InterruptedOperationFaults.SLOWNESS * faults.plan.between(1, 2));
+    void awaitSecondRound(InterruptedOperationFaultIds faults) {
+        faults.plan.idle(InterruptedOperationFaultIds.SLOWNESS * faults.plan.between(1, 2));
     }
 }

@@ -16,7 +16,7 @@ final class LogRepairOperation extends RaftOperation {
     }
 
     @Override
-    void begin(InterruptedOperationFaults faults) {
+    void begin(InterruptedOperationFaultIds faults) {
         InterruptedOperation interruptedOperation = faults.interruptedOperation;
         faults.keepAway(Target.LEADER, PlanBuilder.ELECTED);
         if (interruptedOperation.hitsLeader()

@@ -26,7 +26,7 @@ final class MessageLossInterruption extends OperationInterruption {
     }
 
     @Override
-    void interrupt(InterruptedOperationFaults faults) {
+    void interrupt(InterruptedOperationFaultIds faults) {
         PlanBuilder plan = faults.plan;
         faults.hitVictim(kind(plan.cluster));
         faults.peer = faults.hit;

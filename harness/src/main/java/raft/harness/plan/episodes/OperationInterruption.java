@@ -7,7 +7,7 @@ import java.util.Set;
 
 /**
  * A fault that interrupts a {@link RaftOperation}, such as a partition or a crash. It knows the
- * operation only through its {@link InterruptedOperationFaults}.
+ * operation only through its {@link InterruptedOperationFaultIds}.
  *
  * <p>Two things are at stake in each operation: the leader's quorum, and what its peer has saved.
  * So each cluster size has partitions that leave the leader just short of a quorum. Those are tried
@@ -49,7 +49,7 @@ abstract class OperationInterruption {
     }
 
     /** Hits the victim, lets the cluster react, and heals its own faults and the straggler. */
-    abstract void interrupt(InterruptedOperationFaults faults);
+    abstract void interrupt(InterruptedOperationFaultIds faults);
 
     /** Returns false for a phase or a victim at which it is pointless. */
     boolean fits(InterruptedOperation interruptedOperation) {

@@ -23,16 +23,16 @@ abstract class RaftOperation {
         this.phases = List.of(phases);
     }
 
-    abstract void begin(InterruptedOperationFaults faults);
+    abstract void begin(InterruptedOperationFaultIds faults);
 
     /** Lets the next fault wait for the outline's phase. */
-    final void awaitPhase(InterruptedOperationFaults faults) {
+    final void awaitPhase(InterruptedOperationFaultIds faults) {
         PlanBuilder plan = faults.plan;
         switch (faults.interruptedOperation.phase) {
             case ANSWERS_HELD -> plan.idle(SharedFaultSequences.MOMENT / 2);
             case ELECTED -> plan.await(PlanBuilder.ELECTED);
             case FIRST_ROUND ->
-                    plan.idle(InterruptedOperationFaults.SLOWNESS * plan.between(0.4, 1));
+                    plan.idle(InterruptedOperationFaultIds.SLOWNESS * plan.between(0.4, 1));
             case SECOND_ROUND -> awaitSecondRound(faults);
             case DONE -> awaitEnd(plan);
             default ->
@@ -43,7 +43,7 @@ abstract class RaftOperation {
     }
 
     /** A write right behind the operation shows when its first round is over. */
-    void awaitSecondRound(InterruptedOperationFaults faults) {
+    void awaitSecondRound(InterruptedOperationFaultIds faults) {
         PlanBuilder plan = faults.plan;
         plan.awaitAll(
                 plan.lapse(plan.between(0.1, 0.3)),

@@ -16,7 +16,7 @@ final class ReadOperation extends RaftOperation {
     }
 
     @Override
-    void begin(InterruptedOperationFaults faults) {
+    void begin(InterruptedOperationFaultIds faults) {
         faults.slowClockOf(Target.LEADER);
         if (faults.interruptedOperation.phase == OperationPhase.ANSWERS_HELD) {
             faults.heldAnswers = faults.holdMessagesTo(Target.LEADER);

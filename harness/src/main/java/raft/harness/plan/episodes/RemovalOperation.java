@@ -13,7 +13,7 @@ abstract class RemovalOperation extends RaftOperation {
                 phases);
     }
 
-    static void remove(InterruptedOperationFaults faults, Target member) {
+    static void remove(InterruptedOperationFaultIds faults, Target member) {
         if (faults.interruptedOperation.phase.isRound()) {
             faults.slowDisks();
         }

@@ -15,7 +15,7 @@ abstract class SeparatingInterruption extends OperationInterruption {
     }
 
     @Override
-    final void interrupt(InterruptedOperationFaults faults) {
+    final void interrupt(InterruptedOperationFaultIds faults) {
         PlanBuilder plan = faults.plan;
         InterruptedOperation interruptedOperation = faults.interruptedOperation;
         FaultKind fault = kind(plan.cluster);

@@ -21,7 +21,7 @@ final class ShiftingPartitionInterruption extends OperationInterruption {
     }
 
     @Override
-    void interrupt(InterruptedOperationFaults faults) {
+    void interrupt(InterruptedOperationFaultIds faults) {
         PlanBuilder plan = faults.plan;
         faults.hitVictim(FaultKind.PARTITION_ONE);
         plan.release(faults.straggler);

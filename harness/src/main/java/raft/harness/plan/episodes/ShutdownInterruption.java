@@ -14,7 +14,7 @@ final class ShutdownInterruption extends OperationInterruption {
     }
 
     @Override
-    void interrupt(InterruptedOperationFaults faults) {
+    void interrupt(InterruptedOperationFaultIds faults) {
         PlanBuilder plan = faults.plan;
         faults.hitVictim(kind);
         plan.setClients(faults.hit, ClientPattern.PROBE);

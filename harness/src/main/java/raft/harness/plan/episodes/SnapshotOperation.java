@@ -18,7 +18,7 @@ final class SnapshotOperation extends RaftOperation {
     }
 
     @Override
-    void begin(InterruptedOperationFaults faults) {
+    void begin(InterruptedOperationFaultIds faults) {
         PlanBuilder plan = faults.plan;
         faults.peer = SharedFaultSequences.needSnapshot(plan, Target.NOT_LEADER, plan.lapse(2));
     }

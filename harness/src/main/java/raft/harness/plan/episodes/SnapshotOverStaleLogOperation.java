@@ -15,7 +15,7 @@ final class SnapshotOverStaleLogOperation extends RaftOperation {
     }
 
     @Override
-    void begin(InterruptedOperationFaults faults) {
+    void begin(InterruptedOperationFaultIds faults) {
         PlanBuilder plan = faults.plan;
         faults.peer =
                 SharedFaultSequences.needSnapshot(

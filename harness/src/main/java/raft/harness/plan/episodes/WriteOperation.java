@@ -16,7 +16,7 @@ final class WriteOperation extends RaftOperation {
     }
 
     @Override
-    void begin(InterruptedOperationFaults faults) {
+    void begin(InterruptedOperationFaultIds faults) {
         faults.slowDisks();
         if (faults.interruptedOperation.has(OperationInterruption.Effect.LOSES_MEMORY)
                 && faults.size >= 3) {

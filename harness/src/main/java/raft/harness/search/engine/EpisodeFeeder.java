@@ -21,9 +21,9 @@ import raft.harness.search.Deadline;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.SearchStatistics;
 import raft.harness.search.WarmScenarioFactory;
+import raft.harness.search.warm.EpisodeSelectionInputs;
 import raft.harness.search.warm.OptionalStoreFeature;
 import raft.harness.search.warm.ScenarioRunner;
-import raft.harness.search.warm.WarmClusterStatus;
 
 import java.time.Duration;
 import java.util.Objects;
@@ -158,7 +158,7 @@ final class EpisodeFeeder implements ScenarioRunner.EpisodeSource {
     }
 
     @Override
-    public @Nullable Scenario next(WarmClusterStatus progress) {
+    public @Nullable Scenario next(EpisodeSelectionInputs progress) {
         StoreFeatureTrial open = trial;
         if (open != null && !isOnTrial) {
             isOnTrial = true;
@@ -209,7 +209,7 @@ final class EpisodeFeeder implements ScenarioRunner.EpisodeSource {
         return isOnTrial;
     }
 
-    private void learnFrom(WarmClusterStatus progress) {
+    private void learnFrom(EpisodeSelectionInputs progress) {
         supportedStoreFeatures.learnFrom(progress);
         long snapshots = progress.goals().count(CoverageGoal.SNAPSHOT);
         if (storm == null) {
@@ -229,7 +229,7 @@ final class EpisodeFeeder implements ScenarioRunner.EpisodeSource {
     }
 
     private @Nullable Scenario nextEpisode(
-            WarmClusterStatus progress, ClusterCapabilities cluster) {
+            EpisodeSelectionInputs progress, ClusterCapabilities cluster) {
         EpisodeSelector.Storm present = Objects.requireNonNull(storm);
         boolean restarts =
                 (present.restarts() || cutsPower)
@@ -252,7 +252,7 @@ final class EpisodeFeeder implements ScenarioRunner.EpisodeSource {
     }
 
     private EpisodeSelector.@Nullable Turn nextSimpleCase(
-            EpisodeSelector.Storm present, WarmClusterStatus progress) {
+            EpisodeSelector.Storm present, EpisodeSelectionInputs progress) {
         if (playsSimpleCase) {
             budget.endedCase();
         }
@@ -271,7 +271,7 @@ final class EpisodeFeeder implements ScenarioRunner.EpisodeSource {
      * Searches fill most of a night, so they must bring its wrong clocks. A jump disturbs an
      * episode less than a drift.
      */
-    private FaultPlan withSkews(FaultPlan plan, WarmClusterStatus progress) {
+    private FaultPlan withSkews(FaultPlan plan, EpisodeSelectionInputs progress) {
         Set<FaultKind> possible = progress.capabilities().faults();
         if (!options.isOfNight()
                 || !faults.contains(FaultKind.CLOCK_DRIFT)
@@ -286,7 +286,7 @@ final class EpisodeFeeder implements ScenarioRunner.EpisodeSource {
         return new ClockSkews(seed, Set.of(kind), plan.electionMillis()).addToStorm(plan, 0);
     }
 
-    private boolean beginStorm(WarmClusterStatus progress, ClusterCapabilities cluster) {
+    private boolean beginStorm(EpisodeSelectionInputs progress, ClusterCapabilities cluster) {
         var next = storm != null && retires(progress) ? null : agenda.nextStorm(cluster);
         if (next == null) {
             return false;
@@ -313,17 +313,17 @@ final class EpisodeFeeder implements ScenarioRunner.EpisodeSource {
     }
 
     /** In virtual time, a replay takes as long as its cluster has lived. */
-    private Duration stormTime(WarmClusterStatus progress) {
+    private Duration stormTime(EpisodeSelectionInputs progress) {
         return progress.mode().usesScheduler()
                 ? Duration.ofMillis((long) (1e3 * STARTS_PER_LIFE * progress.startSeconds()))
                 : WarmScenarioFactory.STORM_TIME_MAX;
     }
 
-    private boolean counts(WarmClusterStatus progress) {
+    private boolean counts(EpisodeSelectionInputs progress) {
         return options.repeatsIn(progress.mode());
     }
 
-    private boolean retires(WarmClusterStatus progress) {
+    private boolean retires(EpisodeSelectionInputs progress) {
         if (counts(progress)) {
             return !growsOld || stormCount >= COUNTED_STORMS_PER_LONG_LIFE;
         }

@@ -6,7 +6,7 @@ import raft.harness.search.RunHandle;
 import raft.harness.search.RunPool;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
-import raft.harness.search.warm.ClusterRunPool;
+import raft.harness.search.warm.ProcessRunPool;
 
 import java.util.List;
 import java.util.stream.Collectors;
@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  */
 final class RealTimeStartPolicy implements ClusterStartPolicy {
 
-    private final ClusterRunPool pool;
+    private final ProcessRunPool pool;
     private final ClusterShapeRotation rota;
     private final SearchListener listener;
     private final int widthMax;
@@ -28,7 +28,7 @@ final class RealTimeStartPolicy implements ClusterStartPolicy {
 
     RealTimeStartPolicy(
             SearchOptions options,
-            ClusterRunPool pool,
+            ProcessRunPool pool,
             ClusterShapeRotation rota,
             SearchListener listener) {
         this.pool = pool;

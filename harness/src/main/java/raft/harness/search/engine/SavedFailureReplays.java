@@ -14,14 +14,14 @@ import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.SearchStatistics;
 import raft.harness.search.replay.FastClockPlayer;
+import raft.harness.search.replay.FixConfirmationQuota;
 import raft.harness.search.replay.PlanPlayer;
 import raft.harness.search.replay.Replay;
 import raft.harness.search.replay.ReplayBaseline;
-import raft.harness.search.replay.ReplayQuota;
 import raft.harness.search.replay.ReplayResult;
 import raft.harness.search.replay.ReplayRun;
 import raft.harness.search.replay.VirtualTimePlayer;
-import raft.harness.search.warm.ClusterRunPool;
+import raft.harness.search.warm.ProcessRunPool;
 import raft.harness.search.warm.ScenarioRunner;
 
 import java.io.IOException;
@@ -38,15 +38,16 @@ import java.util.stream.Stream;
 final class SavedFailureReplays {
 
     /** A saved failure gets the exact run and six other seeds at the start of a search. */
-    private static final ReplayQuota BRIEF_IN_VIRTUAL_TIME = ReplayQuota.brief(7, 7);
+    private static final FixConfirmationQuota BRIEF_IN_VIRTUAL_TIME =
+            FixConfirmationQuota.brief(7, 7);
 
     /** A stale read may hide the failure from the first cluster. */
-    private static final ReplayQuota BRIEF_IN_REAL_TIME = ReplayQuota.brief(1, 2);
+    private static final FixConfirmationQuota BRIEF_IN_REAL_TIME = FixConfirmationQuota.brief(1, 2);
 
     private static final int ROUNDS_PER_CLUSTER = 12;
 
     private final SearchOptions options;
-    private final ClusterRunPool pool;
+    private final ProcessRunPool pool;
     private final SearchStatistics statistics;
     private final SearchListener listener;
     private final List<Finding> returned = new ArrayList<>();
@@ -54,7 +55,7 @@ final class SavedFailureReplays {
 
     SavedFailureReplays(
             SearchOptions options,
-            ClusterRunPool pool,
+            ProcessRunPool pool,
             SearchStatistics statistics,
             SearchListener listener) {
         this.options = options;
@@ -96,9 +97,9 @@ final class SavedFailureReplays {
                                 hasStaleReads);
         ScenarioRunner runner = isScheduled ? pool.scheduled() : pool.real();
         ReplayBaseline baseline = ReplayBaseline.of(saved, runner.subject());
-        ReplayQuota quota =
+        FixConfirmationQuota quota =
                 options.plan() != null
-                        ? ReplayQuota.of(player.mode(), baseline.rate())
+                        ? FixConfirmationQuota.of(player.mode(), baseline.rate())
                                 .filling(() -> !share.hasPassed())
                         : isScheduled
                                 ? BRIEF_IN_VIRTUAL_TIME.atMost(() -> !share.hasPassed())

@@ -89,7 +89,8 @@ public final class Search {
 
         CampaignFolder.Parameters parameters = parameters(subject, options);
         tellUnusedFaults(subject, options, listener);
-        EarlierFailures earlier = EarlierFailures.of(subject, options, parameters, listener);
+        SavedFailureRechecks earlier =
+                SavedFailureRechecks.of(subject, options, parameters, listener);
         CampaignFolder folder =
                 CampaignFolder.create(options.root(), options.firstSeed(), Instant.now());
         try (SearchLoop loop =
@@ -119,7 +120,7 @@ public final class Search {
                 ExecutionMode mode =
                         clusters == null ? subject.mode() : clusters.statistics().mode();
                 coverage.advise(
-                        new CoverageAdvisor(
+                        new MissedGoalExplainer(
                                         subject, mode, options.nodes(), waived, coverage.goals())
                                 ::needs);
             }

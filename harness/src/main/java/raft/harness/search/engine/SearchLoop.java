@@ -2,7 +2,7 @@ package raft.harness.search.engine;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.plan.episodes.EpisodeCoverage;
+import raft.harness.plan.episodes.PlayedEpisodeTally;
 import raft.harness.search.Deadline;
 import raft.harness.search.SavedFailure;
 import raft.harness.search.SearchTotals;
@@ -32,7 +32,7 @@ interface SearchLoop extends AutoCloseable {
     /** Shrinks and saves the findings that have waited for the end. */
     default void saveFindings() throws IOException, InterruptedException {}
 
-    EpisodeCoverage episodes();
+    PlayedEpisodeTally episodes();
 
     default @Nullable WarmSearchResults clusters() {
         return null;

@@ -13,7 +13,7 @@ import raft.harness.plan.ScenarioGenerator;
 import raft.harness.plan.Seed;
 import raft.harness.plan.Simulation;
 import raft.harness.plan.episodes.EpisodeCatalogue;
-import raft.harness.plan.episodes.EpisodeCoverage;
+import raft.harness.plan.episodes.PlayedEpisodeTally;
 import raft.harness.plan.episodes.RoundRobinEpisodeRun;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.Deadline;
@@ -22,10 +22,10 @@ import raft.harness.search.SavedFailure;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.SearchTotals;
+import raft.harness.search.replay.FixConfirmationQuota;
 import raft.harness.search.replay.PlanPlayer;
 import raft.harness.search.replay.Replay;
 import raft.harness.search.replay.ReplayBaseline;
-import raft.harness.search.replay.ReplayQuota;
 import raft.harness.search.replay.ReplayResult;
 import raft.harness.search.replay.ReplayRun;
 import raft.harness.search.replay.RunVariation;
@@ -71,7 +71,7 @@ final class SeedLoop implements SearchLoop {
     private final NodeCode code;
     private final ScenarioGenerator storms;
     private final FailingSeedGroups findings;
-    private final EpisodeCoverage episodes = new EpisodeCoverage();
+    private final PlayedEpisodeTally episodes = new PlayedEpisodeTally();
     private final long startNanos;
     private final AtomicLong startedCount = new AtomicLong();
 
@@ -132,7 +132,8 @@ final class SeedLoop implements SearchLoop {
             throws IOException, InterruptedException {
         int count = saved.scenarios().size();
         var player = new RetryPlayer(saved);
-        ReplayQuota quota = ReplayQuota.brief(count, count).atMost(() -> !player.hasFailed);
+        FixConfirmationQuota quota =
+                FixConfirmationQuota.brief(count, count).atMost(() -> !player.hasFailed);
         return Replay.inMemory(player, ReplayBaseline.of(saved, subject), quota);
     }
 
@@ -228,7 +229,7 @@ final class SeedLoop implements SearchLoop {
     }
 
     @Override
-    public EpisodeCoverage episodes() {
+    public PlayedEpisodeTally episodes() {
         return episodes;
     }
 

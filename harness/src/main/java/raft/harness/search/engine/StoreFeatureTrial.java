@@ -10,9 +10,9 @@ import raft.harness.plan.Load;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.episodes.EpisodeChainPlanner;
 import raft.harness.search.WarmScenarioFactory;
+import raft.harness.search.warm.EpisodeSelectionInputs;
 import raft.harness.search.warm.MeasuredTimers;
 import raft.harness.search.warm.OptionalStoreFeature;
-import raft.harness.search.warm.WarmClusterStatus;
 
 import java.util.List;
 import java.util.TreeMap;
@@ -36,7 +36,7 @@ final class StoreFeatureTrial {
         this.optionalStoreFeature = optionalStoreFeature;
     }
 
-    Scenario episode(Scenario cluster, WarmClusterStatus progress) {
+    Scenario episode(Scenario cluster, EpisodeSelectionInputs progress) {
         MeasuredTimers measured = progress.calibration();
         if (optionalStoreFeature.isOfWorkload()) {
             Load load = measured.load(REQUESTS_PER_ELECTION, true).with(cluster.workload());
@@ -71,7 +71,7 @@ final class StoreFeatureTrial {
     }
 
     /** Call it if the cluster has come to the end of the episode without a violation. */
-    boolean hasPassed(WarmClusterStatus progress) {
+    boolean hasPassed(EpisodeSelectionInputs progress) {
         return optionalStoreFeature.isOfWorkload()
                 ? successCount > SUCCESSES_PER_UNKNOWN * unknownCount
                 : progress.hasProvenLastFault();

@@ -6,8 +6,8 @@ import raft.harness.cluster.ExecutionMode;
 import raft.harness.faults.FaultKind;
 import raft.harness.plan.episodes.SwarmTestingConfig;
 import raft.harness.search.SearchOptions;
+import raft.harness.search.warm.EpisodeSelectionInputs;
 import raft.harness.search.warm.OptionalStoreFeature;
-import raft.harness.search.warm.WarmClusterStatus;
 
 import java.util.EnumSet;
 import java.util.Objects;
@@ -30,7 +30,7 @@ final class SupportedStoreFeatures {
         this.notices = notices;
     }
 
-    synchronized void learnFrom(WarmClusterStatus progress) {
+    synchronized void learnFrom(EpisodeSelectionInputs progress) {
         offered.addAll(progress.offered());
     }
 

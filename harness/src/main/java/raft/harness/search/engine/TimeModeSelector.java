@@ -9,7 +9,7 @@ import raft.harness.search.RunResult;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.triage.ReplayFidelity;
-import raft.harness.search.warm.ClusterRunPool;
+import raft.harness.search.warm.ProcessRunPool;
 import raft.harness.subject.Subject;
 
 import java.io.IOException;
@@ -33,7 +33,7 @@ final class TimeModeSelector {
     private static final String HINT = "; --virtual-time overrides this choice";
 
     private final SearchOptions options;
-    private final ClusterRunPool pool;
+    private final ProcessRunPool pool;
     private final VirtualTimeTrials trials;
     private final SearchListener listener;
 
@@ -42,7 +42,7 @@ final class TimeModeSelector {
 
     TimeModeSelector(
             SearchOptions options,
-            ClusterRunPool pool,
+            ProcessRunPool pool,
             ClusterShapeRotation rota,
             SupportedStoreFeatures supportedStoreFeatures,
             SearchListener listener) {

@@ -2,7 +2,7 @@ package raft.harness.search.engine;
 
 import raft.harness.search.RunPool;
 import raft.harness.search.SearchOptions;
-import raft.harness.search.warm.ClusterRunPool;
+import raft.harness.search.warm.ProcessRunPool;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -14,11 +14,11 @@ import java.util.List;
 final class VirtualTimeStartPolicy implements ClusterStartPolicy {
 
     private final SearchOptions options;
-    private final ClusterRunPool pool;
+    private final ProcessRunPool pool;
     private final ClusterShapeRotation rota;
     private final List<RunPool.Job> started = new ArrayList<>();
 
-    VirtualTimeStartPolicy(SearchOptions options, ClusterRunPool pool, ClusterShapeRotation rota) {
+    VirtualTimeStartPolicy(SearchOptions options, ProcessRunPool pool, ClusterShapeRotation rota) {
         this.options = options;
         this.pool = pool;
         this.rota = rota;

@@ -14,8 +14,8 @@ import raft.harness.search.RunPool;
 import raft.harness.search.RunResult;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.WarmScenarioFactory;
-import raft.harness.search.warm.ClusterRunPool;
 import raft.harness.search.warm.MeasuredTimers;
+import raft.harness.search.warm.ProcessRunPool;
 import raft.harness.search.warm.ScenarioRunner;
 
 import java.io.IOException;
@@ -38,7 +38,7 @@ final class VirtualTimeTrials {
     record Trial(@Nullable RunResult run, TrialCpuCost cost, boolean wasCutShort, String refusal) {}
 
     private final SearchOptions options;
-    private final ClusterRunPool pool;
+    private final ProcessRunPool pool;
     private final ClusterShapeRotation rota;
     private final SupportedStoreFeatures supportedStoreFeatures;
     private final Scenario empty;
@@ -46,7 +46,7 @@ final class VirtualTimeTrials {
 
     VirtualTimeTrials(
             SearchOptions options,
-            ClusterRunPool pool,
+            ProcessRunPool pool,
             ClusterShapeRotation rota,
             SupportedStoreFeatures supportedStoreFeatures) {
         this.supportedStoreFeatures = supportedStoreFeatures;

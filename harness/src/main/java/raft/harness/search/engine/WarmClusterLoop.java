@@ -5,9 +5,9 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.explain.report.NodeStartupOutput;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
-import raft.harness.plan.episodes.EpisodeCoverage;
 import raft.harness.plan.episodes.EpisodeSelector;
 import raft.harness.plan.episodes.OutlinePosition;
+import raft.harness.plan.episodes.PlayedEpisodeTally;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.Deadline;
 import raft.harness.search.Finding;
@@ -21,7 +21,7 @@ import raft.harness.search.SearchTotals;
 import raft.harness.search.WarmSearchResults;
 import raft.harness.search.replay.ReplayResult;
 import raft.harness.search.triage.Triage;
-import raft.harness.search.warm.ClusterRunPool;
+import raft.harness.search.warm.ProcessRunPool;
 import raft.harness.search.warm.ProcessRunner;
 import raft.harness.search.warm.ScenarioRunner;
 import raft.harness.search.warm.VirtualTimeRunner;
@@ -57,7 +57,7 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
 
     private final CampaignFolder folder;
     private final SearchOptions options;
-    private final ClusterRunPool pool;
+    private final ProcessRunPool pool;
     private final SearchListener listener;
 
     private final ClusterShapeRotation rota;
@@ -116,7 +116,7 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
         this.options = options;
         this.folder = folder;
         this.listener = listener;
-        this.pool = new ClusterRunPool(runner, scheduled, listener);
+        this.pool = new ProcessRunPool(runner, scheduled, listener);
         long count = options.count() > 0 ? options.share(options.count()) : Integer.MAX_VALUE;
         this.rota = new ClusterShapeRotation(size);
         OutlinePosition start =
@@ -428,7 +428,7 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
     }
 
     @Override
-    public EpisodeCoverage episodes() {
+    public PlayedEpisodeTally episodes() {
         return agenda.coverage();
     }
 

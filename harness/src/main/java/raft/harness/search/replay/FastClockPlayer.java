@@ -19,8 +19,8 @@ import raft.harness.search.RunResult;
 import raft.harness.search.SavedFailure;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.WarmScenarioFactory;
+import raft.harness.search.warm.EpisodeSelectionInputs;
 import raft.harness.search.warm.ScenarioRunner;
-import raft.harness.search.warm.WarmClusterStatus;
 
 import java.io.IOException;
 import java.util.List;
@@ -152,7 +152,7 @@ public final class FastClockPlayer implements PlanPlayer {
         }
 
         @Override
-        public @Nullable Scenario next(WarmClusterStatus progress) {
+        public @Nullable Scenario next(EpisodeSelectionInputs progress) {
             if (++playedCount == roundsMax * plans.size() || (playedCount > 0 && end.hasPassed())) {
                 return null;
             }

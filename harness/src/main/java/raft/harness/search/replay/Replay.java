@@ -31,7 +31,7 @@ public final class Replay {
 
     private final PlanPlayer player;
     private final ReplayBaseline baseline;
-    private final ReplayQuota quota;
+    private final FixConfirmationQuota quota;
     private final RunPool pool;
     private final SearchListener listener;
 
@@ -48,7 +48,7 @@ public final class Replay {
     public Replay(
             PlanPlayer player,
             ReplayBaseline baseline,
-            ReplayQuota quota,
+            FixConfirmationQuota quota,
             RunPool pool,
             SearchListener listener) {
         this.player = player;
@@ -60,7 +60,7 @@ public final class Replay {
 
     /** Plays runs in memory one after the other, and tells the user nothing. */
     public static ReplayResult inMemory(
-            PlanPlayer player, ReplayBaseline baseline, ReplayQuota quota)
+            PlanPlayer player, ReplayBaseline baseline, FixConfirmationQuota quota)
             throws IOException, InterruptedException {
         SearchListener silent = new SearchListener() {};
         try (RunPool pool = new RunPool(silent)) {
@@ -187,7 +187,7 @@ public final class Replay {
         boolean needsPlain =
                 passCount + pendingCount < quota.passesNeeded() && plainCount < quota.runsMax();
         boolean needsNearby = nearbyCount < quota.nearbyNeeded();
-        ReplayQuota.TimeLimit budget = quota.budget();
+        FixConfirmationQuota.TimeLimit budget = quota.budget();
         boolean hasEnough = !needsPlain && !needsNearby && (budget == null || !budget.isFilled());
         if (hasEnough || (budget != null && !budget.hasTime().getAsBoolean())) {
             return null;

@@ -97,10 +97,10 @@ public final class ReplayLauncher {
         try (RunPool pool = new RunPool(listener);
                 PlanPlayer player = player(subject, members, end)) {
             ExecutionMode mode = player.mode();
-            ReplayQuota quota =
+            FixConfirmationQuota quota =
                     source.hasFailed()
-                            ? ReplayQuota.of(mode, source.rate())
-                            : ReplayQuota.withoutFinding(mode);
+                            ? FixConfirmationQuota.of(mode, source.rate())
+                            : FixConfirmationQuota.withoutFinding(mode);
             boolean usesBudget = end != null && quota.total() > 0;
             ReplayResult result =
                     new Replay(

@@ -42,7 +42,7 @@ public final class ReplayResult {
     }
 
     final ReplayBaseline baseline;
-    final ReplayQuota quota;
+    final FixConfirmationQuota quota;
     private final ExecutionMode mode;
     final ReplayBaseline.Likeness likeness;
     final boolean wasStopped;
@@ -53,7 +53,7 @@ public final class ReplayResult {
      */
     ReplayResult(
             ReplayBaseline baseline,
-            ReplayQuota quota,
+            FixConfirmationQuota quota,
             ExecutionMode mode,
             ReplayBaseline.Likeness likeness,
             List<ReplayRun> runs,

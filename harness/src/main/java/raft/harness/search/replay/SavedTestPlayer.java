@@ -9,11 +9,11 @@ import raft.harness.explain.report.Results;
 import raft.harness.faults.FaultPlan;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.RequestedSettings;
-import raft.harness.plan.RunPolicy;
 import raft.harness.plan.SavedTestSettings;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
 import raft.harness.plan.SimOptions;
+import raft.harness.plan.SubjectRunDefaults;
 import raft.harness.search.RunHandle;
 import raft.harness.search.RunResult;
 import raft.harness.search.SavedFailure;
@@ -85,14 +85,14 @@ final class SavedTestPlayer implements PlanPlayer {
         var supervision = new SubjectRun.Supervision(options.root());
         supervision.progress = variation.equals(RunVariation.EXACT) ? listener::tell : _ -> {};
         supervision.stopRequested = handle::isAborted;
-        RunPolicy policy =
+        SubjectRunDefaults policy =
                 nodes.policyFor(varied)
                         .with(
-                                RunPolicy.Trait.OWNS_PLAN,
+                                SubjectRunDefaults.Trait.OWNS_PLAN,
                                 !variation.isExact() && varied.plan() != null);
         SavedTestSettings original = source.settings();
         if (original != null && !original.selfTest()) {
-            policy = policy.with(RunPolicy.Trait.TESTS_CLIENT, false);
+            policy = policy.with(SubjectRunDefaults.Trait.TESTS_CLIENT, false);
         }
         Results results =
                 run.run(

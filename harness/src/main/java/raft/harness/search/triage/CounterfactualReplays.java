@@ -20,7 +20,7 @@ import raft.harness.search.Finding;
 import raft.harness.search.PlanParts;
 import raft.harness.search.RunResult;
 import raft.harness.search.SearchListener;
-import raft.harness.search.warm.ClusterRunPool;
+import raft.harness.search.warm.ProcessRunPool;
 import raft.harness.search.warm.ScenarioRunner;
 import raft.harness.support.files.FileFormat;
 
@@ -49,14 +49,14 @@ final class CounterfactualReplays {
 
     private final Finding finding;
     private final RunResult original;
-    private final ClusterRunPool pool;
+    private final ProcessRunPool pool;
     private final SearchListener listener;
     private final Deadline end;
     private final Set<Long> needlessFaults = new HashSet<>();
     private boolean needsNoLoss;
 
     CounterfactualReplays(
-            Finding finding, ClusterRunPool pool, SearchListener listener, Duration time) {
+            Finding finding, ProcessRunPool pool, SearchListener listener, Duration time) {
         this.finding = finding;
         this.original = finding.run();
         this.pool = pool;

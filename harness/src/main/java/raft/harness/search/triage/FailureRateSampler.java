@@ -7,7 +7,7 @@ import raft.harness.search.EpisodeScript;
 import raft.harness.search.RunPool;
 import raft.harness.search.RunResult;
 import raft.harness.search.SearchListener;
-import raft.harness.search.warm.ClusterRunPool;
+import raft.harness.search.warm.ProcessRunPool;
 import raft.harness.search.warm.ScenarioRunner;
 
 import java.io.IOException;
@@ -19,13 +19,13 @@ import java.util.function.IntPredicate;
 final class FailureRateSampler {
     static final int USUAL_COUNT = 50;
 
-    private final ClusterRunPool pool;
+    private final ProcessRunPool pool;
     private final SearchListener listener;
     private final FindingSignature finding;
     private final List<RunResult> failed = new ArrayList<>();
     private final List<RunResult> passed = new ArrayList<>();
 
-    FailureRateSampler(ClusterRunPool pool, FindingSignature finding, SearchListener listener) {
+    FailureRateSampler(ProcessRunPool pool, FindingSignature finding, SearchListener listener) {
         this.pool = pool;
         this.finding = finding;
         this.listener = listener;

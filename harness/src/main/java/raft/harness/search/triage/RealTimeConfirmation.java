@@ -13,8 +13,8 @@ import raft.harness.search.PlanParts;
 import raft.harness.search.RunPool;
 import raft.harness.search.RunResult;
 import raft.harness.search.WarmSearchResults;
-import raft.harness.search.warm.ClusterRunPool;
 import raft.harness.search.warm.MeasuredTimers;
+import raft.harness.search.warm.ProcessRunPool;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -43,7 +43,7 @@ final class RealTimeConfirmation {
 
     final Finding suspicion;
     final Deadline deadline;
-    private final ClusterRunPool pool;
+    private final ProcessRunPool pool;
     private final Deque<Scenario> waiting;
     private final List<RunPool.Job> jobs = new ArrayList<>();
     private @Nullable Finding confirmed;
@@ -57,7 +57,7 @@ final class RealTimeConfirmation {
      * @param others receives what the runs show instead
      */
     RealTimeConfirmation(
-            Finding suspicion, ClusterRunPool pool, Duration patience, Consumer<Finding> others)
+            Finding suspicion, ProcessRunPool pool, Duration patience, Consumer<Finding> others)
             throws IOException {
         this.others = others;
         this.suspicion = suspicion;

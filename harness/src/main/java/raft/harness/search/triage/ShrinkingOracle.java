@@ -15,7 +15,7 @@ import raft.harness.search.RunPool;
 import raft.harness.search.RunResult;
 import raft.harness.search.SearchListener;
 import raft.harness.search.Shrinker;
-import raft.harness.search.warm.ClusterRunPool;
+import raft.harness.search.warm.ProcessRunPool;
 import raft.harness.search.warm.ScenarioRunner;
 
 import java.io.IOException;
@@ -46,7 +46,7 @@ final class ShrinkingOracle implements Shrinker.Oracle {
     /** A run of the candidate with this index, and the finding if the run has shown it. */
     private record Attempt(int index, @Nullable Finding shown, boolean hasEndedAtLoop) {}
 
-    private final ClusterRunPool pool;
+    private final ProcessRunPool pool;
     private final int width;
     private final SearchListener listener;
     private final Finding original;
@@ -72,7 +72,7 @@ final class ShrinkingOracle implements Shrinker.Oracle {
     ShrinkingOracle(
             Finding finding,
             String usualWorkload,
-            ClusterRunPool pool,
+            ProcessRunPool pool,
             int width,
             Duration time,
             SearchListener listener)

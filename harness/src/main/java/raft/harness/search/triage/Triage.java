@@ -16,7 +16,7 @@ import raft.harness.search.RunResult;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.WarmSearchResults;
-import raft.harness.search.warm.ClusterRunPool;
+import raft.harness.search.warm.ProcessRunPool;
 import raft.harness.search.warm.ScenarioRunner;
 
 import java.io.IOException;
@@ -49,7 +49,7 @@ public final class Triage {
     private static final int ENOUGH_IN_VIRTUAL_TIME = 3;
 
     private final SearchOptions options;
-    private final ClusterRunPool pool;
+    private final ProcessRunPool pool;
     private final SearchListener observer;
     private final Deque<Finding> certain = new ArrayDeque<>();
     private final Deque<Finding> suspicions = new ArrayDeque<>();
@@ -68,7 +68,7 @@ public final class Triage {
     private boolean endsSearch;
     private int deepCount;
 
-    public Triage(SearchOptions options, ClusterRunPool pool, SearchListener observer) {
+    public Triage(SearchOptions options, ProcessRunPool pool, SearchListener observer) {
         this.options = options;
         this.pool = pool;
         this.observer = observer;

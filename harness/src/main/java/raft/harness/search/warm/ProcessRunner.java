@@ -15,10 +15,10 @@ import raft.harness.plan.Load;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.ReproductionParameters;
 import raft.harness.plan.RequestedSettings;
-import raft.harness.plan.RunPolicy;
 import raft.harness.plan.SavedNodeEnvironment;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
+import raft.harness.plan.SubjectRunDefaults;
 import raft.harness.run.Steering;
 import raft.harness.search.EpisodeScript;
 import raft.harness.search.Finding;
@@ -122,8 +122,10 @@ public final class ProcessRunner implements VirtualTimeRunner {
             throws IOException, InterruptedException {
         boolean isFirst = episodeScript == null && profile.calibration() == null;
         boolean testsClient = isFirst || (episodeScript != null && episodeScript.testsClient());
-        RunPolicy policy =
-                testsClient ? policy() : policy().with(RunPolicy.Trait.TESTS_CLIENT, false);
+        SubjectRunDefaults policy =
+                testsClient
+                        ? policy()
+                        : policy().with(SubjectRunDefaults.Trait.TESTS_CLIENT, false);
         List<String> members = Scenario.members(first.options());
         Settings settings =
                 Settings.of(
@@ -246,10 +248,10 @@ public final class ProcessRunner implements VirtualTimeRunner {
         }
     }
 
-    private RunPolicy policy() {
+    private SubjectRunDefaults policy() {
         return subject instanceof Programs
                 ? subject.policy()
-                : subject.policy().with(RunPolicy.Trait.MEASURES_PACE, true);
+                : subject.policy().with(SubjectRunDefaults.Trait.MEASURES_PACE, true);
     }
 
     @Override

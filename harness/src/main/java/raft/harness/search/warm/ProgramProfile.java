@@ -224,7 +224,7 @@ final class ProgramProfile {
      */
     synchronized int exactSpeedMax() {
         int speed = Objects.requireNonNull(measuredTimers).exactSpeedMax();
-        return speed <= SMALL_GAIN && startSeconds >= ClusterRunPool.CHEAP_START_SECONDS
+        return speed <= SMALL_GAIN && startSeconds >= ProcessRunPool.CHEAP_START_SECONDS
                 ? 1
                 : Math.ceilDiv(speed, startingCount > 0 ? 3 : 1);
     }

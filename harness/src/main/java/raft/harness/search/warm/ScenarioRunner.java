@@ -25,7 +25,7 @@ public interface ScenarioRunner {
         EpisodeSource NONE = _ -> null;
 
         /** Returns null to end the run. */
-        @Nullable Scenario next(WarmClusterStatus progress);
+        @Nullable Scenario next(EpisodeSelectionInputs progress);
 
         /** Takes the history while it grows. */
         default void recorded(HistoryEvent event) {}

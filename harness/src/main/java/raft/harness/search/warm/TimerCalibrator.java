@@ -10,8 +10,8 @@ import raft.harness.faults.Target;
 import raft.harness.faults.Trigger;
 import raft.harness.judge.RunRecord;
 import raft.harness.plan.Load;
-import raft.harness.plan.RunPolicy;
 import raft.harness.plan.Scenario;
+import raft.harness.plan.SubjectRunDefaults;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -120,7 +120,7 @@ final class TimerCalibrator {
 
     /** Fast clocks must not multiply the true load. */
     private double rate() {
-        return Math.min(base.rate(), RunPolicy.STORE.load().rate() / cluster.speed());
+        return Math.min(base.rate(), SubjectRunDefaults.STORE.load().rate() / cluster.speed());
     }
 
     private Scenario at(double rate) {

@@ -238,7 +238,7 @@ final class WarmCluster implements Steering, AutoCloseable {
 
         Scenario next =
                 episodes.next(
-                        new WarmClusterStatus(
+                        new EpisodeSelectionInputs(
                                 profile.capabilities(nodes),
                                 Objects.requireNonNull(profile.calibration()),
                                 ReachedGoals.of(record, nodes),

@@ -191,8 +191,8 @@ final class FalseAlarmHypotheses {
         success.numbers.forEach(
                 (path, value) -> {
                     if (append != null && value <= append.end() && (value > 0 || isRefutable)) {
-                        readings.putIfAbsent(MatchIndexInference.index(path, 0), false);
-                        readings.putIfAbsent(MatchIndexInference.index(path, -1), false);
+                        readings.putIfAbsent(MatchIndexFieldInference.index(path, 0), false);
+                        readings.putIfAbsent(MatchIndexFieldInference.index(path, -1), false);
                     }
                 });
         if (success.match == Rpc.NONE && !names.assumes(UserFieldNames.WHOLE_APPENDS)) {
@@ -239,7 +239,7 @@ final class FalseAlarmHypotheses {
             }
         }
         if (check.dialect.field(RpcKind.APPEND_ANSWER, RaftFieldName.MATCH_INDEX) != null) {
-            add(MatchIndexInference.index("", 0));
+            add(MatchIndexFieldInference.index("", 0));
         }
     }
 

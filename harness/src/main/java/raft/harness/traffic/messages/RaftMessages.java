@@ -18,8 +18,8 @@ import java.util.function.Function;
  * Follows a Raft by the messages between its nodes, and checks its rules (docs/messages.md).
  *
  * <p>One {@link RuleCheck} follows the run in the likeliest {@link Dialect}. If the program shows
- * that this dialect is wrong, a new check replays the {@link MessageTrace} and takes over. A breach
- * becomes a violation only through a {@link ViolationRecheck}.
+ * that this dialect is wrong, a new check replays the {@link RuleInputReplayBuffer} and takes over.
+ * A breach becomes a violation only through a {@link ViolationRecheck}.
  *
  * <p>The caller must report a message before anything that it causes. Apart from that, messages may
  * come in any order. Only one thread at a time may call this class.
@@ -35,7 +35,7 @@ public final class RaftMessages {
     boolean makesGists = true;
 
     private final Function<Dialect, RuleCheck> checks;
-    private final MessageTrace trace;
+    private final RuleInputReplayBuffer trace;
     private final ElectionLogCoverage electionLogCoverage = new ElectionLogCoverage();
     private final FirstElectionTracker firstElection = new FirstElectionTracker();
     private final RaftFieldsExtractor raftFieldsExtractor = new RaftFieldsExtractor();
@@ -64,7 +64,7 @@ public final class RaftMessages {
         FieldNameGlossary glossary = new FieldNameGlossary(names);
         this.checks = dialect -> new RuleCheck(glossary, dialect, rejectsOnlyMismatches);
         this.check = checks.apply(Dialect.PLAIN);
-        this.trace = new MessageTrace(traceBytesMax);
+        this.trace = new RuleInputReplayBuffer(traceBytesMax);
         this.interpretationReport = new InterpretationReport(names, () -> check.dialectConfidence);
     }
 

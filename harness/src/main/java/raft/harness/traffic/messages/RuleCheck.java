@@ -52,7 +52,7 @@ final class RuleCheck {
     final OngoingCatchUpDetector catchUpDetector = new OngoingCatchUpDetector();
     final MessageShapeStatistics census = new MessageShapeStatistics();
     final AppendAnswerInference appendAnswerInference = new AppendAnswerInference(census);
-    final MatchIndexInference matchIndexInference = new MatchIndexInference();
+    final MatchIndexFieldInference matchIndexInference = new MatchIndexFieldInference();
     final UnknownMessages unknown;
     final RpcInterpreter rpcParser;
     final LeaderTerms leaderTerms;
@@ -60,7 +60,7 @@ final class RuleCheck {
     final ElectionRules elections;
     final ConfigEntryDetector entries;
     private final NodeIdInference nodeIdInference = new NodeIdInference(dialectConfidence);
-    private final EntryTermInference entryTermInference;
+    private final EntryTermFieldInference entryTermInference;
     private final BatchSplitter batchSplitter;
     private final ProtocolDeviationDetector deviations;
     private final CommitRules commits;
@@ -87,7 +87,7 @@ final class RuleCheck {
         deviations = new ProtocolDeviationDetector(dialectConfidence, glossary);
         calibration = new LogIndexCalibration(dialectConfidence, dialect);
         entries = new ConfigEntryDetector(names, dialect, dialectConfidence);
-        entryTermInference = new EntryTermInference(dialect, dialectConfidence);
+        entryTermInference = new EntryTermFieldInference(dialect, dialectConfidence);
         elections =
                 new ElectionRules(dialectConfidence, leaderTerms, durabilityExpectations, dialect);
         commits = new CommitRules(dialectConfidence, leaderTerms, calibration, dialect);

@@ -53,7 +53,7 @@ public final class Said {
 
     List<RaftFields> gists = List.of();
 
-    MessageTrace.@Nullable Sending sending;
+    RuleInputReplayBuffer.@Nullable Sending sending;
 
     /** The line that a program of --bin has printed, or "". */
     private String line = "";

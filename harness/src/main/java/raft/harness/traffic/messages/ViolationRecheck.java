@@ -81,11 +81,11 @@ final class ViolationRecheck {
                     .thenComparing(Step::addsBreaches)
                     .thenComparingInt(Step::breachCount);
 
-    private final MessageTrace trace;
+    private final RuleInputReplayBuffer trace;
     private final Function<Dialect, RuleCheck> checks;
     private int replaysLeft;
 
-    ViolationRecheck(MessageTrace trace, Function<Dialect, RuleCheck> checks) {
+    ViolationRecheck(RuleInputReplayBuffer trace, Function<Dialect, RuleCheck> checks) {
         this.trace = trace;
         this.checks = checks;
         this.replaysLeft =

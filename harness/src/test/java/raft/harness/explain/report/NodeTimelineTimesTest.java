@@ -42,7 +42,7 @@ final class NodeTimelineTimesTest {
                                 BEGIN + 4_000 + (version == 1 ? jumpMillis : 0))
                         + change.formatted(version, "candidate", BEGIN + 15_000));
 
-        assertThat(NodeTimeline.read(run, Long.MAX_VALUE, _ -> {}).getFirst().roles())
+        assertThat(RecordedNodeActivity.read(run, Long.MAX_VALUE, _ -> {}).getFirst().roles())
                 .extracting(ObservedRole::micros)
                 .containsExactly(0L, 1_000_000L, 4_000_000L, 15_000_000L);
     }

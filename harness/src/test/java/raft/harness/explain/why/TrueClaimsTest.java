@@ -299,7 +299,7 @@ final class TrueClaimsTest {
                     to / 1e9);
             FaultSpan ending = facts.ending(answer.node(), from, to);
             truth.check(ending == null ? "" : ending.words() + ".", from / 1e9, to / 1e9);
-            FailureContext.of(
+            LeaderAndFaultSentences.of(
                             facts,
                             new DetectedFailure(Rules.NONE, "", answer.node(), from, to, List.of()),
                             null)

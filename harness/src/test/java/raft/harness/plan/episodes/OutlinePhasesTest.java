@@ -177,8 +177,8 @@ final class OutlinePhasesTest {
     }
 
     private static boolean hitsPhase(InterruptedOperation interruptedOperation, int seed) {
-        InterruptedOperationFaults faults =
-                new InterruptedOperationFaults(
+        InterruptedOperationFaultIds faults =
+                new InterruptedOperationFaultIds(
                         interruptedOperation, new PlanBuilder(seed, RUNS.largest()));
         faults.plan.startMillis = 2_000;
         interruptedOperation.write(faults);

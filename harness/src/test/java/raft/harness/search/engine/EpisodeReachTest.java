@@ -27,8 +27,8 @@ import raft.harness.plan.episodes.OutlinePosition;
 import raft.harness.search.Deadline;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.TestSubjects;
+import raft.harness.search.warm.EpisodeSelectionInputs;
 import raft.harness.search.warm.FakeRunner;
-import raft.harness.search.warm.WarmClusterStatus;
 import raft.harness.virtual.bin.ProgramRuns;
 import raft.testing.NeedsPrograms;
 
@@ -90,7 +90,7 @@ final class EpisodeReachTest {
                             new SupportedStoreFeatures(options, _ -> {}),
                             ExecutionMode.REAL);
             var progress =
-                    new WarmClusterStatus(
+                    new EpisodeSelectionInputs(
                             cluster(shape.size(), faults, hearsRaft),
                             FakeRunner.CALIBRATION,
                             goals,

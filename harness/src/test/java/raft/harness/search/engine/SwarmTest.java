@@ -19,9 +19,9 @@ import raft.harness.plan.episodes.EpisodeSelector;
 import raft.harness.plan.episodes.OutlinePosition;
 import raft.harness.search.Deadline;
 import raft.harness.search.SearchOptions;
+import raft.harness.search.warm.EpisodeSelectionInputs;
 import raft.harness.search.warm.FakeRunner;
 import raft.harness.search.warm.OptionalStoreFeature;
-import raft.harness.search.warm.WarmClusterStatus;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -78,7 +78,7 @@ final class SwarmTest {
                             true,
                             true);
             var progress =
-                    new WarmClusterStatus(
+                    new EpisodeSelectionInputs(
                             cluster,
                             FakeRunner.CALIBRATION,
                             new GoalCounts(),

@@ -32,7 +32,7 @@ import raft.harness.search.SearchStatistics;
 import raft.harness.search.SearchTotals;
 import raft.harness.search.TestSubjects;
 import raft.harness.search.WarmSearchResults;
-import raft.harness.search.replay.ReplaySummary;
+import raft.harness.search.replay.ReplayResultWording;
 import raft.harness.search.warm.FakeRunner;
 import raft.harness.search.warm.ScenarioRunner;
 import raft.harness.subject.Subject;
@@ -134,7 +134,7 @@ final class WarmClusterLoopTest {
         CampaignFolder search = CampaignFolder.newestFirst(root).getFirst();
         try (var loop =
                 new WarmClusterLoop(nodes, null, 3, usualOptions(), search, new Listener())) {
-            return new ReplaySummary(loop.retry(saved, far, far)).inSearch();
+            return new ReplayResultWording(loop.retry(saved, far, far)).inSearch();
         }
     }
 

@@ -76,7 +76,7 @@ final class ReplayLauncherTest {
         assertThat(result.figures())
                 .extracting("program", "sameRun", "runs")
                 .containsExactly("unchanged", true, 1);
-        assertThat(new ReplaySummary(result).lastLine())
+        assertThat(new ReplayResultWording(result).lastLine())
                 .isEqualTo("CAME BACK: in exactly the original run.");
         assertThat(latest()).isEqualTo(result.chief().saved().folder().toRealPath());
     }

@@ -39,7 +39,7 @@ final class ReplayResultTest {
     private ExecutionMode mode = ExecutionMode.SCHEDULED;
     private ProgramChange change = ProgramChange.SOME;
     private FailureRate rate = ALWAYS;
-    private UnaryOperator<ReplayQuota> limit = quota -> quota;
+    private UnaryOperator<FixConfirmationQuota> limit = quota -> quota;
     private final AtomicInteger playedCount = new AtomicInteger();
 
     private static ReplayRun passes(RunVariation variation) {
@@ -73,7 +73,11 @@ final class ReplayResultTest {
         var baseline = new ReplayBaseline(saved, SAVED, rate, change, mode, null);
         try (RunPool pool = new RunPool(silent)) {
             return new Replay(
-                            player, baseline, limit.apply(ReplayQuota.of(mode, rate)), pool, silent)
+                            player,
+                            baseline,
+                            limit.apply(FixConfirmationQuota.of(mode, rate)),
+                            pool,
+                            silent)
                     .play(2, Deadline.NEVER);
         }
     }
@@ -81,7 +85,7 @@ final class ReplayResultTest {
     private static void assertEnds(ReplayResult result, ReplayResult.Kind kind, int status) {
         assertThat(result.kind()).isEqualTo(kind);
         assertThat(result.outcome().exitStatus()).isEqualTo(status);
-        assertThat(new ReplaySummary(result).lastLine())
+        assertThat(new ReplayResultWording(result).lastLine())
                 .startsWith(kind.heading() + ": ")
                 .hasSizeLessThanOrEqualTo(80);
     }
@@ -105,7 +109,7 @@ final class ReplayResultTest {
         assertThat(List.of(result.passCount(), result.nearbyCount()))
                 .containsExactly(passes, nearby);
         assertThat(
-                        String.join(" ", new ReplaySummary(result).details())
+                        String.join(" ", new ReplayResultWording(result).details())
                                 .contains("was not measured"))
                 .isEqualTo(runs == 0);
     }
@@ -142,7 +146,7 @@ final class ReplayResultTest {
         ReplayResult result = replay(ReplayResultTest::passes);
 
         assertEnds(result, ReplayResult.Kind.NOT_SHOWN, 0);
-        assertThat(new ReplaySummary(result).details())
+        assertThat(new ReplayResultWording(result).details())
                 .anyMatch(line -> line.contains("raise --budget"));
     }
 

@@ -16,8 +16,8 @@ import raft.harness.search.Finding;
 import raft.harness.search.RunHandle;
 import raft.harness.search.RunResult;
 import raft.harness.search.SearchListener;
-import raft.harness.search.warm.ClusterRunPool;
 import raft.harness.search.warm.FakeRunner;
+import raft.harness.search.warm.ProcessRunPool;
 import raft.harness.search.warm.ScenarioRunner;
 import raft.harness.support.files.FileFormat;
 
@@ -74,7 +74,7 @@ final class CounterfactualReplaysTest {
         Finding finding = simulated(rule);
         var real = new FakeRunner(folder, (_, results) -> inRealTime.accept(results));
         var listener = new SearchListener() {};
-        try (var pool = new ClusterRunPool(real, null, listener)) {
+        try (var pool = new ProcessRunPool(real, null, listener)) {
             new CounterfactualReplays(finding, pool, listener, Duration.ofHours(1)).run();
         }
         assertThat(real.runs).hasSizeLessThan(2).noneMatch(FakeRunner.Played::isFast);

@@ -101,7 +101,7 @@ public final class FakeRunner implements ScenarioRunner {
         while (goesOn(results, conditions) && !handle.isFinishing()) {
             Scenario next =
                     more.next(
-                            new WarmClusterStatus(
+                            new EpisodeSelectionInputs(
                                     all,
                                     CALIBRATION,
                                     new GoalCounts(),

@@ -28,7 +28,7 @@ import java.util.Set;
 final class WarmClusterTest {
     @TempDir private Path root;
     private final List<String> notices = new ArrayList<>();
-    private final List<WarmClusterStatus> asked = new ArrayList<>();
+    private final List<EpisodeSelectionInputs> asked = new ArrayList<>();
 
     private ProcessRunner runner(String bug) {
         return new ProcessRunner(
@@ -77,7 +77,7 @@ final class WarmClusterTest {
         assertThat(runner.startSeconds()).isPositive();
 
         RunResult second = play(runner, 2, new RunHandle());
-        assertThat(asked).extracting(WarmClusterStatus::calibration).containsOnly(measured);
+        assertThat(asked).extracting(EpisodeSelectionInputs::calibration).containsOnly(measured);
         assertThat(second.scenario().plan().faults()).hasSize(2);
         assertThat(second.isComplete()).isTrue();
         assertThat(second.results().signatures()).isEmpty();
@@ -92,7 +92,7 @@ final class WarmClusterTest {
 
         assertThat(asked).hasSize(4);
         assertThat(asked)
-                .extracting(WarmClusterStatus::nodeSeconds)
+                .extracting(EpisodeSelectionInputs::nodeSeconds)
                 .isSorted()
                 .doesNotHaveDuplicates();
         assertThat(asked.getLast().hasProvenLastFault()).isTrue();

@@ -21,8 +21,8 @@ import raft.harness.plan.Scenario;
 import raft.harness.plan.SimOptions;
 import raft.harness.plan.coverage.Coverage;
 import raft.harness.plan.coverage.CoverageSummary;
+import raft.harness.plan.coverage.FaultOrCheckExemption;
 import raft.harness.plan.coverage.Sometimes;
-import raft.harness.plan.coverage.ToleratedNodeLimitation;
 import raft.harness.run.PlantedBug;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -99,7 +99,7 @@ final class RegressionScenariosTest {
 
     @ParameterizedTest
     @EnumSource
-    void manualDescribesEachExemption(ToleratedNodeLimitation exemption) {
+    void manualDescribesEachExemption(FaultOrCheckExemption exemption) {
         assertThat(Path.of("../docs/limitations.md"))
                 .content()
                 .contains("`" + exemption.label() + "`");

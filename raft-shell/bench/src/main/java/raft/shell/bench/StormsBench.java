@@ -8,7 +8,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 import raft.harness.explain.report.SavedRun;
-import raft.harness.plan.RunPolicy;
+import raft.harness.plan.SubjectRunDefaults;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
 
@@ -217,7 +217,7 @@ final class StormsBench implements Callable<Integer> {
                                             command,
                                             folder,
                                             "test",
-                                            "--faults=" + RunPolicy.USUAL_FAULTS,
+                                            "--faults=" + SubjectRunDefaults.USUAL_FAULTS,
                                             "--time-limit=" + seconds + "s",
                                             "--seed=" + firstSeed,
                                             "--output=json"));

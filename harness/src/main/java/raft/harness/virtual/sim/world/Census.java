@@ -5,8 +5,8 @@ import raft.core.Message;
 import raft.harness.plan.coverage.Coverage;
 import raft.harness.plan.coverage.Coverage.Logs;
 import raft.harness.plan.coverage.Coverage.Term;
+import raft.harness.plan.coverage.FaultOrCheckExemption;
 import raft.harness.plan.coverage.Sometimes;
-import raft.harness.plan.coverage.ToleratedNodeLimitation;
 
 import java.util.List;
 import java.util.stream.Stream;
@@ -30,7 +30,7 @@ final class Census {
         coverage.reached(situation);
     }
 
-    void used(ToleratedNodeLimitation exemption) {
+    void used(FaultOrCheckExemption exemption) {
         coverage.used(exemption);
     }
 

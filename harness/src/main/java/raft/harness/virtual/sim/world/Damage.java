@@ -7,8 +7,8 @@ import raft.core.NodeId;
 import raft.core.Recovered;
 import raft.harness.faults.DamagedLogs;
 import raft.harness.judge.Rules;
+import raft.harness.plan.coverage.FaultOrCheckExemption;
 import raft.harness.plan.coverage.Sometimes;
-import raft.harness.plan.coverage.ToleratedNodeLimitation;
 import raft.storage.CorruptLogException;
 import raft.storage.Wal;
 
@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
  * <p>It must survive if a majority of the logs stays intact. It must also survive if one intact
  * voter has every entry that the rest of a majority may have acknowledged. Without such a voter, no
  * Raft could tell whether a committed entry is missing. All other damage that is left out is a
- * {@link ToleratedNodeLimitation} too.
+ * {@link FaultOrCheckExemption} too.
  */
 final class Damage {
     private final SimCluster world;
@@ -63,7 +63,7 @@ final class Damage {
                         "would refuse to start, although its mark is intact: " + e.getMessage());
             }
             world.census.reached(Sometimes.DAMAGE_REFUSED);
-            return exempt(ToleratedNodeLimitation.UNREADABLE_MARK);
+            return exempt(FaultOrCheckExemption.UNREADABLE_MARK);
         } catch (IOException | RuntimeException e) {
             world.watch.broken(Rules.RECOVERY, node, "would fail to read its damaged log: " + e);
             return null;
@@ -71,7 +71,7 @@ final class Damage {
         if (node.disk.isMarkLate()
                 && !isOneBit(node.disk, copy)
                 && !node.shadow.isCoveredBy(trial)) {
-            return exempt(ToleratedNodeLimitation.ERASED_RECORDS);
+            return exempt(FaultOrCheckExemption.ERASED_RECORDS);
         }
         return allowed(
                 node,
@@ -116,7 +116,7 @@ final class Damage {
         long newest = world.watch.membersIndex();
         if (world.nodeList().stream()
                 .anyMatch(one -> !one.isUnused() && !one.knowsMembers(newest))) {
-            return exempt(ToleratedNodeLimitation.EMPTY_DISK);
+            return exempt(FaultOrCheckExemption.EMPTY_DISK);
         }
         return allowed(node, Sometimes.DISK_LOST_AFTER_DROPPED_CHANGE, () -> false, loss);
     }
@@ -131,14 +131,14 @@ final class Damage {
             Supplier<String> work) {
         if (world.nodeList().stream()
                 .anyMatch(one -> one.life != null && one.life.loop.hasUnreadAdminRequest())) {
-            return exempt(ToleratedNodeLimitation.PENDING_CHANGE);
+            return exempt(FaultOrCheckExemption.PENDING_CHANGE);
         }
         boolean hasDroppedChange =
                 world.nodeList().stream()
                         .anyMatch(one -> one.shadow.hasMembersOverruledBy(node.shadow));
         String done = damagedLogs.damage(node.id.name(), configurations(), anyway, work);
         if (done == null) {
-            return exempt(ToleratedNodeLimitation.DAMAGED_MAJORITY);
+            return exempt(FaultOrCheckExemption.DAMAGED_MAJORITY);
         }
         if (hasDroppedChange) {
             world.census.reached(afterDroppedChange);
@@ -146,7 +146,7 @@ final class Damage {
         return done;
     }
 
-    private @Nullable String exempt(ToleratedNodeLimitation exemption) {
+    private @Nullable String exempt(FaultOrCheckExemption exemption) {
         world.census.used(exemption);
         return null;
     }

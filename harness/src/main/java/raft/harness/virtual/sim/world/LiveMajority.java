@@ -6,8 +6,8 @@ import raft.core.Raft;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.Link;
 import raft.harness.judge.Rules;
+import raft.harness.plan.coverage.FaultOrCheckExemption;
 import raft.harness.plan.coverage.Sometimes;
-import raft.harness.plan.coverage.ToleratedNodeLimitation;
 
 import java.util.Collections;
 import java.util.HashMap;
@@ -92,7 +92,7 @@ final class LiveMajority {
                             + Liveness.RECOVERY_TIMEOUTS
                             + " election timeouts");
         } else {
-            world.census.used(ToleratedNodeLimitation.DAMAGED_MAJORITY);
+            world.census.used(FaultOrCheckExemption.DAMAGED_MAJORITY);
         }
         return true;
     }

@@ -14,8 +14,8 @@ import raft.harness.faults.DamagedLogs;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultOutcome.Status;
+import raft.harness.plan.coverage.FaultOrCheckExemption;
 import raft.harness.plan.coverage.Sometimes;
-import raft.harness.plan.coverage.ToleratedNodeLimitation;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -210,7 +210,7 @@ final class SimAdministration {
             if (!whyNot.isEmpty()) {
                 if (world.nodeList().stream().anyMatch(SimNode::hasLostDisk)) {
                     world.census.reached(Sometimes.REMOVAL_BESIDE_LOST_DISK);
-                    world.census.used(ToleratedNodeLimitation.DAMAGED_MAJORITY);
+                    world.census.used(FaultOrCheckExemption.DAMAGED_MAJORITY);
                 }
                 return outcome(Status.SKIPPED, whyNot);
             }
@@ -376,7 +376,7 @@ final class SimAdministration {
                     return outcome(Status.SKIPPED, "another fault is adding or removing " + name);
                 }
                 if (!world.damage.isEmpty()) {
-                    world.census.used(ToleratedNodeLimitation.DAMAGED_MAJORITY);
+                    world.census.used(FaultOrCheckExemption.DAMAGED_MAJORITY);
                     return outcome(Status.SKIPPED, name + " was skipped: " + DamagedLogs.TOO_MANY);
                 }
                 node.claimed = true;

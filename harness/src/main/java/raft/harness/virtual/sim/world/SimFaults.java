@@ -15,8 +15,8 @@ import raft.harness.judge.Rules;
 import raft.harness.plan.Keyed;
 import raft.harness.plan.Keyed.Purpose;
 import raft.harness.plan.SimulatedFaults;
+import raft.harness.plan.coverage.FaultOrCheckExemption;
 import raft.harness.plan.coverage.Sometimes;
-import raft.harness.plan.coverage.ToleratedNodeLimitation;
 import raft.harness.plan.links.ActiveLinkFaults;
 import raft.harness.plan.links.ActiveLinkFaults.Passage;
 import raft.harness.plan.links.HeldMessages;
@@ -182,8 +182,8 @@ final class SimFaults {
         if (change.injected && (endangersLease || action instanceof FaultAction.OldFile)) {
             world.census.used(
                     endangersLease
-                            ? ToleratedNodeLimitation.LEASE_DRIFT
-                            : ToleratedNodeLimitation.OLDER_COPY);
+                            ? FaultOrCheckExemption.LEASE_DRIFT
+                            : FaultOrCheckExemption.OLDER_COPY);
         }
         return endangersLease
                 ? "leases are on, and a clock that drifts could make them unsafe"

@@ -11,8 +11,8 @@ import raft.core.Effect.RoleName;
 import raft.core.NodeId;
 import raft.harness.plan.Keyed;
 import raft.harness.plan.Keyed.Purpose;
+import raft.harness.plan.coverage.FaultOrCheckExemption;
 import raft.harness.plan.coverage.Sometimes;
-import raft.harness.plan.coverage.ToleratedNodeLimitation;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -343,7 +343,7 @@ final class SimUpkeep {
             leader.ask(change, Bytes.EMPTY, client);
             changeBegins(leader, change);
         } else {
-            world.census.used(ToleratedNodeLimitation.DAMAGED_MAJORITY);
+            world.census.used(FaultOrCheckExemption.DAMAGED_MAJORITY);
         }
     }
 

@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Which episodes a search has played, and which its clusters could play. Thread-safe. */
-public final class EpisodeCoverage {
+public final class PlayedEpisodeTally {
     private final Set<Episode> possible = ConcurrentHashMap.newKeySet();
     private final Set<Episode> played = ConcurrentHashMap.newKeySet();
 

@@ -5,7 +5,7 @@ import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.GoalCounts;
 import raft.harness.faults.Promise;
-import raft.harness.plan.RunPolicy;
+import raft.harness.plan.SubjectRunDefaults;
 import raft.harness.plan.coverage.Coverage;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
@@ -21,7 +21,7 @@ import java.util.Set;
  * @param mode that of the runs. A search may have put the subject into virtual time
  * @param nodeCount 0 unless the user has chosen it
  */
-public record CoverageAdvisor(
+public record MissedGoalExplainer(
         Subject subject,
         ExecutionMode mode,
         int nodeCount,
@@ -95,7 +95,7 @@ public record CoverageAdvisor(
 
     /** The lab supplies the service and the client for a solution of MIT's labs. */
     private boolean hasLabService() {
-        return subject.policy().has(RunPolicy.Trait.REPORTS_DELIVERIES);
+        return subject.policy().has(SubjectRunDefaults.Trait.REPORTS_DELIVERIES);
     }
 
     private String toSendSnapshots() {

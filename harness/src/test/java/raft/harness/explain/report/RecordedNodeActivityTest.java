@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-final class NodeTimelineTest {
+final class RecordedNodeActivityTest {
     @TempDir private Path run;
 
     @Test
@@ -28,7 +28,8 @@ final class NodeTimelineTest {
 {"node":"n1","number":1,"millis":1800000002000,"topic":"role","term":4,"value":"follower"}
 """);
 
-        NodeTimeline lane = NodeTimeline.read(run, Long.MAX_VALUE, _ -> {}).getFirst();
+        RecordedNodeActivity lane =
+                RecordedNodeActivity.read(run, Long.MAX_VALUE, _ -> {}).getFirst();
 
         assertThat(lane.roles()).endsWith(new ObservedRole(3_000_000, "leader", 5, true));
     }

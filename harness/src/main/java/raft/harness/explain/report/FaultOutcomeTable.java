@@ -10,7 +10,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** The faults of a run as a table for the terminal. Of writes and reads, it shows the worse. */
-final class FaultTable {
+final class FaultOutcomeTable {
     /** More faults get one row for each kind. The report lists them all. */
     private static final int ROWS_MAX = 20;
 
@@ -18,7 +18,7 @@ final class FaultTable {
     private static final String KIND = "  %-25s %7s %7s %7s %15s";
     private static final String YES = "yes";
 
-    private FaultTable() {}
+    private FaultOutcomeTable() {}
 
     static List<String> lines(List<FaultResult> faults) {
         return faults.size() <= ROWS_MAX ? eachFault(faults) : eachKind(faults);

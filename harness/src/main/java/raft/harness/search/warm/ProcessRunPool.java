@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Objects;
 
 /** Runs the scenarios of a search on clusters of real processes, in real or in virtual time. */
-public final class ClusterRunPool extends RunPool {
+public final class ProcessRunPool extends RunPool {
 
     /** A cluster that starts faster leaves enough of the processor to start others at once. */
     static final double CHEAP_START_SECONDS = 3;
@@ -36,7 +36,7 @@ public final class ClusterRunPool extends RunPool {
     /**
      * @param scheduled null if the nodes cannot run in virtual time
      */
-    public ClusterRunPool(
+    public ProcessRunPool(
             ScenarioRunner real, @Nullable VirtualTimeRunner scheduled, SearchListener observer) {
         super(observer);
         this.real = real;

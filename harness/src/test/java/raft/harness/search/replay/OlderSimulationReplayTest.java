@@ -19,7 +19,7 @@ import raft.harness.virtual.sim.SimRun;
 
 import java.util.List;
 
-final class CrossVersionReplayTest {
+final class OlderSimulationReplayTest {
     private static SimRun.Result pass(Overheard.Reading messages) {
         return new SimRun.Result(
                 Judgment.VALID,
@@ -41,8 +41,8 @@ final class CrossVersionReplayTest {
     void aReplayIsInconclusiveIfTheSavedRuleWasOff() throws Exception {
         Showed showed =
                 new Showed(Simulation.name(), "violation", Readings.VOTE, null, null, null, null);
-        CrossVersionReplay saved =
-                CrossVersionReplay.of(
+        OlderSimulationReplay saved =
+                OlderSimulationReplay.of(
                         SavedFailure.ofSeed(Seed.here(1), Scenario.ofSeed(1, 5_000, null), showed),
                         NodeCode.right());
 

@@ -6,7 +6,7 @@ import java.util.Locale;
  * A known limit of our node, for which the simulation skips a fault or a check. docs/limitations.md
  * describes each. {@link Coverage} counts how often each was used.
  */
-public enum ToleratedNodeLimitation {
+public enum FaultOrCheckExemption {
     /** Without an intact majority, the nodes may wait for an entry that no disk has any more. */
     DAMAGED_MAJORITY,
 

@@ -12,7 +12,7 @@ import java.util.Set;
  * Infers which number in a successful AppendEntries answer says how far the follower's log matches.
  * It compares each number with the request.
  */
-final class MatchIndexInference {
+final class MatchIndexFieldInference {
     private static final int PATHS_MAX = 50;
 
     /** A constant fits now and then. A reading must fit with so many different values. */

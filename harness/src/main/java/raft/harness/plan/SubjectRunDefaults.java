@@ -27,7 +27,7 @@ import java.util.Set;
  * @param leastTimeout clients wait this long even if the user asks for less
  * @param judges the checks besides those that every run has
  */
-public record RunPolicy(
+public record SubjectRunDefaults(
         String usualFaults,
         Load load,
         @Nullable Load storm,
@@ -85,8 +85,8 @@ public record RunPolicy(
     }
 
     /** For our own node, in virtual time. */
-    public static final RunPolicy SIMULATED =
-            new RunPolicy(
+    public static final SubjectRunDefaults SIMULATED =
+            new SubjectRunDefaults(
                     Load.USUAL,
                     Set.of(Trait.CHECKS_LOAD, Trait.NEEDS_ALL_THREADS, Trait.REPORTS_CHANGES),
                     List.of(Judges.ACKNOWLEDGED, Judges.NODE_LOGS));
@@ -98,8 +98,8 @@ public record RunPolicy(
      * clients waiting. Ten clients would then send few requests during a fault. So other stores get
      * more clients and a lower rate.
      */
-    public static final RunPolicy STORE =
-            new RunPolicy(
+    public static final SubjectRunDefaults STORE =
+            new SubjectRunDefaults(
                     Load.USUAL.with(100, 20),
                     Set.of(
                             Trait.CHECKS_LOAD,
@@ -112,8 +112,8 @@ public record RunPolicy(
      * For the user's programs in virtual time. The lab never damages their disks, so a stuck
      * cluster is a violation.
      */
-    public static final RunPolicy PROGRAM =
-            new RunPolicy(
+    public static final SubjectRunDefaults PROGRAM =
+            new SubjectRunDefaults(
                     Load.USUAL.with("register:repeat=on"),
                     Set.of(Trait.ADDS_RECIPES, Trait.TAKES_ANY_PLAN),
                     List.of(Judges.PROGRESS));
@@ -125,8 +125,8 @@ public record RunPolicy(
      * anybody reads it. Some clients hang on a deposed leader, and others must write to its
      * successor.
      */
-    public static final RunPolicy REAL_TIME_PROGRAM =
-            new RunPolicy(
+    public static final SubjectRunDefaults REAL_TIME_PROGRAM =
+            new SubjectRunDefaults(
                             USUAL_FAULTS,
                             PROGRAM.load,
                             Load.USUAL.with("register:keys=40,repeat=on").with(100, 40),
@@ -135,13 +135,13 @@ public record RunPolicy(
                             PROGRAM.judges)
                     .with(Trait.ENDS_AT_VIOLATION, true);
 
-    public RunPolicy {
+    public SubjectRunDefaults {
         traits = Set.copyOf(traits);
         judges = List.copyOf(judges);
     }
 
     /** Creates a policy with the usual faults. */
-    public RunPolicy(Load load, Set<Trait> traits, List<Judge> judges) {
+    public SubjectRunDefaults(Load load, Set<Trait> traits, List<Judge> judges) {
         this(USUAL_FAULTS, load, null, Duration.ZERO, traits, judges);
     }
 
@@ -165,30 +165,30 @@ public record RunPolicy(
     }
 
     /** Returns this policy with a paced storm as its usual test. */
-    public RunPolicy withRelay() {
-        return new RunPolicy(usualFaults, load, load, leastTimeout, traits, judges)
+    public SubjectRunDefaults withRelay() {
+        return new SubjectRunDefaults(usualFaults, load, load, leastTimeout, traits, judges)
                 .with(Trait.HAS_RELAY, true);
     }
 
     /** Returns this policy with or without a trait. */
-    public RunPolicy with(Trait trait, boolean has) {
+    public SubjectRunDefaults with(Trait trait, boolean has) {
         Set<Trait> all = new HashSet<>(traits);
         if (has) {
             all.add(trait);
         } else {
             all.remove(trait);
         }
-        return new RunPolicy(usualFaults, load, storm, leastTimeout, all, judges);
+        return new SubjectRunDefaults(usualFaults, load, storm, leastTimeout, all, judges);
     }
 
     /** Returns this policy without some families in its usual faults. */
-    public RunPolicy without(Collection<Family> families) {
+    public SubjectRunDefaults without(Collection<Family> families) {
         List<String> left = new ArrayList<>(List.of(usualFaults.split(",", -1)));
         families.forEach(
                 family ->
                         left.removeAll(
                                 List.of(family.label(), family.label() + FaultChoice.OPTIONAL)));
-        return new RunPolicy(
+        return new SubjectRunDefaults(
                 left.isEmpty() ? FaultChoice.NO_FAULTS : String.join(",", left),
                 load,
                 storm,

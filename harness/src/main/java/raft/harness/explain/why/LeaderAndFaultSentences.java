@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Says which nodes led and which faults were active during a failure, one sentence each. */
-final class FailureContext {
-    private FailureContext() {}
+final class LeaderAndFaultSentences {
+    private LeaderAndFaultSentences() {}
 
     /**
      * @param behind an earlier fault that mattered, or null

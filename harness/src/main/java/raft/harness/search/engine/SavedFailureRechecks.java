@@ -9,7 +9,7 @@ import raft.harness.search.SavedFailure;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.replay.ReplayResult;
-import raft.harness.search.replay.ReplaySummary;
+import raft.harness.search.replay.ReplayResultWording;
 import raft.harness.subject.Subject;
 
 import java.io.IOException;
@@ -26,13 +26,13 @@ import java.util.Objects;
  * Chooses the saved failures that a search replays before its new storms, and says what became of
  * each.
  */
-final class EarlierFailures {
+final class SavedFailureRechecks {
     private static final int COUNT_MAX = 10;
 
     private final List<SavedFailure> failures;
     private final SearchListener listener;
 
-    private EarlierFailures(Collection<SavedFailure> failures, SearchListener listener) {
+    private SavedFailureRechecks(Collection<SavedFailure> failures, SearchListener listener) {
         this.failures = List.copyOf(failures);
         this.listener = listener;
     }
@@ -43,17 +43,17 @@ final class EarlierFailures {
      *
      * @throws IOException with one sentence, if the search cannot play that plan
      */
-    static EarlierFailures of(
+    static SavedFailureRechecks of(
             Subject subject,
             SearchOptions options,
             CampaignFolder.Parameters wanted,
             SearchListener listener)
             throws IOException {
         if (options.plan() != null) {
-            return new EarlierFailures(
+            return new SavedFailureRechecks(
                     List.of(SavedFailure.ofPlanOption(options.plan(), subject, options)), listener);
         }
-        return new EarlierFailures(
+        return new SavedFailureRechecks(
                 options.retries() ? newest(subject, options, wanted, listener) : List.of(),
                 listener);
     }
@@ -115,7 +115,8 @@ final class EarlierFailures {
 
     private void print(SavedFailure saved, @Nullable ReplayResult result, boolean hasEvidence)
             throws IOException {
-        String evidence = result != null && hasEvidence ? new ReplaySummary(result).evidence() : "";
+        String evidence =
+                result != null && hasEvidence ? new ReplayResultWording(result).evidence() : "";
         listener.print(
                 "Saved failure %d (%s) %s%s"
                         .formatted(
@@ -123,7 +124,7 @@ final class EarlierFailures {
                                 Objects.requireNonNull(saved.finding()).words(),
                                 result == null
                                         ? "got no time; raise --budget"
-                                        : new ReplaySummary(result).inSearch(),
+                                        : new ReplayResultWording(result).inSearch(),
                                 evidence.isEmpty() ? "" : ". " + evidence));
     }
 }

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * The next AppendEntries names the term of the last entry, and only the right field always agrees
  * with it.
  */
-final class EntryTermInference {
+final class EntryTermFieldInference {
     private static final int SIGHTINGS = 8;
 
     /** In a single term, a constant looks the same. Then only such a field is trusted. */
@@ -31,7 +31,7 @@ final class EntryTermInference {
     private final String assumedPath;
     private final DialectConfidence dialectConfidence;
 
-    EntryTermInference(Dialect dialect, DialectConfidence dialectConfidence) {
+    EntryTermFieldInference(Dialect dialect, DialectConfidence dialectConfidence) {
         FieldChoice choice = dialect.field(RpcKind.APPEND, RaftFieldName.ENTRY_TERM);
         this.assumedPath = choice == null ? "" : choice.path();
         this.dialectConfidence = dialectConfidence;

@@ -17,7 +17,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /** Tells the user what a replay has shown. */
-public record ReplaySummary(ReplayResult result) {
+public record ReplayResultWording(ReplayResult result) {
 
     private static final int VARIABLES_SHOWN_MAX = 4;
 
@@ -238,7 +238,7 @@ public record ReplaySummary(ReplayResult result) {
             return "";
         }
         FailureRate before = result.baseline.rate();
-        ReplayQuota quota = result.quota;
+        FixConfirmationQuota quota = result.quota;
         if (result.kind() == ReplayResult.Kind.FIXED) {
             return before.wasMeasured()
                     ? ""

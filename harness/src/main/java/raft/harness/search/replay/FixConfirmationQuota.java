@@ -16,7 +16,7 @@ import java.util.function.BooleanSupplier;
  * @param runsMax the most runs of the saved plan
  * @param budget null if only the counts decide
  */
-public record ReplayQuota(
+public record FixConfirmationQuota(
         int passesNeeded,
         int nearbyNeeded,
         int assumedPeriod,
@@ -28,7 +28,8 @@ public record ReplayQuota(
      */
     record TimeLimit(BooleanSupplier hasTime, boolean isFilled) {}
 
-    private ReplayQuota(int passesNeeded, int nearbyNeeded, int assumedPeriod, int runsMax) {
+    private FixConfirmationQuota(
+            int passesNeeded, int nearbyNeeded, int assumedPeriod, int runsMax) {
         this(passesNeeded, nearbyNeeded, assumedPeriod, runsMax, null);
     }
 
@@ -36,15 +37,16 @@ public record ReplayQuota(
      * Half a fix fails less often than the bug did. So even a bug that always failed needs some
      * runs.
      */
-    private static final ReplayQuota IN_VIRTUAL_TIME = new ReplayQuota(20, 30, 20, 200);
+    private static final FixConfirmationQuota IN_VIRTUAL_TIME =
+            new FixConfirmationQuota(20, 30, 20, 200);
 
     /** Runs are costly here, and only a frequent failure is likely to be found at all. */
-    private static final ReplayQuota IN_REAL_TIME = new ReplayQuota(5, 5, 5, 30);
+    private static final FixConfirmationQuota IN_REAL_TIME = new FixConfirmationQuota(5, 5, 5, 30);
 
     /** Returns the runs that can show a fix of a failure with this rate. */
-    public static ReplayQuota of(ExecutionMode mode, FailureRate before) {
-        ReplayQuota least = least(mode);
-        return new ReplayQuota(
+    public static FixConfirmationQuota of(ExecutionMode mode, FailureRate before) {
+        FixConfirmationQuota least = least(mode);
+        return new FixConfirmationQuota(
                 Math.max(least.passesNeeded, before.passesNeeded(least.assumedPeriod)),
                 least.nearbyNeeded,
                 least.assumedPeriod,
@@ -55,29 +57,29 @@ public record ReplayQuota(
      * Returns the runs for a plan that has not failed. Only in real time may another run of it
      * differ.
      */
-    static ReplayQuota withoutFinding(ExecutionMode mode) {
+    static FixConfirmationQuota withoutFinding(ExecutionMode mode) {
         int count = mode.repeatsExactly() ? 0 : least(mode).passesNeeded;
-        return new ReplayQuota(count, 0, 1, count);
+        return new FixConfirmationQuota(count, 0, 1, count);
     }
 
-    private static ReplayQuota least(ExecutionMode mode) {
+    private static FixConfirmationQuota least(ExecutionMode mode) {
         return mode.repeatsExactly() ? IN_VIRTUAL_TIME : IN_REAL_TIME;
     }
 
     /** Returns a quota of at most so many runs of the saved plan, of which so many must pass. */
-    public static ReplayQuota brief(int passes, int runsMax) {
-        return new ReplayQuota(passes, 0, 1, runsMax);
+    public static FixConfirmationQuota brief(int passes, int runsMax) {
+        return new FixConfirmationQuota(passes, 0, 1, runsMax);
     }
 
     /** Returns this quota, cut short if the time ends first. */
-    public ReplayQuota atMost(BooleanSupplier hasTime) {
-        return new ReplayQuota(
+    public FixConfirmationQuota atMost(BooleanSupplier hasTime) {
+        return new FixConfirmationQuota(
                 passesNeeded, nearbyNeeded, assumedPeriod, runsMax, new TimeLimit(hasTime, false));
     }
 
     /** Returns this quota with as many runs as fit into the time. */
-    public ReplayQuota filling(BooleanSupplier hasTime) {
-        return new ReplayQuota(
+    public FixConfirmationQuota filling(BooleanSupplier hasTime) {
+        return new FixConfirmationQuota(
                 passesNeeded, nearbyNeeded, assumedPeriod, runsMax, new TimeLimit(hasTime, true));
     }
 

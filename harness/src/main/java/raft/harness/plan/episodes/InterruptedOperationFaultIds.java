@@ -13,7 +13,7 @@ import java.util.List;
  * The operation and its interruption share only this state. A field with an ID is 0 while there is
  * no such fault.
  */
-final class InterruptedOperationFaults {
+final class InterruptedOperationFaultIds {
     /** The elections that a slow sync or round trip takes. With more, leaders would step down. */
     static final double SLOWNESS = 0.3;
 
@@ -51,7 +51,7 @@ final class InterruptedOperationFaults {
     /** How long an entry is on its way to a follower. */
     double travelElections = SLOWNESS / 10;
 
-    InterruptedOperationFaults(InterruptedOperation interruptedOperation, PlanBuilder plan) {
+    InterruptedOperationFaultIds(InterruptedOperation interruptedOperation, PlanBuilder plan) {
         this.interruptedOperation = interruptedOperation;
         this.plan = plan;
         this.size = plan.cluster.members().size();

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  * All that the rules have been told in a run, so that another reading can judge it again. Messages
  * are kept as text, which costs the garbage collector little. A long run keeps only its beginning.
  */
-final class MessageTrace {
+final class RuleInputReplayBuffer {
     /** What an event takes besides the text of its message. */
     private static final int EVENT_BYTES = 120;
 
@@ -53,7 +53,7 @@ final class MessageTrace {
     private long bytes;
     private boolean isComplete = true;
 
-    MessageTrace(long bytesMax) {
+    RuleInputReplayBuffer(long bytesMax) {
         this.bytesMax = bytesMax;
     }
 

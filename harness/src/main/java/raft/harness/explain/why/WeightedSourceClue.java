@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * sought. The pattern is for {@link SourceFile#plain plain} text. In it, {@code <name>} stands for
  * a word of Raft in its usual spellings and in the program's own.
  */
-record SourceLineScorer(int weight, String pattern, Scope scope) {
+record WeightedSourceClue(int weight, String pattern, Scope scope) {
     /** Where a clue must be, seen from the line in question. It is always in the same function. */
     enum Scope {
         FUNCTION_NAME,
@@ -69,39 +69,39 @@ record SourceLineScorer(int weight, String pattern, Scope scope) {
                     Map.entry("log", "(?:raft)?logs?|logentries|entries"),
                     Map.entry("nothing", "none|null|nil|-1|undefined|false"));
 
-    static SourceLineScorer line(int weight, String pattern) {
-        return new SourceLineScorer(weight, pattern, Scope.NEAR);
+    static WeightedSourceClue line(int weight, String pattern) {
+        return new WeightedSourceClue(weight, pattern, Scope.NEAR);
     }
 
     /** Returns this clue with another scope. */
-    SourceLineScorer in(Scope other) {
-        return new SourceLineScorer(weight, pattern, other);
+    WeightedSourceClue in(Scope other) {
+        return new WeightedSourceClue(weight, pattern, other);
     }
 
     /** A line that changes the state comes before the line that saves it. */
-    static SourceLineScorer saves(int weight) {
-        return new SourceLineScorer(weight, SAVES, Scope.JUST_AFTER);
+    static WeightedSourceClue saves(int weight) {
+        return new WeightedSourceClue(weight, SAVES, Scope.JUST_AFTER);
     }
 
     /** The line fills in a message, and does not change the node. */
-    static SourceLineScorer fillsMessage(int weight) {
-        return new SourceLineScorer(
+    static WeightedSourceClue fillsMessage(int weight) {
+        return new WeightedSourceClue(
                 weight,
                 "^\\*?(?:\\w*reply|resp\\w*|res|\\w*args|req\\w*|msg)\\.\\w+ *=",
                 Scope.SAME_LINE);
     }
 
-    static SourceLineScorer function(int weight, String pattern) {
-        return new SourceLineScorer(weight, pattern, Scope.FUNCTION_NAME);
+    static WeightedSourceClue function(int weight, String pattern) {
+        return new WeightedSourceClue(weight, pattern, Scope.FUNCTION_NAME);
     }
 
     /** A line compares something with this. */
-    static SourceLineScorer compares(int weight, String pattern) {
+    static WeightedSourceClue compares(int weight, String pattern) {
         return line(weight, "^(?=.*" + COMPARES + ").*(?:" + pattern + ")");
     }
 
     /** A line gives this variable a value that fits {@code value}. */
-    static SourceLineScorer sets(int weight, String variable, String value) {
+    static WeightedSourceClue sets(int weight, String variable, String value) {
         return line(
                 weight,
                 "(?:(?:%s)(?:%s|\\.(?:set|put|store)\\()|\\b(?:set|update)(?:%s)\\()(?:%s)"

@@ -17,7 +17,7 @@ import java.util.Set;
  * @param isWorn whether it has lost more time by slowing down than a new start would cost
  * @param offered see {@link OptionalStoreFeature#offeredBy}
  */
-public record WarmClusterStatus(
+public record EpisodeSelectionInputs(
         ClusterCapabilities capabilities,
         MeasuredTimers calibration,
         GoalCounts goals,

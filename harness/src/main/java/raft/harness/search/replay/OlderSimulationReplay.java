@@ -32,7 +32,7 @@ import java.time.Duration;
  * @param note what the user must know about it, or ""
  * @param isDoubtful whether a pass of that run says nothing about the saved failure
  */
-public record CrossVersionReplay(
+public record OlderSimulationReplay(
         SavedFailure saved, Scenario scenario, String note, boolean isDoubtful) {
     private static final int SEEDS_MAX = 300;
     private static final Duration SEARCH = Duration.ofSeconds(10);
@@ -41,11 +41,11 @@ public record CrossVersionReplay(
     private static final Duration SEARCH_AFTER_CHANGE = Duration.ofSeconds(3);
 
     /** Returns the saved run itself, which needs no note. */
-    private static CrossVersionReplay plain(SavedFailure saved) {
-        return new CrossVersionReplay(saved, saved.scenario(), "", false);
+    private static OlderSimulationReplay plain(SavedFailure saved) {
+        return new OlderSimulationReplay(saved, saved.scenario(), "", false);
     }
 
-    public static CrossVersionReplay of(SavedFailure saved, NodeCode code)
+    public static OlderSimulationReplay of(SavedFailure saved, NodeCode code)
             throws IOException, InterruptedException {
         if (!saved.showed().isFailureElsewhere()) {
             return plain(saved);
@@ -55,7 +55,7 @@ public record CrossVersionReplay(
         ReplayResult result = replay(saved, player, change);
         ReplayRun failed = result.shown();
         if (failed == null) {
-            return new CrossVersionReplay(
+            return new OlderSimulationReplay(
                     saved,
                     saved.scenario(),
                     passes(result, code, change),
@@ -70,7 +70,7 @@ public record CrossVersionReplay(
                         + " The same scenario fails with the nearby seed "
                         + near.options().seed()
                         + ", so that run is used.";
-        return new CrossVersionReplay(saved, near, note, false);
+        return new OlderSimulationReplay(saved, near, note, false);
     }
 
     /**
@@ -88,8 +88,8 @@ public record CrossVersionReplay(
                         change.isEmpty() ? ProgramChange.UNKNOWN : ProgramChange.SOME,
                         player.mode(),
                         null);
-        ReplayQuota quota =
-                ReplayQuota.brief(1 + SEEDS_MAX, 1 + SEEDS_MAX)
+        FixConfirmationQuota quota =
+                FixConfirmationQuota.brief(1 + SEEDS_MAX, 1 + SEEDS_MAX)
                         .atMost(() -> player.runCount() < 2 || player.spent().compareTo(time) < 0);
         return Replay.inMemory(player, baseline, quota);
     }
@@ -127,7 +127,7 @@ public record CrossVersionReplay(
     /**
      * Returns what the user must know about a valid test that was meant to repeat a saved scenario.
      */
-    public static CrossVersionReplay ofTest(Path file, Subject subject)
+    public static OlderSimulationReplay ofTest(Path file, Subject subject)
             throws IOException, InterruptedException {
         SavedFailure saved = SavedFailure.ofScenario(file);
         if (!saved.showed().isFailureElsewhere()) {
@@ -145,7 +145,7 @@ public record CrossVersionReplay(
                             new InMemoryPlayer(saved.scenario(), saved.showed(), code),
                             change);
             if (result.outcome() == Outcome.VALID) {
-                return new CrossVersionReplay(
+                return new OlderSimulationReplay(
                         saved, saved.scenario(), passes(result, code, change), false);
             }
             doubt = result.shown() == null ? passes(result, code, change) : doubt;
@@ -154,7 +154,7 @@ public record CrossVersionReplay(
                 ShellWords.lab("sim replay ")
                         + ShortPath.argument(file)
                         + subject.choice().simulatedNodes().words();
-        return new CrossVersionReplay(
+        return new OlderSimulationReplay(
                 saved, saved.scenario(), doubt + " To repeat the saved run: " + command, true);
     }
 

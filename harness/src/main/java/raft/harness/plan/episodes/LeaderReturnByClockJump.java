@@ -8,9 +8,9 @@ import raft.harness.faults.Target;
  * A fault sequence like {@link ReelectionAfterOverwrite}, in which a clock jump makes the deposed
  * leader start an election at once.
  */
-final class ReelectionByClockJump extends Episode {
+final class LeaderReturnByClockJump extends Episode {
 
-    ReelectionByClockJump() {
+    LeaderReturnByClockJump() {
         super(
                 CoverageGoal.LEADS_AGAIN,
                 EpisodeRequirements.LEADER.nodes(5).with(FaultKind.CLOCK_JUMP_LEADER));

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Groups the exceptions of the nodes, and decides which of them may have caused a failure. */
-public final class NodeExceptions {
+public final class NodeExceptionTriage {
 
     private static final int EXCEPTIONS_MAX = 20;
 
@@ -45,7 +45,7 @@ public final class NodeExceptions {
     /** The node in question, or "". */
     private final String node;
 
-    NodeExceptions(IndexedEvidence evidence, DetectedFailure failure, String node) {
+    NodeExceptionTriage(IndexedEvidence evidence, DetectedFailure failure, String node) {
         this.evidence = evidence;
         this.facts = evidence.facts();
         this.failure = failure;
@@ -102,7 +102,9 @@ public final class NodeExceptions {
         return all.stream()
                 .collect(
                         Collectors.groupingBy(
-                                NodeExceptions::likeness, LinkedHashMap::new, Collectors.toList()))
+                                NodeExceptionTriage::likeness,
+                                LinkedHashMap::new,
+                                Collectors.toList()))
                 .values()
                 .stream()
                 .map(same -> found(same, suspect.apply(same).orElse(null), source))

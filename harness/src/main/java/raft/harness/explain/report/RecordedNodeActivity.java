@@ -39,7 +39,7 @@ import java.util.stream.Stream;
  * @param startNanos when the node said that its process had started
  * @param clock how far the node's clock was off
  */
-record NodeTimeline(
+record RecordedNodeActivity(
         String id,
         List<ObservedRole> roles,
         NearFailure<LogOrVoteChange> changes,
@@ -68,13 +68,14 @@ record NodeTimeline(
      * @param failureMicros when the run failed, or Long.MAX_VALUE if it did not fail. If a node has
      *     too many changes, only those near this time are kept
      */
-    static List<NodeTimeline> read(Path runFolder, long failureMicros, Consumer<String> problems) {
+    static List<RecordedNodeActivity> read(
+            Path runFolder, long failureMicros, Consumer<String> problems) {
         return read(runFolder, failureMicros, CHANGES_MAX, problems);
     }
 
-    static List<NodeTimeline> read(
+    static List<RecordedNodeActivity> read(
             Path runFolder, long failureMicros, int changesMax, Consumer<String> problems) {
-        List<NodeTimeline> lanes = new ArrayList<>();
+        List<RecordedNodeActivity> lanes = new ArrayList<>();
         Path nodes = runFolder.resolve("nodes");
         if (!Files.isDirectory(nodes)) {
             return lanes;
@@ -210,7 +211,7 @@ record NodeTimeline(
             this.problems = problems;
         }
 
-        NodeTimeline lane(List<JsonNode> reported, long failureMicros, int changesMax) {
+        RecordedNodeActivity lane(List<JsonNode> reported, long failureMicros, int changesMax) {
             lines(
                     runFolder,
                     "nodes/" + id + "/status.jsonl",
@@ -249,7 +250,7 @@ record NodeTimeline(
                                                     && change.value().isEmpty())
                             .map(change -> change.micros() * 1000)
                             .toList();
-            return new NodeTimeline(
+            return new RecordedNodeActivity(
                     id, roles(all), kept, output.lines(), output.exceptions(), starts, clock);
         }
 
