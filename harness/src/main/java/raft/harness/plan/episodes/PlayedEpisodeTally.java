@@ -4,7 +4,10 @@ import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Which episodes a search has played, and which its clusters could play. Thread-safe. */
+/**
+ * Counts which kinds of fault sequence (episodes) a search has played, and which its clusters could
+ * play. Thread-safe.
+ */
 public final class PlayedEpisodeTally {
     private final Set<Episode> possible = ConcurrentHashMap.newKeySet();
     private final Set<Episode> played = ConcurrentHashMap.newKeySet();

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Says what stands between some runs and a goal that they have missed. It gives only advice that
- * the user of these nodes can follow.
+ * Tells the user what is needed to reach a coverage goal that some runs have missed. It gives only
+ * advice that the user of these nodes can follow.
  *
  * @param mode that of the runs. A search may have put the subject into virtual time
  * @param nodeCount 0 unless the user has chosen it

@@ -23,8 +23,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Chooses the saved failures that a search replays before its new storms, and says what became of
- * each.
+ * Chooses the saved failures that a search replays before it tries new faults, and says what became
+ * of each.
  */
 final class SavedFailureRechecks {
     private static final int COUNT_MAX = 10;

@@ -8,7 +8,7 @@ import raft.harness.plan.FailureRate;
 import java.util.function.BooleanSupplier;
 
 /**
- * How many runs a replay plays after the exact one.
+ * How many runs a replay needs to confirm a fix, after its exact repetition of the saved run.
  *
  * @param passesNeeded how many runs of the saved plan must pass to show a fix
  * @param nearbyNeeded how many runs of nearby plans a fix needs besides

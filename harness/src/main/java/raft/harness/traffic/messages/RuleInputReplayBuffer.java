@@ -15,8 +15,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * All that the rules have been told in a run, so that another reading can judge it again. Messages
- * are kept as text, which costs the garbage collector little. A long run keeps only its beginning.
+ * A buffer of all that the checks of messages have seen in a run, so that they can judge it again
+ * with another interpretation of the fields. Messages are kept as text, which costs the garbage
+ * collector little. A long run keeps only its beginning.
  */
 final class RuleInputReplayBuffer {
     /** What an event takes besides the text of its message. */
