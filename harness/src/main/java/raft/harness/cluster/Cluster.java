@@ -3,9 +3,9 @@ package raft.harness.cluster;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.ActiveFault;
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.GoalCounts;
-import raft.harness.faults.MessageTrigger;
 
 import java.util.List;
 import java.util.Map;
@@ -78,7 +78,7 @@ public interface Cluster extends AutoCloseable {
      * time, no other message travels until {@link #poll} finds no completion. A later call replaces
      * the cues.
      */
-    default void await(Set<MessageTrigger> cues) {}
+    default void await(Set<Cue> cues) {}
 
     /** Starts a client operation. Its result is one {@link Completion.Operation}. */
     void invoke(Invocation invocation);

@@ -4,8 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.Value;
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultOutcome;
-import raft.harness.faults.MessageTrigger;
 
 import java.util.List;
 
@@ -65,7 +65,7 @@ public sealed interface Completion {
      *
      * @param term the term of a new leader
      */
-    record Heard(MessageTrigger cue, String from, String to, long term) implements Completion {}
+    record Heard(Cue cue, String from, String to, long term) implements Completion {}
 
     /** A new status of all nodes, requested by {@link Cluster#observe}. */
     record Observation(List<NodeStatus> nodes) implements Completion {

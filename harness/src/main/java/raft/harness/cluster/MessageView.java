@@ -18,7 +18,7 @@ public interface MessageView {
         return false;
     }
 
-    /** Returns whether a node has sent {@link raft.harness.faults.MessageTrigger#PRE_VOTE}. */
+    /** Returns whether a node has sent {@link raft.harness.faults.Cue#PRE_VOTE}. */
     default boolean hasHeardPreVote() {
         return false;
     }

@@ -109,7 +109,7 @@ public sealed interface Trigger {
     }
 
     /** A node sends such a message. Only a cluster whose messages the lab carries reports that. */
-    record Heard(MessageTrigger cue) implements Trigger {
+    record Heard(Cue cue) implements Trigger {
         @Override
         public String toString() {
             return cue.label();
@@ -216,7 +216,7 @@ public sealed interface Trigger {
             return new After(
                     parse(text.substring(0, joint)), parse(text.substring(joint + AFTER.length())));
         }
-        for (MessageTrigger messageTrigger : MessageTrigger.values()) {
+        for (Cue messageTrigger : Cue.values()) {
             if (messageTrigger.label().equalsIgnoreCase(text.strip())) {
                 return new Heard(messageTrigger);
             }
@@ -261,11 +261,7 @@ public sealed interface Trigger {
                         + text
                         + "'; choose from time, leader-elected, write-acknowledged, log-index N,"
                         + " log-line TEXT, N ms, N writes, new-write, a message ("
-                        + String.join(
-                                ", ",
-                                Stream.of(MessageTrigger.values())
-                                        .map(MessageTrigger::label)
-                                        .toList())
+                        + String.join(", ", Stream.of(Cue.values()).map(Cue::label).toList())
                         + "), A after B, and fault N followed by one of "
                         + String.join(", ", stages()));
     }

@@ -5,9 +5,9 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.cluster.ClusterTraits;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultPlan;
-import raft.harness.faults.MessageTrigger;
 import raft.harness.faults.Trigger;
 import raft.harness.faults.Trigger.Stage;
 import raft.harness.faults.View;
@@ -89,7 +89,7 @@ final class ClusterState {
     /** For the text of each {@code log-line} trigger, the number of lines that contained it. */
     private final Map<String, Long> lineCounts = new TreeMap<>();
 
-    private final Map<MessageTrigger, Long> heardCounts = new EnumMap<>(MessageTrigger.class);
+    private final Map<Cue, Long> heardCounts = new EnumMap<>(Cue.class);
     private List<String> heard = List.of();
     private List<String> left = List.of();
     private final boolean isPaced;
@@ -242,8 +242,7 @@ final class ClusterState {
             case Trigger.WriteAcknowledged _, Trigger.Writes _ -> acknowledgedCount;
             case Trigger.NewWrite _ -> invokedIndex;
             case Trigger.LogLine(String text) -> lineCounts.getOrDefault(text, 0L);
-            case Trigger.Heard(MessageTrigger messageTrigger) ->
-                    heardCounts.getOrDefault(messageTrigger, 0L);
+            case Trigger.Heard(Cue cue) -> heardCounts.getOrDefault(cue, 0L);
             default -> 0;
         };
     }
@@ -257,8 +256,7 @@ final class ClusterState {
     boolean happened(Trigger trigger, long mark) {
         return switch (trigger) {
             case Trigger.Time ignored -> true;
-            case Trigger.Heard(MessageTrigger messageTrigger) ->
-                    heardCounts.getOrDefault(messageTrigger, 0L) > mark;
+            case Trigger.Heard(Cue cue) -> heardCounts.getOrDefault(cue, 0L) > mark;
             // A Wait knows the time, and takes a sequence apart.
             case Trigger.Lapse _, Trigger.After _ -> false;
             case Trigger.LeaderElected ignored -> leader != null && leaderTerm > mark;
@@ -317,9 +315,7 @@ final class ClusterState {
     void heard(Completion.Heard message, boolean isAwaited) {
         heardCounts.merge(message.cue(), 1L, Long::sum);
         heard = isAwaited ? List.of(message.from(), message.to()) : heard;
-        if (message.cue() == MessageTrigger.NEW_LEADER
-                && !countsTerms
-                && message.term() > leaderTerm) {
+        if (message.cue() == Cue.NEW_LEADER && !countsTerms && message.term() > leaderTerm) {
             leader = message.from();
             leaderTerm = message.term();
             newestTerm = Math.max(newestTerm, leaderTerm);

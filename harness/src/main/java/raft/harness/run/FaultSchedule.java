@@ -3,8 +3,8 @@ package raft.harness.run;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.ClusterTraits;
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultPlan;
-import raft.harness.faults.MessageTrigger;
 import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Trigger;
 
@@ -127,7 +127,7 @@ final class FaultSchedule {
     }
 
     /** Returns the messages for which faults are waiting. */
-    Set<MessageTrigger> cues() {
+    Set<Cue> cues() {
         return waits().map(Wait::cue).filter(Objects::nonNull).collect(Collectors.toSet());
     }
 

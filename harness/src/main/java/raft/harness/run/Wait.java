@@ -2,7 +2,7 @@ package raft.harness.run;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.faults.MessageTrigger;
+import raft.harness.faults.Cue;
 import raft.harness.faults.Trigger;
 
 import java.util.ArrayDeque;
@@ -94,7 +94,7 @@ final class Wait {
     }
 
     /** Returns the message that would end the present step, or null. */
-    @Nullable MessageTrigger cue() {
+    @Nullable Cue cue() {
         return steps.getFirst() instanceof Trigger.Heard heard && !state.happened(heard, mark)
                 ? heard.cue()
                 : null;

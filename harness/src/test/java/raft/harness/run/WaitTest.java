@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 import raft.harness.cluster.Completion;
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultPlan;
-import raft.harness.faults.MessageTrigger;
 import raft.harness.faults.Trigger;
 
 import java.util.List;
@@ -24,7 +24,7 @@ final class WaitTest {
     }
 
     private void vote() {
-        state.heard(new Completion.Heard(MessageTrigger.VOTE, "n2", "n3", 4), true);
+        state.heard(new Completion.Heard(Cue.VOTE, "n2", "n3", 4), true);
     }
 
     @Test
@@ -36,7 +36,7 @@ final class WaitTest {
 
         state.faultEnded(1, 0);
         assertThat(wait.isOver(5_000)).isFalse();
-        assertThat(wait.cue()).isEqualTo(MessageTrigger.VOTE);
+        assertThat(wait.cue()).isEqualTo(Cue.VOTE);
 
         vote();
         assertThat(wait.isOver(5_001)).isTrue();

@@ -1,8 +1,8 @@
 package raft.harness.plan.episodes;
 
 import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
-import raft.harness.faults.MessageTrigger;
 import raft.harness.faults.Target;
 
 /**
@@ -33,14 +33,14 @@ final class DoubleVoteAfterRestart extends Episode {
     private static void holdPreVotes(PlanBuilder plan) {
         // With check-quorum, nobody grants a pre-vote while a leader is alive.
         plan.fault(FaultKind.KILL_ONE, Target.LEADER, 0);
-        plan.hear(MessageTrigger.PRE_VOTE);
+        plan.hear(Cue.PRE_VOTE);
         int held = plan.begin(FaultKind.PACKETS_LATE_IN, Target.SENDER, plan.parameter(0.1));
         int slowClock = plan.begin(FaultKind.CLOCK_DRIFT, Target.ANY, SLOW_CLOCK_PERCENT);
         plan.like(slowClock, held);
-        plan.hear(MessageTrigger.VOTE_REQUEST);
+        plan.hear(Cue.VOTE_REQUEST);
         int cut = plan.begin(FaultKind.PARTITION_LINK, Target.SENDER);
         plan.like(cut, held);
-        plan.hear(MessageTrigger.VOTE);
+        plan.hear(Cue.VOTE);
         int winner = plan.begin(FaultKind.PARTITION_ONE, Target.RECEIVER);
         plan.fault(SharedFaultSequences.crash(plan), Target.SENDER, 0);
         plan.release(slowClock);
@@ -64,7 +64,7 @@ final class DoubleVoteAfterRestart extends Episode {
                         Target.REJOINED_LAST);
         plan.end(leader);
         plan.release(others);
-        plan.hear(MessageTrigger.VOTE);
+        plan.hear(Cue.VOTE);
         int winner = plan.begin(FaultKind.PARTITION_ONE, Target.RECEIVER);
         plan.fault(SharedFaultSequences.crash(plan), Target.SENDER, 0);
         plan.end(cut);

@@ -2,8 +2,8 @@ package raft.harness.plan.episodes;
 
 import raft.harness.faults.ClientPattern;
 import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
-import raft.harness.faults.MessageTrigger;
 import raft.harness.faults.Target;
 import raft.harness.faults.Trigger;
 
@@ -20,7 +20,7 @@ final class FailoverAfterCommit extends Episode {
     @Override
     void write(PlanBuilder plan) {
         for (int left = 2; left > 0; left--) {
-            plan.hear(MessageTrigger.ACKNOWLEDGEMENT);
+            plan.hear(Cue.ACKNOWLEDGEMENT);
             SharedFaultSequences.depose(plan, FaultKind.PARTITION_LEADER_MUTE);
             FaultKind late =
                     plan.onceIn(3) ? FaultKind.PACKETS_LATE_IN : FaultKind.PACKETS_LATE_OUT;

@@ -1,7 +1,7 @@
 package raft.harness.plan.episodes;
 
 import raft.harness.faults.CoverageGoal;
-import raft.harness.faults.MessageTrigger;
+import raft.harness.faults.Cue;
 import raft.harness.faults.Target;
 
 import java.util.EnumSet;
@@ -17,25 +17,16 @@ final class FaultAfterMessage extends Episode {
 
     @Override
     void write(PlanBuilder plan) {
-        MessageTrigger messageTrigger =
-                plan.oneOf(
-                        EnumSet.range(MessageTrigger.VOTE_REQUEST, MessageTrigger.SNAPSHOT)
-                                .toArray(MessageTrigger[]::new));
-        messageTrigger =
-                messageTrigger == MessageTrigger.SNAPSHOT
-                        ? MessageTrigger.ACKNOWLEDGEMENT
-                        : messageTrigger;
-        boolean isOfCalm =
-                messageTrigger == MessageTrigger.ENTRIES
-                        || messageTrigger == MessageTrigger.ACKNOWLEDGEMENT
-                        || messageTrigger == MessageTrigger.COMMIT;
+        Cue cue = plan.oneOf(EnumSet.range(Cue.VOTE_REQUEST, Cue.SNAPSHOT).toArray(Cue[]::new));
+        cue = cue == Cue.SNAPSHOT ? Cue.ACKNOWLEDGEMENT : cue;
+        boolean isOfCalm = cue == Cue.ENTRIES || cue == Cue.ACKNOWLEDGEMENT || cue == Cue.COMMIT;
         int cut = isOfCalm ? 0 : plan.begin(SharedFaultSequences.cut(plan), Target.LEADER);
-        if (messageTrigger == MessageTrigger.REJECTION) {
+        if (cue == Cue.REJECTION) {
             plan.await(PlanBuilder.ELECTED);
             plan.end(cut);
             cut = 0;
         }
-        plan.hear(messageTrigger);
+        plan.hear(cue);
         plan.fault(
                 plan.onceIn(2)
                         ? SharedFaultSequences.crash(plan)

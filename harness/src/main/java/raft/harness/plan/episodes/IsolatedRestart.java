@@ -1,8 +1,8 @@
 package raft.harness.plan.episodes;
 
 import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
-import raft.harness.faults.MessageTrigger;
 import raft.harness.faults.Target;
 
 /**
@@ -28,7 +28,7 @@ final class IsolatedRestart extends Episode {
         int crash = plan.begin(SharedFaultSequences.worstCrash(plan.cluster), Target.ANY);
         plan.like(crash, away);
         plan.end(crash);
-        plan.hear(MessageTrigger.VOTE_REQUEST);
+        plan.hear(Cue.VOTE_REQUEST);
         plan.end(cut);
     }
 }

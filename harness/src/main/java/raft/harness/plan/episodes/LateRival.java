@@ -1,8 +1,8 @@
 package raft.harness.plan.episodes;
 
 import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
-import raft.harness.faults.MessageTrigger;
 import raft.harness.faults.Target;
 
 /**
@@ -23,10 +23,10 @@ final class LateRival extends Episode {
         plan.idle(plan.between(0.2, 0.5));
         // A small cluster cannot elect the rival without its old leader.
         plan.fault(SharedFaultSequences.crash(plan), Target.LEADER, 0);
-        plan.hear(MessageTrigger.VOTE_REQUEST);
+        plan.hear(Cue.VOTE_REQUEST);
         int late = plan.begin(FaultKind.PACKETS_LATE_OUT, Target.SENDER);
         plan.end(absence);
-        plan.hear(MessageTrigger.REJECTION);
+        plan.hear(Cue.REJECTION);
         plan.end(late);
     }
 }

@@ -3,8 +3,8 @@ package raft.harness.plan.episodes;
 import com.google.common.primitives.Ints;
 
 import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
-import raft.harness.faults.MessageTrigger;
 import raft.harness.faults.Target;
 import raft.harness.faults.Trigger;
 
@@ -33,7 +33,7 @@ final class LateVotes extends Episode {
      */
     private static void afterSecondPreVote(PlanBuilder plan) {
         plan.fault(FaultKind.KILL_ONE, Target.LEADER, 0);
-        plan.hear(MessageTrigger.VOTE_REQUEST);
+        plan.hear(Cue.VOTE_REQUEST);
         int late = plan.begin(FaultKind.PACKETS_LATE_IN, Target.SENDER, plan.parameter(0.1));
         int haste =
                 plan.begin(
@@ -47,7 +47,7 @@ final class LateVotes extends Episode {
             plan.join(restart);
             taken.add(restart);
         }
-        plan.hear(MessageTrigger.VOTE_REQUEST);
+        plan.hear(Cue.VOTE_REQUEST);
         int mute = plan.begin(FaultKind.PARTITION_LEADER_MUTE, Target.SENDER);
         plan.end(late);
         plan.idle(0.1);
@@ -57,14 +57,14 @@ final class LateVotes extends Episode {
 
     private static void afterTimeout(PlanBuilder plan) {
         int cut = plan.begin(FaultKind.PARTITION_ONE, Target.LEADER);
-        plan.hear(MessageTrigger.VOTE_REQUEST);
+        plan.hear(Cue.VOTE_REQUEST);
         int late = plan.begin(FaultKind.PACKETS_LATE_IN, Target.SENDER);
-        plan.hear(MessageTrigger.VOTE);
+        plan.hear(Cue.VOTE);
         int mute = plan.begin(FaultKind.PARTITION_LEADER_MUTE, Target.RECEIVER);
         int others = plan.begin(FaultKind.PARTITION_LEADER_MUTE, Target.SENDER);
         // A candidate may give up on its requests soon after its next election has begun.
         if (plan.onceIn(2)) {
-            plan.hear(MessageTrigger.VOTE_REQUEST);
+            plan.hear(Cue.VOTE_REQUEST);
         } else {
             plan.idle(plan.between(1, 1.5));
         }

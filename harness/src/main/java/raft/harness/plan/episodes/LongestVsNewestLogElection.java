@@ -1,8 +1,8 @@
 package raft.harness.plan.episodes;
 
 import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
-import raft.harness.faults.MessageTrigger;
 import raft.harness.faults.Target;
 import raft.harness.faults.Trigger;
 
@@ -21,9 +21,7 @@ final class LongestVsNewestLogElection extends Episode {
         int cut = plan.begin(FaultKind.PARTITION_ONE, Target.LEADER);
         SharedFaultSequences.fillTail(plan, cut);
         SharedFaultSequences.hurry(plan);
-        plan.await(
-                new Trigger.After(
-                        new Trigger.Heard(MessageTrigger.ACKNOWLEDGEMENT), PlanBuilder.ELECTED));
+        plan.await(new Trigger.After(new Trigger.Heard(Cue.ACKNOWLEDGEMENT), PlanBuilder.ELECTED));
         plan.end(cut);
         SharedFaultSequences.bareMajority(plan, Target.LEADER);
     }

@@ -5,9 +5,9 @@ import com.google.common.collect.Sets;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.ClientPattern;
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
-import raft.harness.faults.MessageTrigger;
 import raft.harness.faults.NodeReferences;
 import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Target;
@@ -123,7 +123,7 @@ final class PlanBuilder {
     }
 
     /** Lets the next step wait for one of these messages, if the lab can read them. */
-    void hear(MessageTrigger... cues) {
+    void hear(Cue... cues) {
         if (cluster.hearsRaft()) {
             await(new Trigger.Heard(oneOf(cues)));
         }

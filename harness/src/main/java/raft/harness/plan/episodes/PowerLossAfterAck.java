@@ -1,8 +1,8 @@
 package raft.harness.plan.episodes;
 
 import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
-import raft.harness.faults.MessageTrigger;
 import raft.harness.faults.Target;
 
 /**
@@ -20,7 +20,7 @@ final class PowerLossAfterAck extends Episode {
     @Override
     void write(PlanBuilder plan) {
         int slow = plan.begin(FaultKind.DISK_SLOW, Target.NOT_LEADER);
-        plan.hear(MessageTrigger.ACKNOWLEDGEMENT);
+        plan.hear(Cue.ACKNOWLEDGEMENT);
         int loss = plan.begin(FaultKind.DISK_LOST_WRITES, Target.SENDER);
         plan.end(slow);
         plan.end(loss);

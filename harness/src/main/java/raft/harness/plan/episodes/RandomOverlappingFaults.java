@@ -5,8 +5,8 @@ import com.google.common.collect.Sets;
 
 import raft.harness.faults.ClientPattern;
 import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
-import raft.harness.faults.MessageTrigger;
 import raft.harness.faults.Target;
 
 import java.util.ArrayList;
@@ -123,12 +123,12 @@ final class RandomOverlappingFaults extends Episode {
         switch (plan.random.nextInt(4)) {
             case 0 ->
                     plan.hear(
-                            MessageTrigger.VOTE_REQUEST,
-                            MessageTrigger.VOTE,
-                            MessageTrigger.NEW_LEADER,
-                            MessageTrigger.ENTRIES,
-                            MessageTrigger.ACKNOWLEDGEMENT,
-                            MessageTrigger.COMMIT);
+                            Cue.VOTE_REQUEST,
+                            Cue.VOTE,
+                            Cue.NEW_LEADER,
+                            Cue.ENTRIES,
+                            Cue.ACKNOWLEDGEMENT,
+                            Cue.COMMIT);
             case 1 -> plan.await(PlanBuilder.WRITTEN);
             default -> plan.idle(plan.between(0, 1.5));
         }

@@ -1,8 +1,8 @@
 package raft.harness.plan.episodes;
 
 import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
-import raft.harness.faults.MessageTrigger;
 
 /**
  * A fault sequence in which a leader's entries reach only a minority and are overwritten. That node
@@ -18,7 +18,7 @@ final class ReelectionAfterOverwrite extends Episode {
     void write(PlanBuilder plan) {
         for (int left = 3; left > 0; left--) {
             SharedFaultSequences.depose(plan, FaultKind.PARTITION_MINORITY);
-            plan.hear(MessageTrigger.ACKNOWLEDGEMENT, MessageTrigger.COMMIT);
+            plan.hear(Cue.ACKNOWLEDGEMENT, Cue.COMMIT);
             SharedFaultSequences.depose(plan, FaultKind.PARTITION_ONE);
         }
         SharedFaultSequences.depose(plan, FaultKind.PARTITION_MINORITY);

@@ -3,8 +3,8 @@ package raft.harness.plan.episodes;
 import com.google.common.primitives.Ints;
 
 import raft.harness.faults.ClientPattern;
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
-import raft.harness.faults.MessageTrigger;
 import raft.harness.faults.Target;
 import raft.harness.faults.Trigger;
 
@@ -118,11 +118,7 @@ final class SharedFaultSequences {
             }
             depose(plan, deposing(plan));
             if (left > 1 && plan.onceIn(3)) {
-                plan.hear(
-                        MessageTrigger.ENTRIES,
-                        MessageTrigger.ACKNOWLEDGEMENT,
-                        MessageTrigger.REJECTION,
-                        MessageTrigger.COMMIT);
+                plan.hear(Cue.ENTRIES, Cue.ACKNOWLEDGEMENT, Cue.REJECTION, Cue.COMMIT);
             }
         }
     }

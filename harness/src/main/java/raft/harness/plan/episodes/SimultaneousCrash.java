@@ -1,8 +1,8 @@
 package raft.harness.plan.episodes;
 
 import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
-import raft.harness.faults.MessageTrigger;
 import raft.harness.faults.Target;
 
 /** A fault sequence that crashes a majority or all nodes at the same time. */
@@ -15,7 +15,7 @@ final class SimultaneousCrash extends Episode {
     @Override
     void write(PlanBuilder plan) {
         if (plan.onceIn(2)) {
-            plan.hear(MessageTrigger.ACKNOWLEDGEMENT, MessageTrigger.COMMIT);
+            plan.hear(Cue.ACKNOWLEDGEMENT, Cue.COMMIT);
         }
         FaultKind power = FaultKind.DISK_LOST_WRITES_ALL;
         FaultKind kill = plan.pick(FaultKind.KILL_MAJORITY, FaultKind.KILL_ALL);

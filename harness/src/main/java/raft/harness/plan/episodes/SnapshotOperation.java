@@ -1,8 +1,8 @@
 package raft.harness.plan.episodes;
 
 import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
-import raft.harness.faults.MessageTrigger;
 import raft.harness.faults.Target;
 import raft.harness.faults.Trigger;
 
@@ -29,6 +29,6 @@ final class SnapshotOperation extends RaftOperation {
     }
 
     static void awaitInstallation(PlanBuilder plan) {
-        plan.awaitAll(new Trigger.Heard(MessageTrigger.SNAPSHOT), plan.lapse(plan.between(0.3, 1)));
+        plan.awaitAll(new Trigger.Heard(Cue.SNAPSHOT), plan.lapse(plan.between(0.3, 1)));
     }
 }

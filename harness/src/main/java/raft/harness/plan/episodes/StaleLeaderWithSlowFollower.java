@@ -2,8 +2,8 @@ package raft.harness.plan.episodes;
 
 import raft.harness.faults.ClientPattern;
 import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
-import raft.harness.faults.MessageTrigger;
 import raft.harness.faults.Target;
 import raft.harness.faults.Trigger;
 
@@ -48,7 +48,7 @@ final class StaleLeaderWithSlowFollower extends Episode {
         int transfer = plan.begin(FaultKind.RAFT_ASK_TRANSFER, Target.NOT_LEADER);
         plan.unlike(transfer, follower);
         if (transfer != 0) {
-            plan.hear(MessageTrigger.VOTE_REQUEST);
+            plan.hear(Cue.VOTE_REQUEST);
         }
         int cut = plan.begin(FaultKind.PARTITION_LINK, Target.LEADER);
         plan.like(cut, transfer);

@@ -3,9 +3,9 @@ package raft.harness.real.host;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Completion;
 import raft.harness.faults.ActiveFault;
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultOutcome;
-import raft.harness.faults.MessageTrigger;
 
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -26,7 +26,7 @@ public interface Carrier {
     void healAll();
 
     /** See {@link Cluster#await}. The packets then wait for {@link #goOn}. */
-    void await(Set<MessageTrigger> cues, Consumer<Completion> run);
+    void await(Set<Cue> cues, Consumer<Completion> run);
 
     /**
      * @param isAnswered whether the run has taken all that it was told

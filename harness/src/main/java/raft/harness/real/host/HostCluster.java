@@ -17,11 +17,11 @@ import raft.harness.cluster.Outcomes;
 import raft.harness.cluster.SlowStep;
 import raft.harness.cluster.Timeline;
 import raft.harness.faults.ActiveFault;
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultOutcome.Status;
 import raft.harness.faults.Findings;
-import raft.harness.faults.MessageTrigger;
 import raft.harness.judge.Overheard;
 import raft.harness.system.SystemClients;
 import raft.harness.system.SystemUnderTest;
@@ -361,7 +361,7 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
     }
 
     @Override
-    public void await(Set<MessageTrigger> cues) {
+    public void await(Set<Cue> cues) {
         Carrier carrier = eavesdropper.carrier();
         if (carrier != null) {
             carrier.await(cues, this::complete);

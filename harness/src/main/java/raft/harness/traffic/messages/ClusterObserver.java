@@ -13,7 +13,7 @@ import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.RaftFields;
 import raft.harness.cluster.Transition;
 import raft.harness.faults.CoverageGoal;
-import raft.harness.faults.MessageTrigger;
+import raft.harness.faults.Cue;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Overheard;
 import raft.harness.judge.RaftRules;
@@ -170,7 +170,7 @@ public final class ClusterObserver implements MessageView {
     }
 
     /** See {@link Said#heard}. Call it after {@link #check}. */
-    public List<Completion.Heard> heard(Message message, Set<MessageTrigger> awaited) {
+    public List<Completion.Heard> heard(Message message, Set<Cue> awaited) {
         Said said = underway.get(message);
         return said == null || !hearsRaft() ? List.of() : said.heard(awaited);
     }

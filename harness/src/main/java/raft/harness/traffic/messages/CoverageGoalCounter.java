@@ -1,8 +1,8 @@
 package raft.harness.traffic.messages;
 
 import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.Cue;
 import raft.harness.faults.GoalCounts;
-import raft.harness.faults.MessageTrigger;
 
 import java.util.HashMap;
 import java.util.HashSet;
@@ -42,10 +42,10 @@ final class CoverageGoalCounter {
     void sent(Rpc rpc) {
         nodes.add(rpc.from);
         committed = Math.max(committed, rpc.from.state.commit());
-        if (rpc.cues.contains(MessageTrigger.NEW_LEADER)) {
+        if (rpc.cues.contains(Cue.NEW_LEADER)) {
             elected(rpc.from, rpc.term);
         }
-        if (rpc.cues.contains(MessageTrigger.VOTE)) {
+        if (rpc.cues.contains(Cue.VOTE)) {
             lastVotes.put(rpc.from, rpc);
         }
         if (rpc.isAppend() && rpc.term != Rpc.NONE && rpc.term < leaderTerm && !hasRival) {
@@ -94,7 +94,7 @@ final class CoverageGoalCounter {
         if (rpc.isOfRaft() && rpc.term != Rpc.NONE && rpc.term < receiver.term()) {
             reach(CoverageGoal.OLD_MESSAGE);
             reachIf(
-                    rpc.cues.contains(MessageTrigger.VOTE) && receiver.role().equals("candidate"),
+                    rpc.cues.contains(Cue.VOTE) && receiver.role().equals("candidate"),
                     CoverageGoal.OLD_VOTE);
             reachIf(
                     rpc.kind == RpcKind.APPEND_ANSWER && rpc.isYes() && rpc.to.termAsLeader() > 0,

@@ -2,7 +2,7 @@ package raft.harness.traffic.messages;
 
 import raft.harness.cluster.ElectionProgress;
 import raft.harness.cluster.MessageProgress;
-import raft.harness.faults.MessageTrigger;
+import raft.harness.faults.Cue;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Overheard;
 import raft.harness.judge.Suspicion;
@@ -143,11 +143,11 @@ public final class RaftMessages {
                 said.from.state.sent(rpc);
                 goals.sent(rpc);
                 firstElection.sent(said, rpc);
-                hasHeardPreVote |= rpc.cues.contains(MessageTrigger.PRE_VOTE);
+                hasHeardPreVote |= rpc.cues.contains(Cue.PRE_VOTE);
                 if (firstCandidacyMillis == 0 && rpc.kind == RpcKind.VOTE_REQUEST) {
                     firstCandidacyMillis = said.millis;
                 }
-                if (rpc.cues.contains(MessageTrigger.NEW_LEADER)) {
+                if (rpc.cues.contains(Cue.NEW_LEADER)) {
                     electionLogCoverage.elected(rpc.from, check.leaderTerms.voters);
                 }
                 if (makesGists) {

@@ -2,7 +2,7 @@ package raft.harness.traffic.messages;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.faults.MessageTrigger;
+import raft.harness.faults.Cue;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
@@ -135,7 +135,7 @@ final class Rpc {
     final Map<RaftFieldName, String> spellings = new EnumMap<>(RaftFieldName.class);
 
     /** What a fault may have waited for in it. */
-    final Set<MessageTrigger> cues = EnumSet.noneOf(MessageTrigger.class);
+    final Set<Cue> cues = EnumSet.noneOf(Cue.class);
 
     /** The plain values whose meaning the lab does not know, by path. */
     final Map<String, JsonNode> unexplained = new HashMap<>();

@@ -2,7 +2,7 @@ package raft.harness.traffic.messages;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.faults.MessageTrigger;
+import raft.harness.faults.Cue;
 import raft.harness.traffic.messages.FieldFlattener.Field;
 
 import java.util.ArrayList;
@@ -188,23 +188,21 @@ final class RuleCheck {
     }
 
     private static void noteCue(Rpc rpc) {
-        MessageTrigger messageTrigger =
+        Cue cue =
                 switch (rpc.kind) {
-                    case PRE_VOTE ->
-                            rpc.isAnswer || rpc.yes != null ? null : MessageTrigger.PRE_VOTE;
-                    case VOTE_REQUEST -> MessageTrigger.VOTE_REQUEST;
-                    case VOTE_ANSWER -> rpc.isYes() ? MessageTrigger.VOTE : null;
-                    case APPEND -> rpc.hasEntries() || rpc.hasData ? MessageTrigger.ENTRIES : null;
-                    case APPEND_ANSWER ->
-                            Boolean.FALSE.equals(rpc.yes) ? MessageTrigger.REJECTION : null;
-                    case SNAPSHOT_ANSWER -> MessageTrigger.SNAPSHOT_ANSWER;
+                    case PRE_VOTE -> rpc.isAnswer || rpc.yes != null ? null : Cue.PRE_VOTE;
+                    case VOTE_REQUEST -> Cue.VOTE_REQUEST;
+                    case VOTE_ANSWER -> rpc.isYes() ? Cue.VOTE : null;
+                    case APPEND -> rpc.hasEntries() || rpc.hasData ? Cue.ENTRIES : null;
+                    case APPEND_ANSWER -> Boolean.FALSE.equals(rpc.yes) ? Cue.REJECTION : null;
+                    case SNAPSHOT_ANSWER -> Cue.SNAPSHOT_ANSWER;
                     default -> null;
                 };
         if (rpc.carriesSnapshot()) {
-            rpc.cues.add(MessageTrigger.SNAPSHOT);
+            rpc.cues.add(Cue.SNAPSHOT);
         }
-        if (messageTrigger != null) {
-            rpc.cues.add(messageTrigger);
+        if (cue != null) {
+            rpc.cues.add(cue);
         }
     }
 
@@ -277,7 +275,7 @@ final class RuleCheck {
         if (leaderTerm == null) {
             leaderTerm = leaderTerms.begin(append);
             elections.begins(leaderTerm);
-            append.cues.add(MessageTrigger.NEW_LEADER);
+            append.cues.add(Cue.NEW_LEADER);
 
             if (candidacy == null
                     && append.prevIndex == Rpc.NONE
@@ -310,7 +308,7 @@ final class RuleCheck {
         calibration.sawAppend(append);
         calibration.sawElected(leaderTerm, candidacy);
         if (leaderTerm.committing != null && append.commit > leaderTerm.committing.commit) {
-            append.cues.add(MessageTrigger.COMMIT);
+            append.cues.add(Cue.COMMIT);
         }
         commits.appends(leaderTerm, append, continuesLog);
         at(append.from).acknowledged.mayCompact(calibration.committedIndex(append));
@@ -441,7 +439,7 @@ final class RuleCheck {
         }
         Receiver follower = at(answer.from);
         if (request.hasEntries()) {
-            answer.cues.add(MessageTrigger.ACKNOWLEDGEMENT);
+            answer.cues.add(Cue.ACKNOWLEDGEMENT);
         }
         calibration.sawSuccess(request);
         deviations.follows(request);

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.clients.program.Message;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.RaftFields;
-import raft.harness.faults.MessageTrigger;
+import raft.harness.faults.Cue;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -149,13 +149,12 @@ public final class Said {
     }
 
     /** Returns what to tell a run that waits for these cues. A new leader is always told. */
-    public List<Completion.Heard> heard(Set<MessageTrigger> awaited) {
+    public List<Completion.Heard> heard(Set<Cue> awaited) {
         List<Completion.Heard> heard = new ArrayList<>();
         for (Rpc rpc : rpcs) {
-            for (MessageTrigger messageTrigger : rpc.cues) {
-                if (messageTrigger == MessageTrigger.NEW_LEADER
-                        || awaited.contains(messageTrigger)) {
-                    heard.add(new Completion.Heard(messageTrigger, from.name, to.name, rpc.term));
+            for (Cue cue : rpc.cues) {
+                if (cue == Cue.NEW_LEADER || awaited.contains(cue)) {
+                    heard.add(new Completion.Heard(cue, from.name, to.name, rpc.term));
                 }
             }
         }

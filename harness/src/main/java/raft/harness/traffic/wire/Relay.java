@@ -7,10 +7,10 @@ import raft.harness.cluster.ScaledClock;
 import raft.harness.cluster.Timeline;
 import raft.harness.cluster.VirtualTimeException;
 import raft.harness.faults.ActiveFault;
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.Findings;
 import raft.harness.faults.Link;
-import raft.harness.faults.MessageTrigger;
 import raft.harness.plan.links.ActiveLinkFaults;
 import raft.harness.real.host.Carrier;
 import raft.harness.traffic.messages.ObservedNode;
@@ -60,7 +60,7 @@ final class Relay implements Source, Carrier {
     private final Deque<Runnable> atMarks = new ArrayDeque<>();
     private final BlockingQueue<Boolean> wakeUps = new ArrayBlockingQueue<>(1);
 
-    private volatile Set<MessageTrigger> awaited = Set.of();
+    private volatile Set<Cue> awaited = Set.of();
     private volatile @Nullable Consumer<Completion> listener;
     private volatile boolean isStill;
     private volatile boolean isClosed;
@@ -273,7 +273,7 @@ final class Relay implements Source, Carrier {
     // ---- What the run asks for ----
 
     @Override
-    public void await(Set<MessageTrigger> cues, Consumer<Completion> run) {
+    public void await(Set<Cue> cues, Consumer<Completion> run) {
         awaited = cues;
         listener = run;
     }

@@ -19,8 +19,8 @@ import raft.harness.cluster.MessageView;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Transition;
 import raft.harness.faults.ActiveFault;
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
-import raft.harness.faults.MessageTrigger;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Overheard;
 import raft.harness.judge.RaftRules;
@@ -385,7 +385,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking, Over
     }
 
     @Override
-    public void await(Set<MessageTrigger> cues) {
+    public void await(Set<Cue> cues) {
         network.await(cues);
     }
 

@@ -8,10 +8,10 @@ import raft.harness.clients.program.Services;
 import raft.harness.cluster.Completion;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Link;
-import raft.harness.faults.MessageTrigger;
 import raft.harness.plan.Keyed;
 import raft.harness.plan.Keyed.Purpose;
 import raft.harness.plan.links.ActiveLinkFaults;
@@ -57,7 +57,7 @@ final class ProgramNetwork {
     private final Deque<Runnable> stopped = new ArrayDeque<>();
 
     /** Null unless the run's plan waits for messages. */
-    private @Nullable Set<MessageTrigger> awaited;
+    private @Nullable Set<Cue> awaited;
 
     private long messageCount;
     private boolean staysQuiet;
@@ -148,7 +148,7 @@ final class ProgramNetwork {
     }
 
     /** See {@link raft.harness.cluster.Cluster#await}. */
-    void await(Set<MessageTrigger> cues) {
+    void await(Set<Cue> cues) {
         awaited = cues;
     }
 

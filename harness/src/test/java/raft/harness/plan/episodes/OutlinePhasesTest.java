@@ -10,9 +10,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import raft.harness.cluster.Completion;
 import raft.harness.faults.ActiveFault;
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultPlan;
-import raft.harness.faults.MessageTrigger;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.RunRecord;
 import raft.harness.plan.ScenarioGenerator;
@@ -42,7 +42,7 @@ final class OutlinePhasesTest {
     /**
      * The nodes at the start of a fault, and the message that was sent at that instant, or null.
      */
-    private record Moment(FaultAction action, List<NodeView> nodes, MessageTrigger cue) {
+    private record Moment(FaultAction action, List<NodeView> nodes, Cue cue) {
         NodeView leader() {
             return nodes.stream()
                     .filter(node -> node.role().equals("leader"))
@@ -68,7 +68,7 @@ final class OutlinePhasesTest {
 
     private static final class Camera {
         final Map<Integer, Moment> byFault = new TreeMap<>();
-        private MessageTrigger messageTrigger;
+        private Cue messageTrigger;
 
         SimulatedCluster watch(SimulatedCluster started) {
             Steppable cluster = (Steppable) started;

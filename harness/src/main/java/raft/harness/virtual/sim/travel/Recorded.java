@@ -7,7 +7,7 @@ import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.MessageView;
 import raft.harness.faults.ActiveFault;
-import raft.harness.faults.MessageTrigger;
+import raft.harness.faults.Cue;
 import raft.harness.judge.Judgment;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.SimOptions;
@@ -143,7 +143,7 @@ public record Recorded(
         }
 
         @Override
-        public void await(Set<MessageTrigger> cues) {
+        public void await(Set<Cue> cues) {
             inner.await(cues);
         }
 

@@ -11,8 +11,8 @@ import raft.harness.cluster.Invocation;
 import raft.harness.cluster.LogWindow;
 import raft.harness.cluster.MessageView;
 import raft.harness.faults.ActiveFault;
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
-import raft.harness.faults.MessageTrigger;
 import raft.harness.judge.Judgment;
 import raft.harness.plan.Keyed;
 import raft.harness.plan.Keyed.Purpose;
@@ -154,7 +154,7 @@ public final class SimCluster implements Steppable {
     }
 
     @Override
-    public void await(Set<MessageTrigger> awaited) {
+    public void await(Set<Cue> awaited) {
         cues.await(awaited);
     }
 

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.core.Message;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.MessageView;
-import raft.harness.faults.MessageTrigger;
+import raft.harness.faults.Cue;
 
 import java.util.List;
 import java.util.Set;
@@ -18,7 +18,7 @@ final class SimCues implements MessageView {
     private final Set<Integer> installing = new TreeSet<>();
 
     private final Consumer<Completion> run;
-    private @Nullable Set<MessageTrigger> awaited;
+    private @Nullable Set<Cue> awaited;
     private long leaderTerm;
     private long commitIndex;
 
@@ -40,7 +40,7 @@ final class SimCues implements MessageView {
         return true;
     }
 
-    void await(Set<MessageTrigger> cues) {
+    void await(Set<Cue> cues) {
         awaited = cues;
     }
 
@@ -48,39 +48,37 @@ final class SimCues implements MessageView {
         if (awaited == null) {
             return;
         }
-        for (MessageTrigger messageTrigger : cuesOf(from, to, message)) {
-            if (messageTrigger == MessageTrigger.NEW_LEADER || awaited.contains(messageTrigger)) {
-                run.accept(
-                        new Completion.Heard(
-                                messageTrigger, from.id.name(), to.id.name(), message.term()));
+        for (Cue cue : cuesOf(from, to, message)) {
+            if (cue == Cue.NEW_LEADER || awaited.contains(cue)) {
+                run.accept(new Completion.Heard(cue, from.id.name(), to.id.name(), message.term()));
             }
         }
     }
 
-    private List<MessageTrigger> cuesOf(SimNode from, SimNode to, Message message) {
+    private List<Cue> cuesOf(SimNode from, SimNode to, Message message) {
         return switch (message) {
-            case Message.VoteRequest _ -> List.of(MessageTrigger.VOTE_REQUEST);
-            case Message.VoteReply vote when vote.granted() -> List.of(MessageTrigger.VOTE);
+            case Message.VoteRequest _ -> List.of(Cue.VOTE_REQUEST);
+            case Message.VoteReply vote when vote.granted() -> List.of(Cue.VOTE);
             case Message.AppendEntries append when append.term() > leaderTerm -> {
                 leaderTerm = append.term();
-                yield List.of(MessageTrigger.NEW_LEADER);
+                yield List.of(Cue.NEW_LEADER);
             }
             case Message.AppendEntries append when append.leaderCommit() > commitIndex -> {
                 commitIndex = append.leaderCommit();
-                yield List.of(MessageTrigger.COMMIT, MessageTrigger.ENTRIES);
+                yield List.of(Cue.COMMIT, Cue.ENTRIES);
             }
-            case Message.AppendEntries _ -> List.of(MessageTrigger.ENTRIES);
+            case Message.AppendEntries _ -> List.of(Cue.ENTRIES);
             case Message.AppendAccepted _ ->
                     List.of(
                             installing.remove(from.number)
-                                    ? MessageTrigger.SNAPSHOT_ANSWER
-                                    : MessageTrigger.ACKNOWLEDGEMENT);
-            case Message.AppendRejected _ -> List.of(MessageTrigger.REJECTION);
+                                    ? Cue.SNAPSHOT_ANSWER
+                                    : Cue.ACKNOWLEDGEMENT);
+            case Message.AppendRejected _ -> List.of(Cue.REJECTION);
             case Message.InstallSnapshot _ -> {
                 installing.add(to.number);
-                yield List.of(MessageTrigger.SNAPSHOT);
+                yield List.of(Cue.SNAPSHOT);
             }
-            case Message.SnapshotReply _ -> List.of(MessageTrigger.SNAPSHOT_ANSWER);
+            case Message.SnapshotReply _ -> List.of(Cue.SNAPSHOT_ANSWER);
             default -> List.of();
         };
     }

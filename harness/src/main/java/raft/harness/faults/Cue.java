@@ -5,7 +5,7 @@ import java.util.Locale;
 /**
  * A kind of Raft message that triggers a fault: the fault waits until a node sends such a message.
  */
-public enum MessageTrigger {
+public enum Cue {
     /** A node asks whether it could win an election. */
     PRE_VOTE(true),
     VOTE_REQUEST(true),
@@ -25,7 +25,7 @@ public enum MessageTrigger {
 
     private final boolean meetsFault;
 
-    MessageTrigger(boolean meetsFault) {
+    Cue(boolean meetsFault) {
         this.meetsFault = meetsFault;
     }
 
