@@ -216,9 +216,9 @@ public sealed interface Trigger {
             return new After(
                     parse(text.substring(0, joint)), parse(text.substring(joint + AFTER.length())));
         }
-        for (Cue messageTrigger : Cue.values()) {
-            if (messageTrigger.label().equalsIgnoreCase(text.strip())) {
-                return new Heard(messageTrigger);
+        for (Cue cue : Cue.values()) {
+            if (cue.label().equalsIgnoreCase(text.strip())) {
+                return new Heard(cue);
             }
         }
         if (text.strip().matches("[0-9]{1,18} ms")) {

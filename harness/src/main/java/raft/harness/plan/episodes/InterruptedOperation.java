@@ -67,13 +67,13 @@ final class InterruptedOperation extends Episode {
             OperationPhase phase,
             OperationInterruption interruption,
             Victim victim) {
-        boolean needsPeer = victim == Victim.PEER || phase.messageTrigger != null;
+        boolean needsPeer = victim == Victim.PEER || phase.cue != null;
         int nodesMin =
                 Ints.max(operation.needs.nodesMin(), interruption.nodesMin, needsPeer ? 2 : 1);
         return new EpisodeRequirements(
                 nodesMin,
                 operation.needs.leader(),
-                phase.messageTrigger != null,
+                phase.cue != null,
                 interruption.effects.contains(OperationInterruption.Effect.CHANGES_MEMBERS)
                         ? Sets.union(operation.needs.faults(), Set.of(interruption.kind))
                         : operation.needs.faults(),

@@ -15,8 +15,7 @@ final class MessageLossInterruption extends OperationInterruption {
 
     @Override
     boolean fits(InterruptedOperation interruptedOperation) {
-        return !interruptedOperation.hitsLeader()
-                && interruptedOperation.phase.messageTrigger != null;
+        return !interruptedOperation.hitsLeader() && interruptedOperation.phase.cue != null;
     }
 
     @Override

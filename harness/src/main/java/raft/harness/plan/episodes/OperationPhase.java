@@ -26,10 +26,10 @@ enum OperationPhase {
     DONE(null);
 
     /** The message that shows it; null if it needs no readable messages. */
-    final @Nullable Cue messageTrigger;
+    final @Nullable Cue cue;
 
     OperationPhase(@Nullable Cue cue) {
-        this.messageTrigger = cue;
+        this.cue = cue;
     }
 
     boolean isRound() {

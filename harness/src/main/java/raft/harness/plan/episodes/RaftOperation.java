@@ -35,10 +35,7 @@ abstract class RaftOperation {
                     plan.idle(InterruptedOperationFaultIds.SLOWNESS * plan.between(0.4, 1));
             case SECOND_ROUND -> awaitSecondRound(faults);
             case DONE -> awaitEnd(plan);
-            default ->
-                    plan.hear(
-                            Objects.requireNonNull(
-                                    faults.interruptedOperation.phase.messageTrigger));
+            default -> plan.hear(Objects.requireNonNull(faults.interruptedOperation.phase.cue));
         }
     }
 

@@ -68,7 +68,7 @@ final class OutlinePhasesTest {
 
     private static final class Camera {
         final Map<Integer, Moment> byFault = new TreeMap<>();
-        private Cue messageTrigger;
+        private Cue cue;
 
         SimulatedCluster watch(SimulatedCluster started) {
             Steppable cluster = (Steppable) started;
@@ -79,7 +79,7 @@ final class OutlinePhasesTest {
                             (_, method, arguments) -> {
                                 Object result = method.invoke(cluster, arguments);
                                 if (method.getName().equals("poll")) {
-                                    messageTrigger =
+                                    cue =
                                             result instanceof Completion.Heard heard
                                                     ? heard.cue()
                                                     : null;
@@ -92,7 +92,7 @@ final class OutlinePhasesTest {
                                                     cluster.nodes().stream()
                                                             .map(cluster::view)
                                                             .toList(),
-                                                    messageTrigger));
+                                                    cue));
                                 }
                                 return result;
                             });
@@ -206,7 +206,7 @@ final class OutlinePhasesTest {
             case FIRST_ROUND -> round(interruptedOperation.operation, before, hit) == 1;
             case SECOND_ROUND -> round(interruptedOperation.operation, before, hit) == 2;
             case DONE -> isDone(interruptedOperation.operation, start, hit);
-            default -> hit.cue == interruptedOperation.phase.messageTrigger;
+            default -> hit.cue == interruptedOperation.phase.cue;
         };
     }
 
