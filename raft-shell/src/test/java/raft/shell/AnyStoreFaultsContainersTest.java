@@ -76,7 +76,10 @@ final class AnyStoreFaultsContainersTest {
                         plan.toString(),
                         "--time-limit",
                         "10s",
+                        // With fewer requests, too few may overlap on a fast machine.
                         "--rate",
+                        "90",
+                        "--concurrency",
                         "30",
                         "--output",
                         "json");
