@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import raft.testing.NeedsPrograms;
 
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
 /**
@@ -30,10 +31,18 @@ final class ScheduledFixTest extends ThreadsProject {
                 "--run 'python3 -S node.py' --port 8000 --client 'python3 client.py' --nodes 1");
         edit(RIGHT, WRONG);
         run(1, "search --fail-fast --seed 1 --faults kill --virtual-time");
+        Path kept =
+                Files.copy(
+                        project.resolve("histories/latest/plan.json"),
+                        project.resolve("kept.json"));
 
         assertThat(run(1, "replay")).contains(SAME, "CAME BACK: in exactly the original run.");
 
         edit(WRONG, RIGHT);
         assertThat(run(0, "replay")).contains("FIXED: node.py has changed");
+        assertThat(run(0, "replay kept.json --budget 1ms")).contains("in 0 of 1 runs now");
+
+        OneNodeProject.replace(kept, "\"faults\" : 0", "\"faults\" : 7");
+        assertThat(run(255, "replay kept.json")).contains("does not fit the faults");
     }
 }

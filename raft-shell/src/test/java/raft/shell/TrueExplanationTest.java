@@ -33,13 +33,16 @@ final class TrueExplanationTest extends ThreadsProject {
                                         + " disk-lost-writes-all"))
                 .contains(
                         "[power loss]",
+                        "failed, in virtual time",
                         "had not synced its writes to",
-                        "made the write that was lost");
+                        "made the write that was lost")
+                .doesNotContain("another run");
         assertThat(run(1, "why"))
                 .contains(
                         "With a plain kill in place of each power loss, the run passes.",
                         "The mildest loss that fails simply drops all unsynced data.",
                         "The run passes without disk-lost-writes-all");
+        assertThat(run(1, "replay")).contains("CAME BACK", SAME);
     }
 
     @Test

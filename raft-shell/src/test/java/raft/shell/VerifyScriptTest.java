@@ -84,7 +84,6 @@ final class VerifyScriptTest {
         program(".ci/find-jdk", "echo '" + jdk + "'");
         program(".ci/install", "echo installed programs: ${1:-all}");
         program(".ci/lint", "true");
-        program(".ci/format", "true");
         program("docker/engine", "echo $1 >>engine.log; [ $1 != status ]");
         program("bin/apt-get", "false");
         program("bin/sudo", "echo used sudo");

@@ -33,29 +33,6 @@ final class VirtualSearchTest extends ThreadsProject {
     }
 
     @Test
-    void aSimpleCaseIsFoundRepeatedAndFixed() throws Exception {
-        edit(SYNC, NO_SYNC);
-        assertThat(
-                        run(
-                                1,
-                                "search --virtual-time --fail-fast --no-shrink --faults"
-                                        + " disk-lost-writes-all"))
-                .contains("[power loss]", "failed, in virtual time")
-                .doesNotContain("another run");
-        Path kept =
-                Files.copy(
-                        project.resolve("histories/latest/plan.json"),
-                        project.resolve("kept.json"));
-        assertThat(run(1, "replay")).contains("CAME BACK", SAME);
-
-        edit(NO_SYNC, SYNC);
-        assertThat(run(0, "replay kept.json --budget 8s")).containsPattern("in 0 of \\d+ runs now");
-
-        Files.writeString(kept, Files.readString(kept).replace("\"faults\" : 0", "\"faults\" : 7"));
-        assertThat(run(255, "replay kept.json")).contains("does not fit the faults");
-    }
-
-    @Test
     @Tag("nightly")
     void aPassWithoutAKnownChangeIsInconclusive(@TempDir Path elsewhere) throws Exception {
         Path luck = elsewhere.resolve("luck");
