@@ -1,5 +1,7 @@
 package raft.harness.faults;
 
+import com.google.common.collect.Sets;
+
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.FaultChoice.Request;
@@ -142,6 +144,25 @@ public record FaultPlan(List<PlannedFault> faults, boolean isStorm, long electio
     }
 
     /**
+     * Returns the ID at the end of the longest chain of heals that follows the last start. The
+     * faults must be numbered from 1.
+     */
+    public long lastToEnd() {
+        List<Long> chain = new ArrayList<>(List.of((long) faults.size()));
+        for (int i = 0; i < chain.size(); i++) {
+            for (PlannedFault fault : faults) {
+                Trigger.OfFault awaited = Trigger.awaited(fault.until());
+                if (awaited != null
+                        && awaited.id() == chain.get(i)
+                        && !chain.contains(fault.id())) {
+                    chain.add(fault.id());
+                }
+            }
+        }
+        return chain.getLast();
+    }
+
+    /**
      * Returns this plan with other faults. A storm stays a storm. References to the nodes of
      * missing faults are dropped.
      */
@@ -198,10 +219,22 @@ public record FaultPlan(List<PlannedFault> faults, boolean isStorm, long electio
 
     /** Returns whether the cluster must report messages, because faults may wait for them. */
     public boolean awaitsMessages() {
-        return isPaced() || steps().anyMatch(Trigger.Heard.class::isInstance);
+        return isPaced() || !cues().isEmpty();
     }
 
-    private Stream<Trigger> steps() {
+    public Set<FaultKind> kinds() {
+        return faults.stream().map(PlannedFault::kind).collect(Sets.toImmutableEnumSet());
+    }
+
+    /** Returns the kinds of messages for which its faults wait. */
+    public Set<Cue> cues() {
+        return steps().filter(Trigger.Heard.class::isInstance)
+                .map(step -> ((Trigger.Heard) step).cue())
+                .collect(Sets.toImmutableEnumSet());
+    }
+
+    /** Returns all events for which its faults wait. */
+    public Stream<Trigger> steps() {
         return faults.stream()
                 .flatMap(fault -> Stream.of(fault.trigger(), fault.until()))
                 .flatMap(trigger -> Trigger.steps(trigger).stream());

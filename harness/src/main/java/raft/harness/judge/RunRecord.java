@@ -1,5 +1,9 @@
 package raft.harness.judge;
 
+import com.google.common.collect.EnumMultiset;
+import com.google.common.collect.ImmutableMultiset;
+import com.google.common.collect.Multiset;
+
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryEvent;
@@ -9,6 +13,7 @@ import raft.harness.cluster.Invocation;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Outcomes;
 import raft.harness.faults.ActiveFault;
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.PlannedFault;
 
@@ -196,6 +201,7 @@ public final class RunRecord {
     private final Map<Long, FaultRecord> faults = new LinkedHashMap<>();
 
     private List<PlannedFault> neverStarted = List.of();
+    private final Multiset<Cue> triggers = EnumMultiset.create(Cue.class);
 
     /** Faults that are active, or healed but not yet followed by a successful write and read. */
     private final List<FaultRecord> unrecovered = new ArrayList<>();
@@ -359,6 +365,18 @@ public final class RunRecord {
         fault.metRequest = outstandingCount > 0;
         faults.put(planned.id(), fault);
         unrecovered.add(fault);
+    }
+
+    /** Records a message for which a fault has waited. */
+    public void triggeredBy(Cue message) {
+        triggers.add(message);
+    }
+
+    public FaultCounts faultCounts() {
+        return new FaultCounts(
+                faults.size(),
+                (int) faults.values().stream().filter(FaultRecord::wasSkipped).count(),
+                ImmutableMultiset.copyOf(triggers));
     }
 
     /** Returns whether any write has succeeded. */

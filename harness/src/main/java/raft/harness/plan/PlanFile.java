@@ -41,6 +41,7 @@ public final class PlanFile {
     private static final int SCHEMA = FileFormat.PLAN.version();
 
     private static final int SCHEMA_WITH_STORM = 4;
+    public static final int SCHEMA_WITH_RECORDING = 10;
 
     record Document(
             int schema,
@@ -80,6 +81,7 @@ public final class PlanFile {
      * @param recording null if the file has none, or if the user has changed its faults since
      */
     public record Content(
+            int schema,
             FaultPlan plan,
             @Nullable FindingSignature finding,
             @Nullable ReproductionParameters reproducer,
@@ -298,6 +300,7 @@ public final class PlanFile {
                         && document.faultChecksum().equals(document.recordedFaults);
         try {
             return new Content(
+                    document.schema,
                     plan(document.schema, faults, document.storm, document.electionMillis),
                     document.finding(),
                     document.virtualTime,

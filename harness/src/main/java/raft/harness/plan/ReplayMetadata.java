@@ -17,6 +17,7 @@ import java.util.List;
  * @param test null unless it was a test without a scenario
  * @param environment null unless the scheduler ran the nodes
  * @param replayOf the run or file that this run has replayed, relative to its folder; or null
+ * @param origin null unless a search of warm clusters has found it
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ReplayMetadata(
@@ -27,10 +28,15 @@ public record ReplayMetadata(
         List<String> waived,
         @Nullable SavedTestSettings test,
         @Nullable SavedNodeEnvironment environment,
-        @Nullable String replayOf) {
+        @Nullable String replayOf,
+        @Nullable FindingOrigin origin) {
 
     /** Returns false if an edit of the file has spoiled it. */
     boolean isWhole() {
-        return program != null && waived != null && rate != null && rate.isPossible();
+        return program != null
+                && waived != null
+                && rate != null
+                && rate.isPossible()
+                && (origin == null || origin.isWhole());
     }
 }

@@ -1,12 +1,20 @@
 package raft.harness.plan;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.google.common.collect.Sets;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * All that a plan needs besides its faults, to repeat a run of a search in virtual time.
@@ -15,6 +23,7 @@ import java.util.stream.LongStream;
  * @param episodes the first one stands for the start, and has no faults
  * @param runs how many other seeds have played these episodes
  * @param failures how many of those have shown the plan's finding
+ * @param triggers the kinds of messages that came while a fault waited for them; null for none
  */
 public record ReproductionParameters(
         long seed,
@@ -24,7 +33,8 @@ public record ReproductionParameters(
         boolean selfTest,
         List<Part> episodes,
         int runs,
-        int failures) {
+        int failures,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable List<String> triggers) {
     private static final long DAY_MILLIS = 86_400_000;
 
     /**
@@ -44,7 +54,8 @@ public record ReproductionParameters(
         }
     }
 
-    public static ReproductionParameters of(List<Scenario> played, boolean selfTest) {
+    public static ReproductionParameters of(
+            List<Scenario> played, boolean selfTest, Set<Cue> triggers) {
         Scenario start = played.getFirst();
         List<Part> parts =
                 played.stream()
@@ -65,12 +76,28 @@ public record ReproductionParameters(
                 selfTest,
                 parts,
                 0,
-                0);
+                0,
+                triggers.stream().map(Cue::label).sorted().toList());
     }
 
     public ReproductionParameters counted(int failureCount, int runCount) {
         return new ReproductionParameters(
-                seed, nodes, workload, concurrency, selfTest, episodes, runCount, failureCount);
+                seed,
+                nodes,
+                workload,
+                concurrency,
+                selfTest,
+                episodes,
+                runCount,
+                failureCount,
+                triggers);
+    }
+
+    /** Returns those {@link #triggers} that this version of the lab knows. */
+    public Set<Cue> cues() {
+        return Stream.of(Cue.values())
+                .filter(cue -> triggers != null && triggers.contains(cue.label()))
+                .collect(Sets.toImmutableEnumSet());
     }
 
     /** Returns false if an edit of the file has spoiled it. */

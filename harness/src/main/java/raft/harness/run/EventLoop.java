@@ -118,7 +118,11 @@ final class EventLoop {
 
     private void heard(Completion.Heard message) {
         long termBefore = run.state.leaderTerm();
-        run.state.heard(message, schedule.cues().contains(message.cue()));
+        boolean isAwaited = schedule.cues().contains(message.cue());
+        run.state.heard(message, isAwaited);
+        if (isAwaited) {
+            run.record.triggeredBy(message.cue());
+        }
         // With fast clocks, whole terms pass between two observations.
         if (run.steering != null && run.state.leaderTerm() > termBefore) {
             run.record.elected(run.now(), message.from(), message.term());

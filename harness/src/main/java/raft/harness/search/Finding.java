@@ -15,6 +15,7 @@ import raft.harness.judge.FindingKind;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rules;
+import raft.harness.plan.FindingOrigin;
 import raft.harness.plan.Scenario;
 
 import java.io.IOException;
@@ -41,7 +42,8 @@ public record Finding(
         int failedCount,
         int runCount,
         int rounds,
-        Set<FindingPrecondition> preconditions) {
+        Set<FindingPrecondition> preconditions,
+        FindingOrigin origin) {
 
     /** Returns null if the run has no violation. */
     public static @Nullable Finding of(RunResult run) throws IOException {
@@ -76,7 +78,8 @@ public record Finding(
                 0,
                 0,
                 1,
-                FindingPrecondition.of(run.scenario(), last));
+                FindingPrecondition.of(run.scenario(), last),
+                FindingOrigin.UNKNOWN);
     }
 
     /** Returns null if the run has no violation. */
@@ -102,7 +105,8 @@ public record Finding(
                 0,
                 0,
                 1,
-                Set.of());
+                Set.of(),
+                FindingOrigin.UNKNOWN);
     }
 
     public FindingKind kind() {
@@ -139,7 +143,7 @@ public record Finding(
         boolean isShown =
                 other.outcome() == Outcome.VIOLATION
                         && (place == 0 || (place > 0 && !isFirstOfRun()));
-        return isShown ? of(other, other.results().signatures().get(place)) : null;
+        return isShown ? of(other, other.results().signatures().get(place)).from(origin) : null;
     }
 
     public boolean isSame(@Nullable Finding other) {
@@ -185,11 +189,26 @@ public record Finding(
         if (needsNoLoss) {
             needed.remove(FindingPrecondition.POWER_LOSS);
         }
-        return new Finding(signature, words, run, failedCount, runCount, rounds, needed);
+        return new Finding(signature, words, run, failedCount, runCount, rounds, needed, origin);
     }
 
     public Finding seenIn(int failed, int all, int roundCount) {
-        return new Finding(signature, words, run, failed, all, roundCount, preconditions);
+        return new Finding(signature, words, run, failed, all, roundCount, preconditions, origin);
+    }
+
+    /** Returns it with the way in which a search came to it, in this run or in another one. */
+    public Finding from(FindingOrigin first) throws IOException {
+        return first.equals(FindingOrigin.UNKNOWN)
+                ? this
+                : new Finding(
+                        signature,
+                        words,
+                        run,
+                        failedCount,
+                        runCount,
+                        rounds,
+                        preconditions,
+                        first.in(episodes()));
     }
 
     /**

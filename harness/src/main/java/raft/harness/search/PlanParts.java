@@ -39,7 +39,7 @@ public final class PlanParts {
     }
 
     /** Returns the faults from each rest to the next. */
-    static List<List<PlannedFault>> episodes(FaultPlan plan) {
+    public static List<List<PlannedFault>> episodes(FaultPlan plan) {
         List<List<PlannedFault>> all = new ArrayList<>();
         for (PlannedFault fault : plan.faults()) {
             Trigger.OfFault awaited = Trigger.awaited(fault.trigger());
@@ -105,25 +105,9 @@ public final class PlanParts {
         for (int round = 1; round < count; round++) {
             all =
                     all.followedBy(
-                            plan, all.faults().size() - plan.faults().size() + lastToEnd(plan));
+                            plan, all.faults().size() - plan.faults().size() + plan.lastToEnd());
         }
         return all;
-    }
-
-    /** Returns the ID at the end of the longest chain of heals that follows the last start. */
-    private static long lastToEnd(FaultPlan plan) {
-        List<Long> chain = new ArrayList<>(List.of((long) plan.faults().size()));
-        for (int i = 0; i < chain.size(); i++) {
-            for (PlannedFault fault : plan.faults()) {
-                Trigger.OfFault awaited = Trigger.awaited(fault.until());
-                if (awaited != null
-                        && awaited.id() == chain.get(i)
-                        && !chain.contains(fault.id())) {
-                    chain.add(fault.id());
-                }
-            }
-        }
-        return chain.getLast();
     }
 
     /**

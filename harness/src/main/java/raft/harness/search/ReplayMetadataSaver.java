@@ -11,6 +11,7 @@ import raft.harness.explain.report.ShortPath;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.FailureRate;
+import raft.harness.plan.FindingOrigin;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.ReplayMetadata;
 import raft.harness.subject.ProgramDigest;
@@ -46,6 +47,7 @@ public final class ReplayMetadataSaver {
                     Path.of(results.run()),
                     Iterables.getFirst(results.signatures(), null),
                     rate,
+                    FindingOrigin.UNKNOWN,
                     null);
         }
     }
@@ -61,9 +63,10 @@ public final class ReplayMetadataSaver {
             Path folder,
             @Nullable FindingSignature finding,
             FailureRate rate,
+            FindingOrigin origin,
             @Nullable Path replayOf) {
         try {
-            write(subject, folder, finding, rate, replayOf);
+            write(subject, folder, finding, rate, origin, replayOf);
         } catch (IOException | RuntimeException e) {
             // The run's verdict must not depend on this.
             FileWarnings.warn(
@@ -77,6 +80,7 @@ public final class ReplayMetadataSaver {
             Path folder,
             @Nullable FindingSignature finding,
             FailureRate rate,
+            FindingOrigin origin,
             @Nullable Path replayOf)
             throws IOException {
         SavedRun run = new SavedRun(folder);
@@ -102,7 +106,8 @@ public final class ReplayMetadataSaver {
                         subject.environment(),
                         replayOf == null
                                 ? null
-                                : folder.toRealPath().relativize(replayOf.toRealPath()).toString()),
+                                : folder.toRealPath().relativize(replayOf.toRealPath()).toString(),
+                        origin.equals(FindingOrigin.UNKNOWN) ? null : origin),
                 finding,
                 plan);
         if (Files.exists(scenario)) {

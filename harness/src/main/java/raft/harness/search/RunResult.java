@@ -99,8 +99,22 @@ public record RunResult(
 
     /** Returns whether it had all its faults, and would have noticed this finding. */
     public boolean hasTested(FindingSignature finding) {
-        return isComplete()
-                && results.faults().stream().noneMatch(fault -> fault.injected().equals("skipped"))
-                && finding.failedGate(results.messages(), waived) == null;
+        return wasJudged(finding)
+                && results.faults().stream().noneMatch(fault -> fault.injected().equals("skipped"));
+    }
+
+    /** Returns whether it would have noticed this finding. */
+    public boolean wasJudged(FindingSignature finding) {
+        return isComplete() && finding.failedGate(results.messages(), waived) == null;
+    }
+
+    /**
+     * Returns whether it was aborted, and has shown nothing sure. That can look like a crash or a
+     * stall.
+     */
+    public boolean mayMislead() {
+        return wasAborted
+                && !(outcome() == Outcome.VIOLATION
+                        && results.signatures().getFirst().kind().countsAtAnySpeed());
     }
 }

@@ -5,12 +5,14 @@ import com.google.common.collect.Iterables;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.explain.report.SavedRun;
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Promise;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.FailureRate;
+import raft.harness.plan.FindingOrigin;
 import raft.harness.plan.Load;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.ReplayMetadata;
@@ -359,6 +361,18 @@ public final class SavedFailure {
         return plan == null ? FailureRate.UNKNOWN : plan.rate();
     }
 
+    public FindingOrigin origin() {
+        ReplayMetadata replayMetadata = recording();
+        FindingOrigin saved = replayMetadata == null ? null : replayMetadata.origin();
+        return saved == null ? FindingOrigin.UNKNOWN : saved;
+    }
+
+    /** Returns the kinds of messages that came while a fault of its run waited for them. */
+    public Set<Cue> triggers() {
+        ReproductionParameters episodes = plan == null ? null : plan.reproducer();
+        return episodes == null ? Set.of() : episodes.cues();
+    }
+
     // ---- How to play it
 
     /**
@@ -422,9 +436,26 @@ public final class SavedFailure {
                 .on(names);
     }
 
+    /**
+     * Returns whether it has episodes, but is older than the checksums of its program and its run.
+     */
+    public boolean isOfOlderScheduler() {
+        return hasEpisodes()
+                && Objects.requireNonNull(plan).schema() < PlanFile.SCHEMA_WITH_RECORDING;
+    }
+
     public boolean wasScheduled() {
         SavedTestSettings settings = settings();
         return hasEpisodes() || (settings != null && settings.scheduled());
+    }
+
+    /** Returns whether it is the finding of a search of warm clusters, and has faults. */
+    public boolean isOfWarmCluster() {
+        return plan != null
+                && (run == null || run.parameters().fromSearch())
+                && finding() != null
+                && plan.plan().isPaced()
+                && !plan.plan().faults().isEmpty();
     }
 
     /**
@@ -432,13 +463,7 @@ public final class SavedFailure {
      * same time.
      */
     public boolean suitsFastClocks() {
-        FindingSignature finding = finding();
-        return plan != null
-                && (run == null || run.parameters().fromSearch())
-                && finding != null
-                && finding.kind().countsAtAnySpeed()
-                && plan.plan().isPaced()
-                && !plan.plan().faults().isEmpty();
+        return isOfWarmCluster() && Objects.requireNonNull(finding()).kind().countsAtAnySpeed();
     }
 
     /** Returns null unless the scheduler has run it. */

@@ -57,7 +57,16 @@ public final class EpisodeSelector {
      * @param isPatient whether clients wait for an answer through several elections
      */
     public record Turn(
-            Episode episode, FaultPlan plan, int requestsPerElection, boolean isPatient) {}
+            Episode episode, FaultPlan plan, int requestsPerElection, boolean isPatient) {
+
+        /** A directed episode gets its own load. */
+        static Turn of(
+                Episode episode, FaultPlan plan, int requestsPerElection, boolean isPatient) {
+            return episode.isDirected()
+                    ? new Turn(episode, plan, REQUESTS_BESIDE_DIRECTED, false)
+                    : new Turn(episode, plan, requestsPerElection, isPatient);
+        }
+    }
 
     /** An episode that should end with a snapshot, after this absence. */
     private record SnapshotTrial(EpisodeRotation.Place place, EventsMissedWhileAbsent absence) {}
@@ -118,13 +127,8 @@ public final class EpisodeSelector {
          */
         private Turn turn(Episode episode, FaultPlan plan) {
             boolean isPatient = number % 2 == 0 ^ number % 8 >= 4;
-            return episode.isDirected()
-                    ? new Turn(episode, plan, REQUESTS_BESIDE_DIRECTED, false)
-                    : new Turn(
-                            episode,
-                            plan,
-                            EpisodeChainPlanner.requestsPerElection(number),
-                            isPatient);
+            return Turn.of(
+                    episode, plan, EpisodeChainPlanner.requestsPerElection(number), isPatient);
         }
     }
 

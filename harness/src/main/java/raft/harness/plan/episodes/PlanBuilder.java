@@ -76,6 +76,13 @@ final class PlanBuilder {
         this.startMillis = millis(2);
     }
 
+    /** Begins the chain with a plan whose faults are numbered from 1. It goes on at their end. */
+    void beginWith(FaultPlan first) {
+        faults.addAll(first.faults());
+        startMillis = faults.getLast().startMillis();
+        join(Math.toIntExact(first.lastToEnd()));
+    }
+
     FaultPlan build() {
         releaseThreads();
         return new FaultPlan(faults, true, cluster.electionMillis());

@@ -18,6 +18,7 @@ import raft.harness.plan.episodes.EpisodeCatalogue;
 import raft.harness.plan.episodes.EpisodeSelector;
 import raft.harness.plan.episodes.SwarmTestingConfig;
 import raft.harness.search.Deadline;
+import raft.harness.search.EpisodeNames;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.SearchStatistics;
 import raft.harness.search.WarmScenarioFactory;
@@ -80,6 +81,7 @@ final class EpisodeFeeder implements ScenarioRunner.EpisodeSource {
     @Nullable StoreFeatureTrial trial;
 
     @Nullable Episode lastEpisode;
+    final EpisodeNames names = new EpisodeNames();
     private long beganNanos;
     private int stormCount;
     private int episodeCount;
@@ -243,12 +245,11 @@ final class EpisodeFeeder implements ScenarioRunner.EpisodeSource {
         }
         episodeCount++;
         lastEpisode = turn.episode();
-        // Only work costs time in virtual time, so half the requests give a quarter more episodes.
-        int requests = turn.requestsPerElection() / (progress.mode().usesScheduler() ? 2 : 1);
+        names.add(lastEpisode, turn.plan(), progress.faults());
         return WarmScenarioFactory.episode(
                 empty,
                 withSkews(turn.plan(), progress),
-                progress.calibration().load(requests, turn.isPatient()).with(empty.workload()));
+                progress.load(turn).with(empty.workload()));
     }
 
     private EpisodeSelector.@Nullable Turn nextSimpleCase(

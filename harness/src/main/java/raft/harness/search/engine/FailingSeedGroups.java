@@ -6,6 +6,7 @@ import raft.harness.explain.report.Results;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Rules;
 import raft.harness.plan.FailureRate;
+import raft.harness.plan.FindingOrigin;
 import raft.harness.plan.NodeImplementation;
 import raft.harness.plan.RequestedSettings;
 import raft.harness.plan.Scenario;
@@ -197,7 +198,12 @@ final class FailingSeedGroups {
         RunResult result = RunResult.ofTest(scenario, Set.of(), results, subject.mode());
         if (signature.isAmong(results.signatures())) {
             ReplayMetadataSaver.keep(
-                    subject, result.folder(), signature, FailureRate.UNKNOWN, null);
+                    subject,
+                    result.folder(),
+                    signature,
+                    FailureRate.UNKNOWN,
+                    FindingOrigin.UNKNOWN,
+                    null);
             return Finding.withoutPreconditions(result);
         }
         FileTools.deleteTree(result.folder());

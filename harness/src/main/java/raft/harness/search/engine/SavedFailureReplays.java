@@ -13,6 +13,7 @@ import raft.harness.search.SavedFailure;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.SearchStatistics;
+import raft.harness.search.replay.AimedSearch;
 import raft.harness.search.replay.FastClockPlayer;
 import raft.harness.search.replay.FixConfirmationQuota;
 import raft.harness.search.replay.PlanPlayer;
@@ -84,10 +85,9 @@ final class SavedFailureReplays {
                 isScheduled
                         ? new VirtualTimePlayer(
                                 pool.scheduled(),
+                                saved,
                                 saved.episodes(options.names()),
-                                saved.finding(),
-                                options.waived(),
-                                saved.environment())
+                                options.waived())
                         : new FastClockPlayer(
                                 pool.real(),
                                 saved,
@@ -99,7 +99,7 @@ final class SavedFailureReplays {
         ReplayBaseline baseline = ReplayBaseline.of(saved, runner.subject());
         FixConfirmationQuota quota =
                 options.plan() != null
-                        ? FixConfirmationQuota.of(player.mode(), baseline.rate())
+                        ? FixConfirmationQuota.of(player.mode(), baseline.rate(), true)
                                 .filling(() -> !share.hasPassed())
                         : isScheduled
                                 ? BRIEF_IN_VIRTUAL_TIME.atMost(() -> !share.hasPassed())
@@ -107,7 +107,7 @@ final class SavedFailureReplays {
         // In real time, a cluster ends by itself after its share.
         Deadline last = isScheduled ? end : end.plus(RunPool.GRACE);
         ReplayResult result =
-                new Replay(player, baseline, quota, pool, listener)
+                new Replay(player, aimedSearch(saved, isScheduled), baseline, quota, pool, listener)
                         .play(isScheduled ? options.virtualWidth() : 1, last);
         if (result == null) {
             return null;
@@ -118,12 +118,20 @@ final class SavedFailureReplays {
         if (options.plan() == null) {
             runs.forEach(pool::countMessages);
         } else {
-            noteRuns(
-                    result,
-                    runs,
-                    player instanceof FastClockPlayer fast ? fast.roundCount() : runs.size());
+            noteRuns(result, runs, result.evidence().occasions() + result.evidence().variants());
         }
         return result;
+    }
+
+    /** Only the user's own plan gets more than a brief try. */
+    private @Nullable AimedSearch aimedSearch(SavedFailure saved, boolean isScheduled)
+            throws IOException {
+        if (options.plan() == null) {
+            return null;
+        }
+        return isScheduled
+                ? AimedSearch.inVirtualTime(pool.scheduled(), saved, options)
+                : AimedSearch.inRealTime(pool.real(), saved, options);
     }
 
     /** The search confirms what only fast clocks have shown. */
@@ -138,6 +146,7 @@ final class SavedFailureReplays {
                 // With a count, the search does not shrink it again.
                 returned.add(
                         Finding.of(saved, finding)
+                                .from(result.origin(run))
                                 .seenIn(
                                         result.chiefRate().failures(),
                                         result.chiefRate().runs(),

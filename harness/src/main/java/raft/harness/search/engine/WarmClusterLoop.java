@@ -360,7 +360,7 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
             noteRecurrence(feed, run, seen == null ? null : triage.known(seen));
         }
         if (seen != null) {
-            triage.saw(seen, confirmationEnd());
+            triage.saw(feed.names.withOrigin(seen), confirmationEnd());
         } else if (hasFailed) {
             if (failures.size() == FAILURES_MAX) {
                 failures.removeLast();

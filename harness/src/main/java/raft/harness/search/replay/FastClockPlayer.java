@@ -25,8 +25,6 @@ import raft.harness.search.warm.ScenarioRunner;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.UnaryOperator;
 
 /**
  * Plays the plans of a search's finding in real time, with fast clocks. One cluster plays them
@@ -39,7 +37,6 @@ public final class FastClockPlayer implements PlanPlayer {
     private final SearchOptions options;
     private final int roundsMax;
     private final Deadline end;
-    private final AtomicInteger roundCount = new AtomicInteger();
 
     /**
      * Whether the nodes have shown stale reads, which would end a run before it can show a lost
@@ -71,11 +68,6 @@ public final class FastClockPlayer implements PlanPlayer {
         return ExecutionMode.REAL;
     }
 
-    /** Returns how many plans all its clusters have played to their end. */
-    public int roundCount() {
-        return roundCount.get();
-    }
-
     @Override
     public @Nullable ReplayRun play(RunVariation variation, RunHandle handle)
             throws IOException, InterruptedException {
@@ -98,11 +90,9 @@ public final class FastClockPlayer implements PlanPlayer {
                                         endsAtWrongAnswer,
                                         ScenarioRunner.Condition.ENDS_AT_WRONG_ANSWER),
                         handle);
-        roundCount.addAndGet(Math.max(0, rounds.playedCount));
+
         Finding seen = run == null ? null : Finding.of(run);
-        // An abort can look like a crash or a stall.
-        if (run == null
-                || (run.wasAborted() && (seen == null || !seen.kind().countsAtAnySpeed()))) {
+        if (run == null || run.mayMislead()) {
             return null;
         }
         boolean isStale = seen != null && seen.kind() == FindingKind.STALE_READ;
@@ -135,11 +125,10 @@ public final class FastClockPlayer implements PlanPlayer {
         int playedCount = -1;
 
         private final RunVariation variation;
-        private final UnaryOperator<FaultPlan> varied;
 
         Rounds(RunVariation variation) {
             this.variation = variation;
-            this.varied = variation.plans(roundsMax);
+
             this.plans =
                     saved.scenarios().stream()
                             .map(one -> PlanParts.only(one.plan(), one.plan().faults()))
@@ -160,8 +149,7 @@ public final class FastClockPlayer implements PlanPlayer {
             Load load =
                     progress.calibration()
                             .load(EpisodeChainPlanner.requestsPerElection(turn), turn % 2 == 0);
-            return WarmScenarioFactory.episode(
-                    empty, varied.apply(plans.get(playedCount % plans.size())), load);
+            return WarmScenarioFactory.episode(empty, plans.get(playedCount % plans.size()), load);
         }
     }
 }

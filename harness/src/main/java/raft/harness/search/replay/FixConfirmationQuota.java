@@ -8,49 +8,52 @@ import raft.harness.plan.FailureRate;
 import java.util.function.BooleanSupplier;
 
 /**
- * How many runs a replay needs to confirm a fix, after its exact repetition of the saved run.
+ * How much a replay must test to confirm a fix. Its exact run counts too.
  *
- * @param passesNeeded how many runs of the saved plan must pass to show a fix
- * @param nearbyNeeded how many runs of nearby plans a fix needs besides
  * @param assumedPeriod see {@link FailureRate#passesNeeded}
- * @param runsMax the most runs of the saved plan
+ * @param roundsMax how often it plays the saved faults at most
  * @param budget null if only the counts decide
  */
 public record FixConfirmationQuota(
-        int passesNeeded,
-        int nearbyNeeded,
-        int assumedPeriod,
-        int runsMax,
-        @Nullable TimeLimit budget) {
+        FixEvidence needed, int assumedPeriod, int roundsMax, @Nullable TimeLimit budget) {
     /**
-     * @param hasTime says whether there is time for another run
-     * @param isFilled whether runs go on beyond the counts
+     * @param hasTime says whether there is time for more
+     * @param isFilled whether the replay goes on beyond the counts
      */
     record TimeLimit(BooleanSupplier hasTime, boolean isFilled) {}
 
-    private FixConfirmationQuota(
-            int passesNeeded, int nearbyNeeded, int assumedPeriod, int runsMax) {
-        this(passesNeeded, nearbyNeeded, assumedPeriod, runsMax, null);
+    private FixConfirmationQuota(int occasions, int variants, int assumedPeriod, int roundsMax) {
+        this(new FixEvidence(occasions, variants), assumedPeriod, roundsMax, null);
     }
 
     /**
-     * Half a fix fails less often than the bug did. So even a bug that always failed needs some
-     * runs.
+     * Returns the least for any rate of failure. Half a fix fails less often than the bug did, so
+     * even a bug that always failed needs some occasions. In real time all is costly, and only a
+     * frequent failure is likely to be found at all.
      */
-    private static final FixConfirmationQuota IN_VIRTUAL_TIME =
-            new FixConfirmationQuota(20, 30, 20, 200);
+    private static FixConfirmationQuota least(ExecutionMode mode, boolean isWarm) {
+        if (mode.repeatsExactly()) {
+            return isWarm
+                    ? new FixConfirmationQuota(10, 72, 20, 1_000)
+                    : new FixConfirmationQuota(20, 30, 20, 200);
+        }
+        return isWarm
+                ? new FixConfirmationQuota(10, 24, 10, 100)
+                : new FixConfirmationQuota(5, 5, 5, 30);
+    }
 
-    /** Runs are costly here, and only a frequent failure is likely to be found at all. */
-    private static final FixConfirmationQuota IN_REAL_TIME = new FixConfirmationQuota(5, 5, 5, 30);
-
-    /** Returns the runs that can show a fix of a failure with this rate. */
-    public static FixConfirmationQuota of(ExecutionMode mode, FailureRate before) {
-        FixConfirmationQuota least = least(mode);
+    /**
+     * Returns what can show a fix of a failure with this rate.
+     *
+     * @param isWarm whether there is an {@link AimedSearch}
+     */
+    public static FixConfirmationQuota of(ExecutionMode mode, FailureRate before, boolean isWarm) {
+        FixConfirmationQuota least = least(mode, isWarm);
         return new FixConfirmationQuota(
-                Math.max(least.passesNeeded, before.passesNeeded(least.assumedPeriod)),
-                least.nearbyNeeded,
+                Math.max(least.needed.occasions(), before.passesNeeded(least.assumedPeriod)),
+                least.needed.variants(),
                 least.assumedPeriod,
-                least.runsMax);
+                least.roundsMax);
     }
 
     /**
@@ -58,12 +61,8 @@ public record FixConfirmationQuota(
      * differ.
      */
     static FixConfirmationQuota withoutFinding(ExecutionMode mode) {
-        int count = mode.repeatsExactly() ? 0 : least(mode).passesNeeded;
-        return new FixConfirmationQuota(count, 0, 1, count);
-    }
-
-    private static FixConfirmationQuota least(ExecutionMode mode) {
-        return mode.repeatsExactly() ? IN_VIRTUAL_TIME : IN_REAL_TIME;
+        int count = mode.repeatsExactly() ? 0 : least(mode, false).needed.occasions();
+        return brief(count, count);
     }
 
     /** Returns a quota of at most so many runs of the saved plan, of which so many must pass. */
@@ -74,17 +73,17 @@ public record FixConfirmationQuota(
     /** Returns this quota, cut short if the time ends first. */
     public FixConfirmationQuota atMost(BooleanSupplier hasTime) {
         return new FixConfirmationQuota(
-                passesNeeded, nearbyNeeded, assumedPeriod, runsMax, new TimeLimit(hasTime, false));
+                needed, assumedPeriod, roundsMax, new TimeLimit(hasTime, false));
     }
 
-    /** Returns this quota with as many runs as fit into the time. */
+    /** Returns this quota with as much as fits into the time. */
     public FixConfirmationQuota filling(BooleanSupplier hasTime) {
         return new FixConfirmationQuota(
-                passesNeeded, nearbyNeeded, assumedPeriod, runsMax, new TimeLimit(hasTime, true));
+                needed, assumedPeriod, roundsMax, new TimeLimit(hasTime, true));
     }
 
-    /** Returns about how many runs it takes if all pass. */
-    int total() {
-        return Math.min(passesNeeded, runsMax) + nearbyNeeded;
+    /** Returns whether it is for the question whether a mistake is gone in all its forms. */
+    boolean checksFix() {
+        return needed.variants() > 0;
     }
 }

@@ -8,6 +8,7 @@ import raft.harness.judge.Gate;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.RunRecord;
 import raft.harness.plan.Scenario;
+import raft.harness.plan.episodes.AimedPlans;
 import raft.harness.search.PlantedBugScore;
 import raft.harness.search.RunHandle;
 import raft.harness.virtual.sim.NodeCode;
@@ -40,9 +41,15 @@ final class InMemoryPlayer implements PlanPlayer {
     }
 
     Scenario scenario(RunVariation variation) {
-        return scenario.with(
-                        scenario.options().withSeed(scenario.options().seed() + variation.number()))
-                .with(variation.plans(1).apply(scenario.plan()));
+        long seed = scenario.options().seed();
+        var plans =
+                new AimedPlans(
+                        scenario.plan(),
+                        Scenario.members(scenario.options()),
+                        scenario.runNanos() / 1_000_000,
+                        true);
+        return scenario.with(scenario.options().withSeed(seed + variation.seedOffset()))
+                .with(variation.plan(plans, seed));
     }
 
     long runCount() {

@@ -4,15 +4,14 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.judge.Outcome;
 import raft.harness.search.Deadline;
+import raft.harness.search.RunHandle;
 import raft.harness.search.RunPool;
 import raft.harness.search.SearchListener;
 import raft.harness.support.files.FileTools;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -21,8 +20,9 @@ import java.util.stream.Stream;
 /**
  * Plays a saved plan again, to learn whether its finding is gone (docs/replay.md).
  *
- * <p>First comes the exact run. A changed program may take another path, so if that passes, other
- * seeds follow, and nearby plans between them. {@link ReplayResult} decides what all of them prove.
+ * <p>First comes the exact run. A changed program may take another path, so if that passes, an
+ * {@link AimedSearch} follows. Without one, each further run has another seed, and some have other
+ * plans. {@link ReplayResult} decides what all of them prove.
  */
 public final class Replay {
 
@@ -30,6 +30,7 @@ public final class Replay {
     private static final int USELESS_RUNS_MAX = 5;
 
     private final PlanPlayer player;
+    private final @Nullable AimedSearch search;
     private final ReplayBaseline baseline;
     private final FixConfirmationQuota quota;
     private final RunPool pool;
@@ -37,21 +38,22 @@ public final class Replay {
 
     private final Queue<ReplayRun> ended = new ConcurrentLinkedQueue<>();
     private final List<ReplayRun> runs = new ArrayList<>();
-    private final Map<RunPool.Job, RunVariation> running = new HashMap<>();
-    private int startedCount;
-    private int nearbyCount;
-    private long othersSinceNanos;
+    private final List<RunPool.Job> running = new ArrayList<>();
+    private int clusterCount;
 
     /**
+     * @param search null if each run needs a new cluster
      * @param pool it owns the folders of the runs afterwards
      */
     public Replay(
             PlanPlayer player,
+            @Nullable AimedSearch search,
             ReplayBaseline baseline,
             FixConfirmationQuota quota,
             RunPool pool,
             SearchListener listener) {
         this.player = player;
+        this.search = search;
         this.baseline = baseline;
         this.quota = quota;
         this.pool = pool;
@@ -65,7 +67,8 @@ public final class Replay {
         SearchListener silent = new SearchListener() {};
         try (RunPool pool = new RunPool(silent)) {
             return Objects.requireNonNull(
-                    new Replay(player, baseline, quota, pool, silent).play(1, Deadline.NEVER));
+                    new Replay(player, null, baseline, quota, pool, silent)
+                            .play(1, Deadline.NEVER));
         }
     }
 
@@ -97,9 +100,9 @@ public final class Replay {
             }
         }
         runs.add(exact);
-        startedCount = 1;
+
         if (exact.outcome() != Outcome.ERROR) {
-            playOthers(width, end);
+            playOthers(new ReplayAgenda(quota, exact.evidence()), width, end);
         }
         return new ReplayResult(
                 baseline, quota, player.mode(), likeness, List.copyOf(runs), listener.isStopped());
@@ -116,14 +119,24 @@ public final class Replay {
 
     private @Nullable ReplayRun playAlone(RunVariation variation, Deadline end)
             throws IOException, InterruptedException {
-        var _ = pool.await(start(variation), end::hasPassed, player.progress());
+        var _ =
+                pool.await(
+                        start(handle -> player.play(variation, handle)),
+                        end::hasPassed,
+                        player.progress());
         return ended.poll();
     }
 
-    private RunPool.Job start(RunVariation variation) {
+    /** Plays one run. Returns null if it was aborted before it could show anything. */
+    @FunctionalInterface
+    private interface Work {
+        @Nullable ReplayRun play(RunHandle handle) throws IOException, InterruptedException;
+    }
+
+    private RunPool.Job start(Work work) {
         return pool.start(
                 handle -> {
-                    ReplayRun run = player.play(variation, handle);
+                    ReplayRun run = work.play(handle);
                     Stream.ofNullable(run).forEach(ended::add);
                     return run == null ? null : run.saved();
                 },
@@ -131,26 +144,51 @@ public final class Replay {
     }
 
     /** A run that has begun comes to its end, because failures may take longer than passes. */
-    private void playOthers(int width, Deadline end) throws IOException, InterruptedException {
-        othersSinceNanos = System.nanoTime();
+    private void playOthers(ReplayAgenda agenda, int width, Deadline end)
+            throws IOException, InterruptedException {
         while (!isDecided() && !listener.isStopped() && !end.hasPassed()) {
-            for (RunVariation next = next();
-                    next != null && running.size() < width;
-                    next = next()) {
-                running.put(start(next), next);
-                startedCount++;
-                nearbyCount += next.kind() == RunVariation.Kind.NEARBY ? 1 : 0;
+            Work next = running.size() < width ? next(agenda) : null;
+            if (next != null) {
+                running.add(start(next));
+                continue;
             }
             if (running.isEmpty()) {
                 return;
             }
-            listener.progress("other runs", progress());
+            listener.progress("other runs", progress(agenda.taken()));
             pool.poll();
-            running.keySet().removeIf(job -> !pool.isRunning(job));
+            running.removeIf(job -> !pool.isRunning(job));
             takeEnded();
         }
         pool.abortAll();
         takeEnded();
+    }
+
+    /** Returns null if no further run should start now. */
+    private @Nullable Work next(ReplayAgenda agenda) {
+        AimedSearch warm = search;
+        if (warm != null) {
+            if (!agenda.hasTurn()) {
+                return null;
+            }
+            var cluster = new RunVariation(RunVariation.Kind.SEARCH, ++clusterCount);
+            return handle -> warm.play(cluster, agenda, handle);
+        }
+        ReplayAgenda.Turn turn = agenda.take(true);
+        return turn == null ? null : handle -> play(turn, agenda, handle);
+    }
+
+    private @Nullable ReplayRun play(ReplayAgenda.Turn turn, ReplayAgenda agenda, RunHandle handle)
+            throws IOException, InterruptedException {
+        RunVariation variation =
+                turn.isRound()
+                        ? new RunVariation(RunVariation.Kind.OTHER_SEED, turn.number())
+                        : new RunVariation(RunVariation.Kind.OTHER_PLAN, turn.number() + 1);
+        ReplayRun run = player.play(variation, handle);
+        if (run == null || !run.wasTested()) {
+            agenda.giveBack(turn.evidence());
+        }
+        return run;
     }
 
     private void takeEnded() throws IOException {
@@ -163,55 +201,25 @@ public final class Replay {
         }
     }
 
+    /** One mistake can have several signatures, so after any violation nothing can show a fix. */
     private boolean isDecided() {
         long testedCount = runs.stream().filter(ReplayRun::wasTested).count();
         boolean isUseless = runs.size() - testedCount >= USELESS_RUNS_MAX * (testedCount + 1);
-        return isUseless || runs.stream().anyMatch(run -> run.shows(baseline.finding()));
+        return isUseless
+                || runs.stream().anyMatch(run -> run.shows(baseline.finding()))
+                || (quota.checksFix()
+                        && runs.stream().anyMatch(run -> run.shows(null) && run.isCertain()));
     }
 
-    /** Returns null if no further run should start now. */
-    private @Nullable RunVariation next() {
-        int plainCount = startedCount - nearbyCount;
-        long passCount =
-                runs.stream()
-                        .filter(
-                                run ->
-                                        run.wasTested()
-                                                && run.variation().kind()
-                                                        != RunVariation.Kind.NEARBY)
-                        .count();
-        long pendingCount =
-                running.values().stream()
-                        .filter(one -> one.kind() != RunVariation.Kind.NEARBY)
-                        .count();
-        boolean needsPlain =
-                passCount + pendingCount < quota.passesNeeded() && plainCount < quota.runsMax();
-        boolean needsNearby = nearbyCount < quota.nearbyNeeded();
-        FixConfirmationQuota.TimeLimit budget = quota.budget();
-        boolean hasEnough = !needsPlain && !needsNearby && (budget == null || !budget.isFilled());
-        if (hasEnough || (budget != null && !budget.hasTime().getAsBoolean())) {
-            return null;
-        }
-        boolean isNearby =
-                needsPlain == needsNearby
-                        ? quota.nearbyNeeded() > 0 && startedCount % 2 == 0
-                        : needsNearby;
-        return isNearby
-                ? RunVariation.nearby(nearbyCount)
-                : new RunVariation(RunVariation.Kind.OTHER_SEED, plainCount);
-    }
-
-    private String progress() {
-        if (quota.budget() != null || runs.size() < 2) {
-            return "it has not shown in " + runs.size() + (runs.size() == 1 ? " run" : " runs");
-        }
-        int total = Math.max(quota.total(), startedCount);
-        double minutes =
-                (System.nanoTime() - othersSinceNanos)
-                        / 6e10
-                        / (runs.size() - 1)
-                        * (total - runs.size());
-        return "it has not shown in %d of %d runs, about %d min left"
-                .formatted(runs.size(), total, (long) Math.ceil(minutes));
+    private String progress(FixEvidence begun) {
+        FixEvidence needed = quota.needed();
+        return quota.checksFix()
+                ? "looking for it: occasion %d of %d, variant %d of %d"
+                        .formatted(
+                                begun.occasions(),
+                                needed.occasions(),
+                                begun.variants(),
+                                needed.variants())
+                : "looking for it: run " + (runs.size() + 1);
     }
 }

@@ -54,6 +54,8 @@ public final class ReplayLauncher {
     /** Each run makes itself the latest one, but most are deleted. */
     private @Nullable Path latest;
 
+    private @Nullable ProcessRunner realTime;
+
     ReplayLauncher(SavedFailure source, ReplayOptions options, SearchListener listener) {
         this.source = source;
         this.options = options;
@@ -95,24 +97,15 @@ public final class ReplayLauncher {
         baseline.otherImages().forEach(listener::tell);
         Deadline end = options.budget() == null ? null : Deadline.after(options.budget());
         try (RunPool pool = new RunPool(listener);
-                PlanPlayer player = player(subject, members, end)) {
+                PlanPlayer player = player(subject, members, end);
+                AimedSearch search = search(subject)) {
             ExecutionMode mode = player.mode();
-            FixConfirmationQuota quota =
-                    source.hasFailed()
-                            ? FixConfirmationQuota.of(mode, source.rate())
-                            : FixConfirmationQuota.withoutFinding(mode);
-            boolean usesBudget = end != null && quota.total() > 0;
             ReplayResult result =
                     new Replay(
                                     player,
+                                    search,
                                     baseline,
-                                    usesBudget
-                                            ? quota.filling(
-                                                    () ->
-                                                            hasTime(
-                                                                    Objects.requireNonNull(end),
-                                                                    mode))
-                                            : quota,
+                                    quota(mode, search != null, end),
                                     pool,
                                     listener)
                             .play(
@@ -145,12 +138,35 @@ public final class ReplayLauncher {
         }
     }
 
-    /** In real time, a run takes as long as the original did. */
-    private boolean hasTime(Deadline end, ExecutionMode mode) {
+    private FixConfirmationQuota quota(ExecutionMode mode, boolean isWarm, @Nullable Deadline end) {
+        FixConfirmationQuota quota =
+                source.hasFailed()
+                        ? FixConfirmationQuota.of(mode, source.rate(), isWarm)
+                        : FixConfirmationQuota.withoutFinding(mode);
+        // In real time, a new cluster takes as long as the original did.
         SavedRun run = source.run();
-        boolean isSlow = !mode.repeatsExactly() && run != null && !source.suitsFastClocks();
-        return end.secondsLeft()
-                > (isSlow ? Math.max(0, Objects.requireNonNull(run).results().seconds()) : 0);
+        double seconds =
+                run == null || isWarm || mode.repeatsExactly()
+                        ? 0
+                        : Math.max(0, run.results().seconds());
+        return end == null || quota.needed().equals(FixEvidence.NONE)
+                ? quota
+                : quota.filling(() -> end.secondsLeft() > seconds);
+    }
+
+    /** Returns null unless warm clusters have shown the finding. */
+    private @Nullable AimedSearch search(Subject subject) throws IOException {
+        if (subject.mode().usesScheduler() && source.hasEpisodes() && source.finding() != null) {
+            return AimedSearch.inVirtualTime(
+                    runner(subject).apart(), source, searchOptions(subject));
+        }
+        if (subject.mode().repeatsExactly() || !source.isOfWarmCluster()) {
+            return null;
+        }
+        SearchOptions search = searchOptions(subject);
+        SavedFailure saved =
+                SavedFailure.ofFindingPlan(Objects.requireNonNull(source.planFile()), search);
+        return AimedSearch.inRealTime(sharedRunner(subject), saved, search);
     }
 
     List<String> members(Subject subject) throws IOException {
@@ -182,10 +198,9 @@ public final class ReplayLauncher {
         if (subject.mode().usesScheduler() && source.hasEpisodes()) {
             return new VirtualTimePlayer(
                     runner(subject),
+                    source,
                     source.episodes(subject.nodes()),
-                    source.finding(),
-                    subject.policy().waived(waived),
-                    source.environment());
+                    subject.policy().waived(waived));
         }
         if (plan != null && !subject.mode().repeatsExactly() && source.suitsFastClocks()) {
             return withFastClocks(subject, plan, end);
@@ -232,8 +247,16 @@ public final class ReplayLauncher {
                 subject, options.root(), options.context().inSearch(), listener::tell);
     }
 
-    private PlanPlayer withFastClocks(Subject subject, Path plan, @Nullable Deadline end)
-            throws IOException {
+    /** In real time, later clusters need what the first one has measured and built. */
+    private ProcessRunner sharedRunner(Subject subject) throws IOException {
+        if (realTime == null) {
+            realTime = runner(subject);
+            realTime.buildImages();
+        }
+        return realTime;
+    }
+
+    private SearchOptions searchOptions(Subject subject) {
         SavedTestSettings test = source.settings();
         String workload = test == null ? options.project().workload() : test.workload();
         var builder = new SearchOptions.Builder(options.root());
@@ -241,12 +264,15 @@ public final class ReplayLauncher {
         builder.workload =
                 workload.replaceFirst(":.*", "").equals(Scenario.REGISTER) ? null : workload;
         builder.waived = waived;
-        SearchOptions search = builder.build(subject);
+        return builder.build(subject);
+    }
+
+    private PlanPlayer withFastClocks(Subject subject, Path plan, @Nullable Deadline end)
+            throws IOException {
+        SearchOptions search = searchOptions(subject);
         SavedFailure saved = SavedFailure.ofFindingPlan(plan, search);
-        ProcessRunner runner = runner(subject);
-        runner.buildImages();
         return new FastClockPlayer(
-                runner,
+                sharedRunner(subject),
                 saved,
                 search,
                 ROUNDS_PER_CLUSTER,
@@ -300,6 +326,7 @@ public final class ReplayLauncher {
                                 ? result.chiefFinding()
                                 : Iterables.getFirst(run.signatures(), null),
                         isChief ? result.chiefRate() : FailureRate.UNKNOWN,
+                        result.origin(run),
                         source.path());
             }
         }

@@ -10,6 +10,7 @@ import raft.harness.explain.report.ReplayDivergence;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.FailureRate;
+import raft.harness.plan.FindingOrigin;
 import raft.harness.search.Finding;
 import raft.harness.search.FindingPrecondition;
 import raft.harness.search.RunResult;
@@ -18,7 +19,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Decides what the runs of a {@link Replay} prove. No other class does. */
@@ -84,7 +84,7 @@ public final class ReplayResult {
         if (exact().outcome() == Outcome.ERROR) {
             return Outcome.ERROR;
         }
-        if (runs.stream().noneMatch(ReplayRun::wasTested)) {
+        if (passCount() == 0) {
             return exact().outcome() == Outcome.UNKNOWN
                     ? Outcome.UNKNOWN
                     : Outcome.INSUFFICIENT_EVIDENCE;
@@ -116,8 +116,8 @@ public final class ReplayResult {
         return baseline.hasFailed()
                 && mayBeFixed
                 && shown() == null
-                && passCount() >= quota.passesNeeded()
-                && nearbyCount() >= quota.nearbyNeeded();
+                && other() == null
+                && evidence().covers(quota.needed());
     }
 
     boolean hasDiverged() {
@@ -182,30 +182,32 @@ public final class ReplayResult {
 
     /** Returns how often the plan of the {@link #chief} run fails, for its own replay. */
     public FailureRate chiefRate() {
+        if (chief().variation().kind() == RunVariation.Kind.SEARCH) {
+            return FailureRate.UNKNOWN;
+        }
         boolean isAsBefore =
                 chief().equals(shown())
                         && (chief().variation().isExact() || !baseline.change().isCertain());
-        return isAsBefore && chief().variation().kind() != RunVariation.Kind.NEARBY
+        return isAsBefore && !chief().variation().isAimed()
                 ? baseline.rate()
                 : new FailureRate(chief().shows(null) ? 1 : 0, runs.size());
     }
 
-    /** Returns how many runs of the saved plan would have shown the finding, but did not. */
+    /** Returns how a search came to the finding of one of its runs, for that run's own replay. */
+    public FindingOrigin origin(ReplayRun run) {
+        return run.variation().isAimed() ? run.origin() : baseline.source().origin();
+    }
+
+    /** Returns on how many occasions the finding has not shown. */
     public int passCount() {
-        return count(
-                run ->
-                        run.wasTested()
-                                && run.variation().kind() != RunVariation.Kind.NEARBY
-                                && !run.shows(baseline.finding()));
+        return evidence().occasions();
     }
 
-    /** Returns how many runs had a nearby plan. */
-    public int nearbyCount() {
-        return count(run -> run.variation().kind() == RunVariation.Kind.NEARBY);
-    }
-
-    private int count(Predicate<ReplayRun> test) {
-        return (int) runs.stream().filter(test).count();
+    public FixEvidence evidence() {
+        return runs.stream()
+                .filter(run -> !run.shows(baseline.finding()))
+                .map(ReplayRun::evidence)
+                .reduce(FixEvidence.NONE, FixEvidence::plus);
     }
 
     /**
@@ -214,6 +216,8 @@ public final class ReplayResult {
      * @param program whether it has changed: "changed", "unchanged" or "unknown"
      * @param sameRun whether the exact run repeated the original; null if that is unknown, as in
      *     real time
+     * @param passes the occasions of {@link FixEvidence}
+     * @param nearbyRuns its variants
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Figures(
@@ -239,7 +243,7 @@ public final class ReplayResult {
                 baseline.rate(),
                 runs.size(),
                 passCount(),
-                quota.passesNeeded(),
-                nearbyCount());
+                quota.needed().occasions(),
+                evidence().variants());
     }
 }

@@ -8,6 +8,8 @@ import raft.harness.judge.Outcome;
 import raft.harness.plan.FailureRate;
 import raft.harness.plan.SavedNodeEnvironment;
 import raft.harness.search.RunResult;
+import raft.harness.search.SavedFailure;
+import raft.harness.search.Shrinker;
 import raft.harness.subject.ProgramDigest;
 import raft.harness.virtual.sim.Divergence;
 
@@ -23,7 +25,7 @@ public record ReplayResultWording(ReplayResult result) {
 
     /** Returns the sentences that lead to the result. */
     public List<String> details() throws IOException {
-        return Stream.of(likeness(), counts(), caveat(), otherFinding())
+        return Stream.of(likeness(), counts(), olderPlan(), caveat(), otherFinding())
                 .filter(sentence -> !sentence.isEmpty())
                 .toList();
     }
@@ -51,13 +53,7 @@ public record ReplayResultWording(ReplayResult result) {
         String reason =
                 switch (result.kind()) {
                     case CAME_BACK -> cameBack(Objects.requireNonNull(result.shown()));
-                    case FIXED ->
-                            result.other() == null
-                                    ? change()
-                                            + ", and the finding showed in none of "
-                                            + result.runs().size()
-                                            + " runs"
-                                    : "the saved finding is gone, but another one has shown";
+                    case FIXED -> change() + ", and the finding showed on none of " + occasions();
                     case DIVERGED -> "this is not the original run, so it says nothing about a fix";
                     case NOT_SHOWN -> whyNotShown();
                 };
@@ -85,9 +81,7 @@ public record ReplayResultWording(ReplayResult result) {
         }
         return "in run "
                 + (result.runs().indexOf(shown) + 1)
-                + (shown.variation().kind() == RunVariation.Kind.NEARBY
-                        ? ", with a nearby plan"
-                        : "")
+                + (shown.variation().isAimed() ? ", with varied faults" : "")
                 + although;
     }
 
@@ -98,20 +92,21 @@ public record ReplayResultWording(ReplayResult result) {
                     : "the original had no finding to look for";
         }
         if (result.other() != null) {
-            return "another finding has shown instead";
+            return "another finding has shown, which may be the same mistake";
         }
         if (result.passCount() == 0) {
             return "no run could have shown the finding";
         }
-        String passes =
-                result.passCount()
-                        + (result.passCount() == 1 ? " pass shows" : " passes show")
-                        + " no fix";
+        String passes = occasions() + (result.passCount() == 1 ? " shows" : " show") + " no fix";
         return switch (result.baseline.change().state()) {
             case CHANGED -> change() + ", but " + passes;
             case UNCHANGED -> "the program is unchanged, so the bug is still there";
             case UNKNOWN -> passes;
         };
+    }
+
+    private String occasions() {
+        return Shrinker.count(result.passCount(), "occasion");
     }
 
     private String likeness() throws IOException {
@@ -220,17 +215,18 @@ public record ReplayResultWording(ReplayResult result) {
             return "";
         }
         FailureRate before = result.baseline.rate();
-        String now = "in 0 of %d runs now".formatted(result.passCount());
+        String now = "on 0 of " + occasions() + " now";
         String plain =
                 before.runs() > 0
                         ? "The plan failed in %d of %d runs before, and %s."
                                 .formatted(before.failures(), before.runs(), now)
                         : "The plan failed " + now + ".";
+        int variants = result.evidence().variants();
         return plain
-                + (result.nearbyCount() == 0
+                + (variants == 0
                         ? ""
-                        : " The finding did not show in %d runs with other times and nodes either."
-                                .formatted(result.nearbyCount()));
+                        : " The finding did not show in %s of its faults either."
+                                .formatted(Shrinker.count(variants, "variant")));
     }
 
     private String caveat() {
@@ -242,7 +238,7 @@ public record ReplayResultWording(ReplayResult result) {
         if (result.kind() == ReplayResult.Kind.FIXED) {
             return before.wasMeasured()
                     ? ""
-                    : "Its old rate was not measured, so a failure may remain that is rarer than 1 in %d runs."
+                    : "Its old rate was not measured, so a failure may remain that is rarer than 1 in %d occasions."
                             .formatted(before.period(quota.assumedPeriod()));
         }
         if (result.baseline.change().state() == ProgramChange.State.UNCHANGED) {
@@ -251,20 +247,31 @@ public record ReplayResultWording(ReplayResult result) {
         if (result.other() != null) {
             return "";
         }
-        if (result.passCount() >= quota.passesNeeded()
-                && result.nearbyCount() >= quota.nearbyNeeded()) {
+        if (result.evidence().covers(quota.needed())) {
             return "The saved file does not say which program failed, or how often.";
         }
         String remedy =
-                quota.passesNeeded() > quota.runsMax()
+                quota.needed().occasions() > quota.roundsMax()
                         ? "give it a long --budget, or search again"
                         : quota.budget() != null
                                 ? "raise --budget, or leave it out"
                                 : result.wasStopped
                                         ? "let it finish"
                                         : "give it a --budget for more runs";
-        return "That does not show a fix, which needs %d passes and %d nearby runs; %s."
-                .formatted(quota.passesNeeded(), quota.nearbyNeeded(), remedy);
+        return "That does not show a fix, which needs %d occasions and %d variants; %s."
+                .formatted(quota.needed().occasions(), quota.needed().variants(), remedy);
+    }
+
+    /** Such a plan has no checksums, so nothing tells that its exact run has become another one. */
+    private String olderPlan() {
+        SavedFailure saved = result.baseline.source();
+        boolean isOpen =
+                result.kind() == ReplayResult.Kind.NOT_SHOWN
+                        && result.outcome() != Outcome.VIOLATION;
+        return isOpen && saved.hasFailed() && saved.isOfOlderScheduler()
+                ? "Another version of the simulation made this plan, so it does not repeat its run."
+                        + " To get a plan that does, search the faulty program again."
+                : "";
     }
 
     private String otherFinding() {

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
+import raft.harness.plan.FindingOrigin;
 import raft.harness.search.RunResult;
 import raft.harness.virtual.sim.SimRun;
 
@@ -14,18 +15,52 @@ import java.util.List;
  *
  * @param signatures of its violations
  * @param isCertain false if only fast clocks may have caused them
- * @param wasTested whether it would have shown the saved finding
+ * @param evidence what it adds to the proof of a fix, unless it shows the finding
  * @param saved null if the run stayed in memory
  * @param words what the judges say about a run in memory; otherwise ""
+ * @param origin how the {@link AimedSearch} came to its violation
  */
 public record ReplayRun(
         RunVariation variation,
         Outcome outcome,
         List<FindingSignature> signatures,
         boolean isCertain,
-        boolean wasTested,
+        FixEvidence evidence,
         @Nullable RunResult saved,
-        String words) {
+        String words,
+        FindingOrigin origin) {
+
+    /**
+     * A run that has played one plan.
+     *
+     * @param wasTested whether it would have shown the saved finding
+     */
+    ReplayRun(
+            RunVariation variation,
+            Outcome outcome,
+            List<FindingSignature> signatures,
+            boolean isCertain,
+            boolean wasTested,
+            @Nullable RunResult saved,
+            String words) {
+        this(
+                variation,
+                outcome,
+                signatures,
+                isCertain,
+                evidenceOf(variation, wasTested),
+                saved,
+                words,
+                FindingOrigin.UNKNOWN);
+    }
+
+    /** A fresh plan may well have a fault that cannot be injected, so each one counts. */
+    private static FixEvidence evidenceOf(RunVariation variation, boolean wasTested) {
+        if (variation.isAimed()) {
+            return FixEvidence.VARIANT;
+        }
+        return wasTested ? FixEvidence.OCCASION : FixEvidence.NONE;
+    }
 
     static ReplayRun of(RunVariation variation, RunResult run, boolean wasTested) {
         return new ReplayRun(
@@ -42,6 +77,11 @@ public record ReplayRun(
                 wasTested,
                 null,
                 run.judgment().words());
+    }
+
+    /** Returns whether it has helped to judge a fix. */
+    public boolean wasTested() {
+        return !evidence.equals(FixEvidence.NONE);
     }
 
     /**

@@ -1,26 +1,20 @@
 package raft.harness.search.replay;
 
 import raft.harness.faults.FaultPlan;
-import raft.harness.plan.PlanVariations;
-
-import java.util.function.UnaryOperator;
+import raft.harness.plan.episodes.AimedPlans;
 
 /**
  * How one run of a replay differs from the original.
  *
- * @param number 0 for the exact run. It is added to the seed
+ * @param number 0 for the exact run. Each other kind counts its own runs from 1
  */
 public record RunVariation(Kind kind, int number) {
 
     static final RunVariation EXACT = new RunVariation(Kind.EXACT, 0);
     static final RunVariation RESTORED = new RunVariation(Kind.RESTORED, 0);
 
-    /** Nearby plans get other seeds than the saved plan does. */
-    private static final int FIRST_NEARBY = 1_000_000;
-
-    static RunVariation nearby(int index) {
-        return new RunVariation(Kind.NEARBY, FIRST_NEARBY + index);
-    }
+    /** Runs with other faults get other seeds than the saved plan does. */
+    private static final int FIRST_AIMED_SEED = 1_000_000;
 
     public enum Kind {
         EXACT,
@@ -30,22 +24,31 @@ public record RunVariation(Kind kind, int number) {
 
         OTHER_SEED,
 
-        /** Another seed, with other times and nodes in the plan. */
-        NEARBY
+        /** Another seed, and one of the {@link AimedPlans}. */
+        OTHER_PLAN,
+
+        /** A warm cluster of the {@link AimedSearch}. */
+        SEARCH
     }
 
     boolean isExact() {
         return number == 0;
     }
 
-    /**
-     * Returns the function that gives the plan of this run, or of each of its episodes.
-     *
-     * @param rounds how many plans each run takes
-     */
-    UnaryOperator<FaultPlan> plans(int rounds) {
-        return kind == Kind.NEARBY
-                ? new PlanVariations((long) number * rounds)::near
-                : plan -> plan;
+    /** Returns whether it plays other faults than the saved ones. */
+    boolean isAimed() {
+        return kind == Kind.OTHER_PLAN || kind == Kind.SEARCH;
+    }
+
+    /** Returns what it adds to the original's seed. */
+    long seedOffset() {
+        return number + (isAimed() ? FIRST_AIMED_SEED : 0);
+    }
+
+    /** Returns the plan of a run that needs a new cluster. */
+    FaultPlan plan(AimedPlans plans, long originalSeed) {
+        return kind == Kind.OTHER_PLAN
+                ? plans.plan(originalSeed + seedOffset(), number)
+                : plans.saved();
     }
 }

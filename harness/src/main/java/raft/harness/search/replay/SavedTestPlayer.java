@@ -14,6 +14,7 @@ import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
 import raft.harness.plan.SimOptions;
 import raft.harness.plan.SubjectRunDefaults;
+import raft.harness.plan.episodes.AimedPlans;
 import raft.harness.search.RunHandle;
 import raft.harness.search.RunResult;
 import raft.harness.search.SavedFailure;
@@ -118,12 +119,21 @@ final class SavedTestPlayer implements PlanPlayer {
         RequestedSettings requestedSettings =
                 variation.isExact() || plan == null
                         ? settings.asked()
-                        : settings.asked().withPlan(variation.plans(1).apply(plan), null);
+                        : settings.asked()
+                                .withPlan(
+                                        variation.plan(
+                                                new AimedPlans(
+                                                        plan,
+                                                        settings.members(),
+                                                        settings.time().toMillis(),
+                                                        scenario != null),
+                                                settings.seed()),
+                                        null);
         return Settings.of(
                 requestedSettings,
                 subject.policy(),
                 settings.members(),
-                settings.seed() + variation.number());
+                settings.seed() + variation.seedOffset());
     }
 
     @Override

@@ -3,47 +3,27 @@ package raft.harness.search.replay;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.ExecutionMode;
-import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Promise;
 import raft.harness.judge.FindingSignature;
-import raft.harness.plan.SavedNodeEnvironment;
-import raft.harness.plan.Scenario;
 import raft.harness.search.EpisodeScript;
 import raft.harness.search.RunHandle;
 import raft.harness.search.RunResult;
+import raft.harness.search.SavedFailure;
 import raft.harness.search.warm.ScenarioRunner;
 import raft.harness.search.warm.VirtualTimeRunner;
 
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 
 /**
  * Plays the saved fault sequences of a search's finding in virtual time.
  *
- * @param environment that of the original, or null
+ * @param playback those of {@code saved}
  */
 public record VirtualTimePlayer(
-        VirtualTimeRunner runner,
-        EpisodeScript playback,
-        @Nullable FindingSignature finding,
-        Set<Promise> waived,
-        @Nullable SavedNodeEnvironment environment)
+        VirtualTimeRunner runner, SavedFailure saved, EpisodeScript playback, Set<Promise> waived)
         implements PlanPlayer {
-
-    /**
-     * A start costs as much as several faults, so a nearby run repeats a short plan until it has
-     * about so many.
-     */
-    private static final int FAULTS_PER_RUN = 24;
-
-    private static final int ROUNDS_MAX = 4;
-
-    /** More requests leave longer tails in the logs, and fewer leave the cluster idle. */
-    private static final List<Double> LOAD_FACTORS = List.of(1.0, 3.0, 1.0, 0.3);
 
     @Override
     public ExecutionMode mode() {
@@ -58,42 +38,23 @@ public record VirtualTimePlayer(
                         ? playback
                         : playback.withLaterSeed(
                                 EpisodeScript.FIRST_COUNTED_SEED + variation.number());
-        varied = variation.kind() == RunVariation.Kind.NEARBY ? nearby(varied, variation) : varied;
         VirtualTimeRunner nodes =
                 variation.kind() == RunVariation.Kind.RESTORED
-                        ? runner.inEnvironment(Objects.requireNonNull(environment))
+                        ? runner.inEnvironment(Objects.requireNonNull(saved.environment()))
                         : runner;
-        RunResult run =
-                nodes.play(
-                        varied,
-                        variation.kind() == RunVariation.Kind.NEARBY
-                                ? ScenarioRunner.Conditions.untilBrokenRule(waived)
-                                : ScenarioRunner.Conditions.toTheEnd(waived),
-                        handle);
+        RunResult run = nodes.play(varied, ScenarioRunner.Conditions.toTheEnd(waived), handle);
         return run == null || run.wasAborted()
                 ? null
-                : ReplayRun.of(
-                        variation,
-                        run,
-                        finding == null ? run.isComplete() : run.hasTested(finding));
+                : ReplayRun.of(variation, run, wasTested(run));
     }
 
-    /** Each round has other times and nodes. */
-    private static EpisodeScript nearby(EpisodeScript saved, RunVariation variation) {
-        List<Scenario> episodes = saved.scenarios().subList(1, saved.scenarios().size());
-        int faultCount = episodes.stream().mapToInt(one -> one.plan().faults().size()).sum();
-        int rounds = faultCount == 0 ? 1 : Math.clamp(FAULTS_PER_RUN / faultCount, 1, ROUNDS_MAX);
-        UnaryOperator<FaultPlan> plans = variation.plans(rounds * episodes.size());
-        double factor = LOAD_FACTORS.get(variation.number() % LOAD_FACTORS.size());
-        List<Scenario> all = new ArrayList<>(List.of(saved.scenarios().getFirst()));
-        for (int round = 0; round < rounds; round++) {
-            for (Scenario one : episodes) {
-                all.add(
-                        one.with(plans.apply(one.plan()))
-                                .with(one.load().with(factor * one.rate(), one.concurrency())));
-            }
-        }
-        // Later rounds would only hide which one has failed.
-        return new EpisodeScript(all, saved.testsClient(), EpisodeScript.End.AT_VIOLATION, null);
+    private boolean wasTested(RunResult run) throws IOException {
+        FindingSignature finding = saved.finding();
+        return finding == null
+                ? run.isComplete()
+                : run.hasTested(finding)
+                        && SavedFailure.ofPlan(run.planFile())
+                                .triggers()
+                                .containsAll(saved.triggers());
     }
 }

@@ -130,8 +130,8 @@ final class RealTimeConfirmation {
         Finding shown = run.wasAborted() ? null : Finding.of(run);
         wasTried |= run.isComplete();
         hasPassed |= run.isComplete() && shown == null && !run.wasAborted() && hasAllFaults(run);
-        if (confirmed == null && suspicion.isSame(shown)) {
-            confirmed = shown;
+        if (confirmed == null && shown != null && suspicion.isSame(shown)) {
+            confirmed = shown.from(suspicion.origin());
         } else if (shown != null) {
             others.accept(shown);
         }

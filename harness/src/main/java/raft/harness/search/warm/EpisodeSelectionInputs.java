@@ -2,7 +2,10 @@ package raft.harness.search.warm;
 
 import raft.harness.cluster.ExecutionMode;
 import raft.harness.faults.GoalCounts;
+import raft.harness.judge.FaultCounts;
+import raft.harness.plan.Load;
 import raft.harness.plan.episodes.ClusterCapabilities;
+import raft.harness.plan.episodes.EpisodeSelector;
 
 import java.util.Set;
 
@@ -28,4 +31,12 @@ public record EpisodeSelectionInputs(
         boolean isWorn,
         ExecutionMode mode,
         Set<OptionalStoreFeature> offered,
-        boolean hasProvenLastFault) {}
+        boolean hasProvenLastFault,
+        FaultCounts faults) {
+
+    /** Only work costs time in virtual time, so half the requests give a quarter more episodes. */
+    public Load load(EpisodeSelector.Turn turn) {
+        return calibration.load(
+                turn.requestsPerElection() / (mode.usesScheduler() ? 2 : 1), turn.isPatient());
+    }
+}

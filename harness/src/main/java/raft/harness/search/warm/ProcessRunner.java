@@ -179,7 +179,8 @@ public final class ProcessRunner implements VirtualTimeRunner {
                 if (scheduled != null) {
                     handle.setEndedAtLoop(scheduled.loopNanos() > 0);
                     PlanFile.keep(
-                            ReproductionParameters.of(scheduled.played(), testsClient),
+                            ReproductionParameters.of(
+                                    scheduled.played(), testsClient, scheduled.triggers()),
                             Iterables.getFirst(results.signatures(), null),
                             Path.of(results.run()).resolve(SavedRun.PLAN));
                 }
@@ -235,6 +236,7 @@ public final class ProcessRunner implements VirtualTimeRunner {
                 finding.run().folder(),
                 finding.signature(),
                 new FailureRate(finding.failedCount(), finding.runCount()),
+                finding.origin(),
                 null);
     }
 

@@ -3,6 +3,7 @@ package raft.harness.search.warm;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Cluster;
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultPlan;
 import raft.harness.judge.RunRecord;
 import raft.harness.plan.Load;
@@ -12,6 +13,7 @@ import raft.harness.search.EpisodeScript;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Hands a cluster in virtual time one short fault sequence (episode) after another. The search
@@ -23,6 +25,7 @@ final class VirtualTimeEpisodeDriver implements Steering {
     private final @Nullable EpisodeScript episodeScript;
     private @Nullable MessageLoopDetector loops;
     private final List<Scenario> played = new ArrayList<>();
+    private RunRecord seen = new RunRecord();
 
     /**
      * @param episodeScript null if the warm cluster chooses the episodes
@@ -38,6 +41,11 @@ final class VirtualTimeEpisodeDriver implements Steering {
         return List.copyOf(played);
     }
 
+    /** Returns the kinds of messages that came while a fault waited for them. */
+    Set<Cue> triggers() {
+        return seen.faultCounts().triggers().elementSet();
+    }
+
     @Override
     public void begin(Cluster cluster, Load load) {
         played.set(0, played.getFirst().with(load));
@@ -50,6 +58,7 @@ final class VirtualTimeEpisodeDriver implements Steering {
 
     @Override
     public @Nullable Scenario next(RunRecord record) {
+        seen = record;
         Scenario next = episodeScript == null ? warm.next(record) : nextOf(episodeScript);
         if (next != null) {
             played.add(next);

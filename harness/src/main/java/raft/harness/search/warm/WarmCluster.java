@@ -250,7 +250,8 @@ final class WarmCluster implements Steering, AutoCloseable {
                                 profile.mode,
                                 OptionalStoreFeature.offeredBy(nodes),
                                 !record.faults().isEmpty()
-                                        && record.faults().getLast().wasInstalled()));
+                                        && record.faults().getLast().wasInstalled(),
+                                record.faultCounts()));
         if (next != null) {
             wasMeasuring = false;
             needsExactTiming = directsClients(next);

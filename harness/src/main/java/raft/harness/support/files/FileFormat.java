@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
 public enum FileFormat {
     TEST(1),
     RESULTS(1),
-    PLAN(10),
+    PLAN(11),
     SCENARIO(6),
     SESSION(2),
     SCRIPT(1),

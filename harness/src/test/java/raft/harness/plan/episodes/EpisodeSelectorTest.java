@@ -19,6 +19,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -162,7 +163,7 @@ final class EpisodeSelectorTest {
                                                 .lasting(1_000_000))
                         .toList();
         FaultPlan whole = joined(played);
-        ReproductionParameters reproducer = ReproductionParameters.of(played, false);
+        ReproductionParameters reproducer = ReproductionParameters.of(played, false, Set.of());
         assertThat(joined(reproducer.scenarios(whole))).isEqualTo(whole);
         assertThat(reproducer.fits(whole)).isTrue();
         assertThat(reproducer.fits(played.getFirst().plan())).isFalse();

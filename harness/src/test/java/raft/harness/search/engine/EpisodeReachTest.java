@@ -15,6 +15,7 @@ import raft.harness.cluster.ExecutionMode;
 import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.GoalCounts;
+import raft.harness.judge.FaultCounts;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.ScenarioGenerator;
 import raft.harness.plan.SimOptions;
@@ -101,7 +102,8 @@ final class EpisodeReachTest {
                             true,
                             ExecutionMode.REAL,
                             Set.of(),
-                            true);
+                            true,
+                            FaultCounts.NONE);
             while (feed.next(progress) != null) {
                 goals.add(CoverageGoal.SNAPSHOT, 1);
             }

@@ -13,6 +13,7 @@ import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.GoalCounts;
 import raft.harness.faults.PlannedFault;
+import raft.harness.judge.FaultCounts;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.episodes.ClusterCapabilities;
 import raft.harness.plan.episodes.EpisodeSelector;
@@ -89,7 +90,8 @@ final class SwarmTest {
                             startSeconds > 1,
                             ExecutionMode.SCHEDULED,
                             Set.of(OptionalStoreFeature.values()),
-                            true);
+                            true,
+                            FaultCounts.NONE);
             for (Scenario next = feed.next(progress); next != null; next = feed.next(progress)) {
                 played.add(next);
                 feed.recorded(

@@ -8,6 +8,7 @@ import raft.harness.explain.report.Results;
 import raft.harness.explain.why.ViolationSignatures;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.GoalCounts;
+import raft.harness.judge.FaultCounts;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Rules;
@@ -19,6 +20,7 @@ import raft.harness.search.RunHandle;
 import raft.harness.search.RunResult;
 import raft.harness.search.TestSubjects;
 import raft.harness.subject.Subject;
+import raft.shell.drive.Conditions;
 
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
@@ -112,7 +114,8 @@ public final class FakeRunner implements ScenarioRunner {
                                     true,
                                     mode,
                                     Set.of(),
-                                    true));
+                                    true,
+                                    FaultCounts.NONE));
             if (next == null) {
                 break;
             }

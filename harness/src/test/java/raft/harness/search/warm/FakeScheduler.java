@@ -17,6 +17,7 @@ import raft.harness.search.RunHandle;
 import raft.harness.search.RunResult;
 import raft.harness.search.TestSubjects;
 import raft.harness.subject.Subject;
+import raft.shell.drive.Conditions;
 
 import tools.jackson.databind.node.ObjectNode;
 
@@ -25,6 +26,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -94,7 +96,7 @@ public final class FakeScheduler implements VirtualTimeRunner {
         RunResult run = nodes.run(first, noted, conditions, handle);
         hasStarted |= run.outcome() != Outcome.ERROR;
         PlanFile.keep(
-                ReproductionParameters.of(episodes, false),
+                ReproductionParameters.of(episodes, false, Set.of()),
                 Iterables.getFirst(run.results().signatures(), null),
                 run.planFile());
         return run;

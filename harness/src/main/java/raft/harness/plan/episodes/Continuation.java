@@ -1,0 +1,95 @@
+package raft.harness.plan.episodes;
+
+import raft.harness.faults.FaultKind;
+import raft.harness.faults.FaultPlan;
+import raft.harness.faults.PlannedFault;
+import raft.harness.faults.Target;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** What may happen to the node of a fault besides. Half a fix often overlooks that. */
+enum Continuation {
+
+    /** The node is elected before the others have taken many writes. */
+    LEADS_AGAIN {
+        @Override
+        boolean isPossible(FaultPlan first, ClusterCapabilities cluster) {
+            // A forced election would rely on a node that has rightly lost its data.
+            return EpisodeRequirements.LEADER.with(FaultKind.PARTITION_ONE).areMetBy(cluster)
+                    && Collections.disjoint(first.kinds(), EpisodeCatalogue.DAMAGE);
+        }
+
+        @Override
+        FaultPlan after(FaultPlan first, PlanBuilder plan) {
+            int chosen = pick(first, fault -> fault.target() == Target.LEADER, plan);
+            plan.beginWith(first);
+            if (plan.onceIn(2)) {
+                SharedFaultSequences.fillTail(plan, chosen);
+            }
+            SharedFaultSequences.elect(plan, chosen);
+            return plan.build();
+        }
+    },
+
+    /** The node must start from the files that its first start has left, and then serve. */
+    RESTARTS_TWICE {
+        @Override
+        boolean isPossible(FaultPlan first, ClusterCapabilities cluster) {
+            return cluster.faults().contains(SharedFaultSequences.worstCrash(cluster))
+                    && Collections.disjoint(first.kinds(), EpisodeCatalogue.DAMAGE);
+        }
+
+        @Override
+        FaultPlan after(FaultPlan first, PlanBuilder plan) {
+            int chosen = pick(first, fault -> fault.kind().restarts(), plan);
+            plan.beginWith(first);
+            boolean hasRestarted = first.faults().get(chosen - 1).kind().restarts();
+            for (int left = hasRestarted ? 1 : 2; left > 0; left--) {
+                if (plan.onceIn(2)) {
+                    SharedFaultSequences.settle(plan);
+                }
+                int crash = plan.begin(SharedFaultSequences.worstCrash(plan.cluster), Target.ANY);
+                plan.like(crash, chosen);
+                plan.end(crash);
+            }
+            if (LEADS_AGAIN.isPossible(first, plan.cluster)) {
+                SharedFaultSequences.audit(plan, chosen);
+            }
+            return plan.build();
+        }
+    },
+
+    SWAPS_ROLE {
+        @Override
+        boolean isPossible(FaultPlan first, ClusterCapabilities cluster) {
+            return cluster.members().size() > 1 && !RoleSwaps.of(first).isEmpty();
+        }
+
+        @Override
+        FaultPlan after(FaultPlan first, PlanBuilder plan) {
+            List<FaultPlan> all = RoleSwaps.of(first);
+            return all.get(plan.onceIn(3) ? 0 : plan.random.nextInt(all.size()));
+        }
+    };
+
+    abstract boolean isPossible(FaultPlan first, ClusterCapabilities cluster);
+
+    /**
+     * Returns a plan with its continuation.
+     *
+     * @param first it has faults, which are numbered from 1
+     * @param plan it is still empty
+     */
+    abstract FaultPlan after(FaultPlan first, PlanBuilder plan);
+
+    /** Returns the ID of a random fault, and mostly of a preferred one. */
+    private static int pick(
+            FaultPlan first, Predicate<PlannedFault> isPreferred, PlanBuilder plan) {
+        List<PlannedFault> preferred = first.faults().stream().filter(isPreferred).toList();
+        List<PlannedFault> some =
+                preferred.isEmpty() || plan.onceIn(4) ? first.faults() : preferred;
+        return Math.toIntExact(some.get(plan.random.nextInt(some.size())).id());
+    }
+}

@@ -1,0 +1,142 @@
+package raft.harness.search.replay;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.faults.FaultKind;
+import raft.harness.faults.PlannedFault;
+import raft.harness.judge.FindingKind;
+import raft.harness.judge.FindingSignature;
+import raft.harness.plan.FindingOrigin;
+import raft.harness.plan.SavedTestSettings;
+import raft.harness.plan.Scenario;
+import raft.harness.plan.episodes.AimedEpisodes;
+import raft.harness.search.Finding;
+import raft.harness.search.PlanParts;
+import raft.harness.search.RunHandle;
+import raft.harness.search.RunResult;
+import raft.harness.search.SavedFailure;
+import raft.harness.search.SearchOptions;
+import raft.harness.search.WarmScenarioFactory;
+import raft.harness.search.warm.ScenarioRunner;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * Checks the fix of a search's finding on warm clusters. They have its size, workload and waivers,
+ * and play its {@link SavedRound} between {@link AimedEpisodes}. Thread-safe.
+ */
+public final class AimedSearch implements AutoCloseable {
+
+    private final ScenarioRunner runner;
+    private final FindingSignature finding;
+    private final SavedRound round;
+    private final AimedEpisodes episodes;
+    private final FindingOrigin origin;
+    private final ScenarioRunner.Conditions conditions;
+
+    /** Stale reads that only fast clocks cause would end each cluster. */
+    private volatile boolean hasDoubtfulReads;
+
+    private AimedSearch(
+            ScenarioRunner runner,
+            SavedFailure saved,
+            List<Scenario> script,
+            SearchOptions options) {
+        this.runner = runner;
+        this.finding = Objects.requireNonNull(saved.finding());
+        this.origin = saved.origin();
+        this.round = SavedRound.of(script, saved);
+        this.episodes =
+                new AimedEpisodes(
+                        round.plans(), origin, options.allowed(Set.of(FaultKind.values())));
+        boolean hasDiskFaults =
+                round.plans().stream()
+                        .flatMap(plan -> plan.kinds().stream())
+                        .anyMatch(kind -> kind.family() == FaultKind.Family.DISK);
+        boolean isRealTime = !runner.subject().mode().repeatsExactly();
+        this.conditions =
+                ScenarioRunner.Conditions.untilBrokenRule(options.waived())
+                        .withIf(hasDiskFaults, ScenarioRunner.Condition.DISK_FAULTS)
+                        .withIf(
+                                isRealTime && !finding.kind().countsAtAnySpeed(),
+                                ScenarioRunner.Condition.TRUE_SPEED);
+    }
+
+    /**
+     * @param saved it has a finding, and {@link SavedFailure#hasEpisodes}
+     */
+    public static AimedSearch inVirtualTime(
+            ScenarioRunner runner, SavedFailure saved, SearchOptions options) throws IOException {
+        return new AimedSearch(runner, saved, saved.episodes(options.names()).scenarios(), options);
+    }
+
+    /**
+     * @param saved from {@link SavedFailure#ofFindingPlan}
+     */
+    public static AimedSearch inRealTime(
+            ScenarioRunner runner, SavedFailure saved, SearchOptions options) {
+        Scenario whole = saved.scenario();
+        Scenario usual =
+                WarmScenarioFactory.emptyCluster(
+                        whole.options().seed(), whole.options().nodeCount(), options);
+        SavedTestSettings test = saved.settings();
+        Scenario start =
+                test == null || options.workload() != null
+                        ? usual
+                        : usual.with(usual.load().with(test.workload()));
+        List<Scenario> script = new ArrayList<>(List.of(start));
+        for (List<PlannedFault> faults : PlanParts.episodes(whole.plan())) {
+            script.add(
+                    WarmScenarioFactory.episode(
+                            start, PlanParts.only(whole.plan(), faults), start.load()));
+        }
+        return new AimedSearch(runner, saved, script, options);
+    }
+
+    /** Plays one cluster. Returns null if it was aborted before it could show anything. */
+    @Nullable ReplayRun play(RunVariation variation, ReplayAgenda agenda, RunHandle handle)
+            throws IOException, InterruptedException {
+        var feeder = new AimedFeeder(round, episodes, agenda, variation.seedOffset());
+        boolean endsAtWrongAnswer = !hasDoubtfulReads;
+        RunResult run =
+                runner.run(
+                        feeder.start,
+                        feeder,
+                        conditions.withIf(
+                                endsAtWrongAnswer, ScenarioRunner.Condition.ENDS_AT_WRONG_ANSWER),
+                        handle);
+        Finding seen = run == null ? null : Finding.of(run);
+        if (run == null || run.mayMislead()) {
+            return null;
+        }
+        boolean isCertain = seen == null || seen.isCertain();
+        boolean isDoubtfulRead =
+                !isCertain && Objects.requireNonNull(seen).kind() == FindingKind.STALE_READ;
+        if (isDoubtfulRead) {
+            hasDoubtfulReads = true;
+        }
+        // Only a stale read lets the run go on, and hides no other violation.
+        boolean wasWhole = seen == null || (isDoubtfulRead && !endsAtWrongAnswer);
+        return new ReplayRun(
+                variation,
+                run.outcome(),
+                run.results().signatures(),
+                isCertain,
+                feeder.end(wasWhole && run.wasJudged(finding), run.hasTested(finding)),
+                run,
+                "",
+                seen == null
+                        ? FindingOrigin.UNKNOWN
+                        : feeder.names.withOrigin(seen).origin().after(origin));
+    }
+
+    /** A search does not close it, because it goes on with the same runner. */
+    @Override
+    public void close() {
+        runner.cleanUp();
+    }
+}

@@ -1,0 +1,101 @@
+package raft.harness.search.replay;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shares the work of a {@link FixConfirmationQuota} among the runs of a replay. A run takes a turn
+ * before it plays that, and gives it back if it has not counted. Thread-safe.
+ */
+final class ReplayAgenda {
+
+    /** If so many rounds were no occasion, and hardly any was one, more would not help. */
+    private static final int VAIN_ROUNDS_MAX = 10;
+
+    /**
+     * One round of the saved faults, or one variant.
+     *
+     * @param number each of the two kinds counts from 0
+     */
+    record Turn(boolean isRound, int number) {
+        FixEvidence evidence() {
+            return isRound ? FixEvidence.OCCASION : FixEvidence.VARIANT;
+        }
+    }
+
+    private final FixConfirmationQuota quota;
+
+    /** What has counted, or is under way. */
+    private FixEvidence taken;
+
+    private int roundCount = 1;
+    private int variantCount;
+
+    /**
+     * @param exact what the exact run has given
+     */
+    ReplayAgenda(FixConfirmationQuota quota, FixEvidence exact) {
+        this.quota = quota;
+        this.taken = exact;
+    }
+
+    /**
+     * Takes the kind of turn that is further behind. Returns null if none is wanted now.
+     *
+     * @param mayBeRound whether the caller can play the saved faults
+     */
+    synchronized @Nullable Turn take(boolean mayBeRound) {
+        FixEvidence needed = quota.needed();
+        boolean areRoundsBehind =
+                (long) taken.occasions() * needed.variants()
+                        <= (long) taken.variants() * needed.occasions();
+        Turn turn = null;
+        if (mayBeRound && wantsRound() && (areRoundsBehind || !wantsVariant())) {
+            turn = new Turn(true, roundCount++);
+        } else if (wantsVariant()) {
+            turn = new Turn(false, variantCount++);
+        }
+        taken = turn == null ? taken : taken.plus(turn.evidence());
+        return turn;
+    }
+
+    synchronized void giveBack(FixEvidence uncounted) {
+        taken = taken.minus(uncounted);
+    }
+
+    synchronized boolean hasTurn() {
+        return wantsRound() || wantsVariant();
+    }
+
+    /** Returns how many turns the counts still ask for; all if a budget is to be filled. */
+    synchronized int turnsLeft() {
+        FixEvidence missing = quota.needed().minus(taken);
+        return fillsBudget()
+                ? Integer.MAX_VALUE
+                : (wantsRound() ? missing.occasions() : 0) + Math.max(0, missing.variants());
+    }
+
+    synchronized FixEvidence taken() {
+        return taken;
+    }
+
+    private boolean wantsRound() {
+        boolean isInVain =
+                roundCount - taken.occasions() >= VAIN_ROUNDS_MAX * (taken.occasions() + 1);
+        boolean isNeeded =
+                taken.occasions() < quota.needed().occasions() && roundCount < quota.roundsMax();
+        return !isInVain && wants(isNeeded);
+    }
+
+    private boolean wantsVariant() {
+        return quota.checksFix() && wants(taken.variants() < quota.needed().variants());
+    }
+
+    private boolean wants(boolean isNeeded) {
+        FixConfirmationQuota.TimeLimit budget = quota.budget();
+        return (isNeeded || fillsBudget()) && (budget == null || budget.hasTime().getAsBoolean());
+    }
+
+    private boolean fillsBudget() {
+        return quota.budget() != null && quota.budget().isFilled();
+    }
+}
