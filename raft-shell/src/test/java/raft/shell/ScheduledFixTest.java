@@ -10,16 +10,16 @@ import raft.testing.NeedsPrograms;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 
-/**
- * README's story under the scheduler, from a search to FIXED. A store on one node keeps it short.
- */
+/** From a search to FIXED under the scheduler. */
 @Tag("containers") // Like containers, namespaces need the built lab.
 @NeedsPrograms({"python3", "gcc"})
 final class ScheduledFixTest extends ThreadsProject {
     private static final String RIGHT = "if os.path.exists(\"log\"):";
     private static final String WRONG = "if False:";
 
+    /** A store on one node keeps README's story short. */
     @Test
     void theFindingOfASearchComesBackUntilItIsFixed() throws Exception {
         Files.copy(
@@ -40,9 +40,47 @@ final class ScheduledFixTest extends ThreadsProject {
 
         edit(WRONG, RIGHT);
         assertThat(run(0, "replay")).contains("FIXED: node.py has changed");
-        assertThat(run(0, "replay kept.json --budget 1ms")).contains("in 0 of 1 runs now");
+        assertThat(run(0, "replay kept.json --budget 1ms")).contains("on 0 of 1 occasion now");
 
         OneNodeProject.replace(kept, "\"faults\" : 0", "\"faults\" : 7");
         assertThat(run(255, "replay kept.json")).contains("does not fit the faults");
+    }
+
+    /** A client gets the result of whichever entry commits at its index. */
+    @Test
+    void halfAFixIsCaughtAndTheWholeOneIsConfirmed() throws Exception {
+        for (String name : List.of("node.py", "client.py", "raft.options", "raft.names")) {
+            Files.copy(
+                    CommandRun.HOME.resolve("examples/sockets").resolve(name),
+                    project.resolve(name),
+                    StandardCopyOption.REPLACE_EXISTING);
+        }
+        Path node = project.resolve("node.py");
+        String whole = Files.readString(node);
+        edit("self.waiting[len(self.log), self.term]", "self.waiting[len(self.log)]");
+        edit(
+                "if (self.commit, entry[\"term\"]) in self.waiting:",
+                "if self.commit in self.waiting:");
+        edit("self.waiting.pop((self.commit, entry[\"term\"]))", "self.waiting.pop(self.commit)");
+        run(
+                1,
+                "search --fail-fast --no-shrink --virtual-time --nodes 3 --faults partition --seed"
+                        + " 1");
+        Path found = project.resolve("histories/latest").toRealPath();
+
+        // The mistake now needs the same node to lead again.
+        edit(
+                "if self.commit in self.waiting:",
+                "if self.role == 'leader' and self.commit in self.waiting:");
+        assertThat(run(1, "replay", found.toString()))
+                .contains("VIOLATION")
+                .doesNotContain("FIXED");
+        assertThat(run(1, "replay")).contains(SAME, "CAME BACK: in exactly the original run.");
+
+        Files.writeString(node, whole);
+        assertThat(run(0, "replay", found.toString()))
+                .containsPattern(
+                        "FIXED: node.py has changed, and the finding showed on none of \\d+"
+                                + " occasions");
     }
 }

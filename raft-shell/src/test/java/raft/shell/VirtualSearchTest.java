@@ -53,7 +53,7 @@ final class VirtualSearchTest extends ThreadsProject {
         edit(NO_SYNC, SYNC);
         assertThat(run(0, "replay"))
                 .containsPattern(
-                        "failed in [1-9]\\d* of \\d+ runs before, and in 0 of \\d+ runs now");
+                        "failed in [1-9]\\d* of \\d+ runs before, and on 0 of \\d+ occasions now");
     }
 
     /** The replay has another date at first. */

@@ -53,8 +53,8 @@ import java.util.concurrent.Callable;
         mixinStandardHelpOptions = true,
         header = "Repeat a saved run or finding, and check a fix",
         description = {
-            "Repeat a saved run on the program in this project. If its finding does not show, also"
-                    + " try other seeds, times and nodes.",
+            "Repeat a saved run on the program in this project. If its finding does not show,"
+                    + " search near it for the rest of the mistake.",
             "The last line is the result: CAME BACK, FIXED, NOT SHOWN or DIVERGED (docs/replay.md)."
         },
         footer = {

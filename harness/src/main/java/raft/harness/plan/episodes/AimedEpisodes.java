@@ -102,7 +102,9 @@ public final class AimedEpisodes {
             return hasFamily
                     || origin.families().contains(family.label())
                     || (family == FaultKind.Family.KILL
-                            && own.stream().anyMatch(FaultKind::restarts));
+                            && own.stream().anyMatch(FaultKind::restarts))
+                    // Episodes hold a timer back with a pause, which shrinking often drops.
+                    || (family == FaultKind.Family.PAUSE && origin.families().isEmpty());
         }
         // A slow disk also carries the load of some episodes.
         return hasFamily && (family == FaultKind.Family.MEMBERSHIP || kind == FaultKind.DISK_SLOW);

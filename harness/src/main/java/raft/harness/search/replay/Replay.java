@@ -201,14 +201,27 @@ public final class Replay {
         }
     }
 
-    /** One mistake can have several signatures, so after any violation nothing can show a fix. */
     private boolean isDecided() {
-        long testedCount = runs.stream().filter(ReplayRun::wasTested).count();
-        boolean isUseless = runs.size() - testedCount >= USELESS_RUNS_MAX * (testedCount + 1);
+        List<ReplayRun> tries =
+                runs.stream()
+                        .filter(run -> run.variation().kind() != RunVariation.Kind.OTHER_PLAN)
+                        .toList();
+        long testedCount = tries.stream().filter(ReplayRun::wasTested).count();
+        boolean isUseless = tries.size() - testedCount >= USELESS_RUNS_MAX * (testedCount + 1);
         return isUseless
-                || runs.stream().anyMatch(run -> run.shows(baseline.finding()))
-                || (quota.checksFix()
-                        && runs.stream().anyMatch(run -> run.shows(null) && run.isCertain()));
+                || runs.stream().anyMatch(run -> run.shows(baseline.finding()) || rulesOutFix(run));
+    }
+
+    /**
+     * One mistake can have several signatures, so nothing shows a fix after any violation. A few
+     * more runs of one plan may still show the saved finding itself.
+     */
+    private boolean rulesOutFix(ReplayRun run) {
+        return quota.checksFix()
+                && run.shows(null)
+                && run.isCertain()
+                && (run.variation().kind() == RunVariation.Kind.SEARCH
+                        || runs.size() >= USELESS_RUNS_MAX);
     }
 
     private String progress(FixEvidence begun) {

@@ -74,8 +74,9 @@ final class ReplayResultTest {
         try (RunPool pool = new RunPool(silent)) {
             return new Replay(
                             player,
+                            null,
                             baseline,
-                            limit.apply(FixConfirmationQuota.of(mode, rate)),
+                            limit.apply(FixConfirmationQuota.of(mode, rate, false)),
                             pool,
                             silent)
                     .play(2, Deadline.NEVER);
@@ -99,15 +100,15 @@ final class ReplayResultTest {
         "REAL,0,0,14,5"
     })
     void theOldRateDecidesHowManyRunsShowAFix(
-            ExecutionMode given, int failures, int runs, int passes, int nearby) throws Exception {
+            ExecutionMode given, int failures, int runs, int occasions, int variants)
+            throws Exception {
         mode = given;
         rate = new FailureRate(failures, runs);
 
         ReplayResult result = replay(ReplayResultTest::passes);
 
         assertEnds(result, ReplayResult.Kind.FIXED, 0);
-        assertThat(List.of(result.passCount(), result.nearbyCount()))
-                .containsExactly(passes, nearby);
+        assertThat(result.evidence()).isEqualTo(new FixEvidence(occasions, variants));
         assertThat(
                         String.join(" ", new ReplayResultWording(result).details())
                                 .contains("was not measured"))
@@ -151,11 +152,11 @@ final class ReplayResultTest {
     }
 
     @Test
-    void halfAFixComesBackWithANearbyPlan() throws Exception {
+    void halfAFixComesBackWithAnotherPlan() throws Exception {
         ReplayResult result =
                 replay(
                         run ->
-                                run.equals(RunVariation.nearby(20))
+                                run.equals(new RunVariation(RunVariation.Kind.OTHER_PLAN, 20))
                                         ? fails(run, SAVED)
                                         : passes(run));
 
@@ -166,12 +167,20 @@ final class ReplayResultTest {
     }
 
     @Test
-    void anotherFindingKeepsTheStatusOfAViolation() throws Exception {
+    void anotherFindingMayBeTheSameMistake() throws Exception {
         assertEnds(
                 replay(run -> run.number() == 7 ? fails(run, OTHER) : passes(run)),
-                ReplayResult.Kind.FIXED,
+                ReplayResult.Kind.NOT_SHOWN,
                 1);
         assertEnds(replay(run -> fails(run, OTHER)), ReplayResult.Kind.NOT_SHOWN, 1);
+    }
+
+    @Test
+    void anotherFindingInTheExactRunDoesNotHideTheSavedOne() throws Exception {
+        assertEnds(
+                replay(run -> fails(run, run.isExact() ? OTHER : SAVED)),
+                ReplayResult.Kind.CAME_BACK,
+                1);
     }
 
     @Test
@@ -208,6 +217,6 @@ final class ReplayResultTest {
                                         ""));
 
         assertEnds(result, ReplayResult.Kind.NOT_SHOWN, 2);
-        assertThat(result.runs()).hasSizeLessThan(10);
+        assertThat(result.runs()).filteredOn(run -> !run.variation().isAimed()).hasSizeLessThan(10);
     }
 }

@@ -1,5 +1,7 @@
 package raft.harness.search.warm;
 
+import com.google.common.collect.ImmutableMultiset;
+
 import raft.checker.history.History;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryWriter;
@@ -8,6 +10,7 @@ import raft.harness.explain.report.Results;
 import raft.harness.explain.why.ViolationSignatures;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.GoalCounts;
+import raft.harness.faults.Trigger;
 import raft.harness.judge.FaultCounts;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Judgment;
@@ -20,7 +23,6 @@ import raft.harness.search.RunHandle;
 import raft.harness.search.RunResult;
 import raft.harness.search.TestSubjects;
 import raft.harness.subject.Subject;
-import raft.shell.drive.Conditions;
 
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
@@ -64,6 +66,7 @@ public final class FakeRunner implements ScenarioRunner {
     public double startCost = 1e-9;
     public boolean affordsRestart = true;
     ExecutionMode mode = ExecutionMode.REAL;
+    boolean sendsAwaitedMessages = true;
     private final Path folder;
     private final BiConsumer<Played, ObjectNode> bugs;
     private volatile boolean hasStarted;
@@ -115,7 +118,7 @@ public final class FakeRunner implements ScenarioRunner {
                                     mode,
                                     Set.of(),
                                     true,
-                                    FaultCounts.NONE));
+                                    faultCounts(played)));
             if (next == null) {
                 break;
             }
@@ -153,6 +156,18 @@ public final class FakeRunner implements ScenarioRunner {
                 Long.MAX_VALUE,
                 false,
                 RunResult.Cost.NONE);
+    }
+
+    FaultCounts faultCounts(Played played) {
+        return new FaultCounts(
+                played.faultCount(),
+                0,
+                played.scenario
+                        .plan()
+                        .steps()
+                        .filter(step -> sendsAwaitedMessages && step instanceof Trigger.Heard)
+                        .map(step -> ((Trigger.Heard) step).cue())
+                        .collect(ImmutableMultiset.toImmutableMultiset()));
     }
 
     private static boolean goesOn(ObjectNode results, Conditions conditions) {

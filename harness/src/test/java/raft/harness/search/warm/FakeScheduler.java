@@ -17,7 +17,6 @@ import raft.harness.search.RunHandle;
 import raft.harness.search.RunResult;
 import raft.harness.search.TestSubjects;
 import raft.harness.subject.Subject;
-import raft.shell.drive.Conditions;
 
 import tools.jackson.databind.node.ObjectNode;
 
@@ -26,7 +25,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -41,6 +40,11 @@ public final class FakeScheduler implements VirtualTimeRunner {
     public record Played(long seed, List<FaultKind> kinds, boolean isReplay) {}
 
     public final AtomicInteger replayCount = new AtomicInteger();
+
+    /** What each cluster has played. */
+    public final List<List<Scenario>> clusters = new CopyOnWriteArrayList<>();
+
+    public boolean sendsAwaitedMessages = true;
     private final Path folder;
     private final BiConsumer<Played, ObjectNode> bugs;
     private volatile boolean hasStarted;
@@ -86,6 +90,7 @@ public final class FakeScheduler implements VirtualTimeRunner {
                         (run, results) ->
                                 bugs.accept(played(run.scenario(), episodeScript), results));
         nodes.mode = ExecutionMode.SCHEDULED;
+        nodes.sendsAwaitedMessages = sendsAwaitedMessages;
         List<Scenario> episodes = new ArrayList<>(List.of(first));
         EpisodeSource noted =
                 progress -> {
@@ -95,8 +100,12 @@ public final class FakeScheduler implements VirtualTimeRunner {
                 };
         RunResult run = nodes.run(first, noted, conditions, handle);
         hasStarted |= run.outcome() != Outcome.ERROR;
+        clusters.add(episodes);
         PlanFile.keep(
-                ReproductionParameters.of(episodes, false, Set.of()),
+                ReproductionParameters.of(
+                        episodes,
+                        false,
+                        nodes.faultCounts(nodes.runs.getLast()).triggers().elementSet()),
                 Iterables.getFirst(run.results().signatures(), null),
                 run.planFile());
         return run;
