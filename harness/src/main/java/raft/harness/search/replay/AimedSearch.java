@@ -111,7 +111,7 @@ public final class AimedSearch implements AutoCloseable {
                         handle);
         Finding seen = run == null ? null : Finding.of(run);
         if (run == null || run.mayMislead()) {
-            return null;
+            return ReplayRun.discard(run);
         }
         boolean isCertain = seen == null || seen.isCertain();
         boolean isDoubtfulRead =

@@ -93,7 +93,7 @@ public final class FastClockPlayer implements PlanPlayer {
 
         Finding seen = run == null ? null : Finding.of(run);
         if (run == null || run.mayMislead()) {
-            return null;
+            return ReplayRun.discard(run);
         }
         boolean isStale = seen != null && seen.kind() == FindingKind.STALE_READ;
         if (isStale) {

@@ -33,6 +33,7 @@ public final class Replay {
     private final @Nullable AimedSearch search;
     private final ReplayBaseline baseline;
     private final FixConfirmationQuota quota;
+    private final ReplayAgenda agenda;
     private final RunPool pool;
     private final SearchListener listener;
 
@@ -56,6 +57,7 @@ public final class Replay {
         this.search = search;
         this.baseline = baseline;
         this.quota = quota;
+        this.agenda = new ReplayAgenda(quota);
         this.pool = pool;
         this.listener = listener;
     }
@@ -79,8 +81,15 @@ public final class Replay {
      */
     public @Nullable ReplayResult play(int width, Deadline end)
             throws IOException, InterruptedException {
+        // The exact run of a changed program will most likely pass, so the search need not wait.
+        if (search != null && baseline.change().isCertain()) {
+            startOthers(width - 1);
+            // If the nodes do not start, the exact run says why.
+            running.forEach(job -> job.mayFail = true);
+        }
         ReplayRun exact = playAlone(RunVariation.EXACT, end);
         if (exact == null) {
+            pool.abortAll();
             return null;
         }
         ReplayBaseline.Likeness likeness = baseline.likeness(exact);
@@ -101,9 +110,12 @@ public final class Replay {
         }
         runs.add(exact);
 
+        agenda.giveBack(FixEvidence.OCCASION.minus(exact.evidence()));
         if (exact.outcome() != Outcome.ERROR) {
-            playOthers(new ReplayAgenda(quota, exact.evidence()), width, end);
+            playOthers(width, end);
         }
+        pool.abortAll();
+        takeEnded();
         return new ReplayResult(
                 baseline, quota, player.mode(), likeness, List.copyOf(runs), listener.isStopped());
     }
@@ -119,12 +131,13 @@ public final class Replay {
 
     private @Nullable ReplayRun playAlone(RunVariation variation, Deadline end)
             throws IOException, InterruptedException {
+        Queue<ReplayRun> own = new ConcurrentLinkedQueue<>();
         var _ =
                 pool.await(
-                        start(handle -> player.play(variation, handle)),
+                        start(handle -> player.play(variation, handle), own),
                         end::hasPassed,
                         player.progress());
-        return ended.poll();
+        return own.poll();
     }
 
     /** Plays one run. Returns null if it was aborted before it could show anything. */
@@ -133,39 +146,42 @@ public final class Replay {
         @Nullable ReplayRun play(RunHandle handle) throws IOException, InterruptedException;
     }
 
-    private RunPool.Job start(Work work) {
+    private RunPool.Job start(Work work, Queue<ReplayRun> results) {
         return pool.start(
                 handle -> {
                     ReplayRun run = work.play(handle);
-                    Stream.ofNullable(run).forEach(ended::add);
+                    Stream.ofNullable(run).forEach(results::add);
                     return run == null ? null : run.saved();
                 },
                 _ -> {});
     }
 
     /** A run that has begun comes to its end, because failures may take longer than passes. */
-    private void playOthers(ReplayAgenda agenda, int width, Deadline end)
-            throws IOException, InterruptedException {
+    private void playOthers(int width, Deadline end) throws IOException, InterruptedException {
+        takeEnded();
         while (!isDecided() && !listener.isStopped() && !end.hasPassed()) {
-            Work next = running.size() < width ? next(agenda) : null;
-            if (next != null) {
-                running.add(start(next));
-                continue;
-            }
+            startOthers(width);
             if (running.isEmpty()) {
                 return;
             }
             listener.progress("other runs", progress(agenda.taken()));
             pool.poll();
-            running.removeIf(job -> !pool.isRunning(job));
             takeEnded();
         }
-        pool.abortAll();
-        takeEnded();
+    }
+
+    private void startOthers(int width) {
+        while (running.size() < width) {
+            Work next = next();
+            if (next == null) {
+                return;
+            }
+            running.add(start(next, ended));
+        }
     }
 
     /** Returns null if no further run should start now. */
-    private @Nullable Work next(ReplayAgenda agenda) {
+    private @Nullable Work next() {
         AimedSearch warm = search;
         if (warm != null) {
             if (!agenda.hasTurn()) {
@@ -175,10 +191,10 @@ public final class Replay {
             return handle -> warm.play(cluster, agenda, handle);
         }
         ReplayAgenda.Turn turn = agenda.take(true);
-        return turn == null ? null : handle -> play(turn, agenda, handle);
+        return turn == null ? null : handle -> play(turn, handle);
     }
 
-    private @Nullable ReplayRun play(ReplayAgenda.Turn turn, ReplayAgenda agenda, RunHandle handle)
+    private @Nullable ReplayRun play(ReplayAgenda.Turn turn, RunHandle handle)
             throws IOException, InterruptedException {
         RunVariation variation =
                 turn.isRound()
@@ -192,6 +208,7 @@ public final class Replay {
     }
 
     private void takeEnded() throws IOException {
+        running.removeIf(job -> !pool.isRunning(job));
         for (ReplayRun run = ended.poll(); run != null; run = ended.poll()) {
             runs.add(run);
             // Hundreds of valid runs could fill the disk.

@@ -24,18 +24,14 @@ final class ReplayAgenda {
 
     private final FixConfirmationQuota quota;
 
-    /** What has counted, or is under way. */
-    private FixEvidence taken;
+    /** What has counted, or is under way. The exact run is the first round. */
+    private FixEvidence taken = FixEvidence.OCCASION;
 
     private int roundCount = 1;
     private int variantCount;
 
-    /**
-     * @param exact what the exact run has given
-     */
-    ReplayAgenda(FixConfirmationQuota quota, FixEvidence exact) {
+    ReplayAgenda(FixConfirmationQuota quota) {
         this.quota = quota;
-        this.taken = exact;
     }
 
     /**

@@ -6,8 +6,10 @@ import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.FindingOrigin;
 import raft.harness.search.RunResult;
+import raft.harness.support.files.FileTools;
 import raft.harness.virtual.sim.SimRun;
 
+import java.io.IOException;
 import java.util.List;
 
 /**
@@ -77,6 +79,14 @@ public record ReplayRun(
                 wasTested,
                 null,
                 run.judgment().words());
+    }
+
+    /** Deletes the folder of an aborted run, which nobody else knows. Returns null. */
+    static @Nullable ReplayRun discard(@Nullable RunResult aborted) throws IOException {
+        if (aborted != null) {
+            FileTools.deleteTree(aborted.folder());
+        }
+        return null;
     }
 
     /** Returns whether it has helped to judge a fix. */

@@ -44,7 +44,7 @@ public record VirtualTimePlayer(
                         : runner;
         RunResult run = nodes.play(varied, ScenarioRunner.Conditions.toTheEnd(waived), handle);
         return run == null || run.wasAborted()
-                ? null
+                ? ReplayRun.discard(run)
                 : ReplayRun.of(variation, run, wasTested(run));
     }
 
