@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 
 import raft.testing.NeedsPrograms;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -19,9 +20,7 @@ final class ScheduledFixTest extends ThreadsProject {
     private static final String RIGHT = "if os.path.exists(\"log\"):";
     private static final String WRONG = "if False:";
 
-    /** A store on one node keeps README's story short. */
-    @Test
-    void theFindingOfASearchComesBackUntilItIsFixed() throws Exception {
+    private void useOneNode() throws IOException {
         Files.copy(
                 OneNodeProject.STORES.resolve("node.py"),
                 project.resolve("node.py"),
@@ -29,6 +28,12 @@ final class ScheduledFixTest extends ThreadsProject {
         Files.writeString(
                 project.resolve("raft.options"),
                 "--run 'python3 -S node.py' --port 8000 --client 'python3 client.py' --nodes 1");
+    }
+
+    /** A store on one node keeps README's story short. */
+    @Test
+    void theFindingOfASearchComesBackUntilItIsFixed() throws Exception {
+        useOneNode();
         edit(RIGHT, WRONG);
         run(1, "search --fail-fast --seed 1 --faults kill --virtual-time");
         Path kept =
@@ -82,5 +87,17 @@ final class ScheduledFixTest extends ThreadsProject {
                 .containsPattern(
                         "FIXED: node.py has changed, and the finding showed on none of \\d+"
                                 + " occasions");
+    }
+
+    @Test
+    void aPromiseOfAvailabilityHoldsInTheReplayToo() throws Exception {
+        useOneNode();
+        run(1, "test --virtual-time --faults kill --availability total --time-limit 4s --seed 1");
+        Files.copy(project.resolve("histories/latest/plan.json"), project.resolve("kept.json"));
+
+        edit(RIGHT, RIGHT + "  # A harmless change.");
+
+        assertThat(run(1, "replay")).contains("CAME BACK");
+        assertThat(run(1, "replay kept.json")).contains("CAME BACK");
     }
 }

@@ -13,6 +13,7 @@ import java.time.Duration;
  * @param scheduled whether it ran under the scheduler
  * @param selfTest whether it began with the test of the client
  * @param faultLengthMillis null for the usual pace
+ * @param availability the share of the requests that must be served, or null
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record SavedTestSettings(
@@ -25,7 +26,8 @@ public record SavedTestSettings(
         int concurrency,
         long timeoutMillis,
         long timeMillis,
-        @Nullable Long faultLengthMillis) {
+        @Nullable Long faultLengthMillis,
+        @Nullable Double availability) {
 
     /** Returns its settings, without faults. What an old file lacks is left to the lab. */
     public RequestedSettings asked() {
@@ -46,7 +48,11 @@ public record SavedTestSettings(
                         false,
                         null),
                 millis(timeMillis),
-                null);
+                availability);
+    }
+
+    public Load load() {
+        return new Load(workload, rate, concurrency, Duration.ofMillis(timeoutMillis));
     }
 
     private static @Nullable Duration millis(long count) {

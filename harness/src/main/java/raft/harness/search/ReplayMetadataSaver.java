@@ -8,12 +8,15 @@ import raft.harness.explain.report.ReplayDivergence;
 import raft.harness.explain.report.Results;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.ShortPath;
+import raft.harness.faults.FaultPlan;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.FailureRate;
 import raft.harness.plan.FindingOrigin;
+import raft.harness.plan.Load;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.ReplayMetadata;
+import raft.harness.plan.Scenario;
 import raft.harness.subject.ProgramDigest;
 import raft.harness.subject.Subject;
 import raft.harness.support.files.FileFormat;
@@ -28,6 +31,8 @@ import tools.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -47,8 +52,32 @@ public final class ReplayMetadataSaver {
                     Path.of(results.run()),
                     Iterables.getFirst(results.signatures(), null),
                     rate,
-                    FindingOrigin.UNKNOWN,
+                    originOfTest(subject, results),
                     null);
+        }
+    }
+
+    /** Returns in which episode a storm under the scheduler has failed. */
+    private static FindingOrigin originOfTest(Subject subject, Results results) {
+        if (!subject.mode().usesScheduler() || results.signatures().isEmpty()) {
+            return FindingOrigin.UNKNOWN;
+        }
+        try {
+            FaultPlan plan = PlanFile.content(Path.of(results.run(), SavedRun.PLAN)).plan();
+            if (!plan.isPaced() || !plan.isStorm()) {
+                return FindingOrigin.UNKNOWN;
+            }
+            Scenario played =
+                    Scenario.ofRealNodes(0, plan.faults().getFirst().order(), plan, Load.USUAL);
+            Finding seen =
+                    Finding.withoutPreconditions(
+                            RunResult.ofTest(played, Set.of(), results, subject.mode()));
+            return seen == null
+                    ? FindingOrigin.UNKNOWN
+                    : FindingOrigin.of(seen.episodes(), Map.of());
+        } catch (IOException e) {
+            // Its replay then plays the whole test.
+            return FindingOrigin.UNKNOWN;
         }
     }
 

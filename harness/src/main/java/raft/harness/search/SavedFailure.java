@@ -11,6 +11,7 @@ import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Promise;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
+import raft.harness.judge.Rules;
 import raft.harness.plan.FailureRate;
 import raft.harness.plan.FindingOrigin;
 import raft.harness.plan.Load;
@@ -357,6 +358,12 @@ public final class SavedFailure {
                         .equals(run == null ? showed.verdict() : run.results().verdict());
     }
 
+    /** Returns whether its finding needs the promise of {@code --availability}. */
+    public boolean brokeAvailability() {
+        FindingSignature finding = finding();
+        return finding != null && finding.rule().equals(Rules.AVAILABILITY.name());
+    }
+
     public FailureRate rate() {
         return plan == null ? FailureRate.UNKNOWN : plan.rate();
     }
@@ -447,6 +454,17 @@ public final class SavedFailure {
     public boolean wasScheduled() {
         SavedTestSettings settings = settings();
         return hasEpisodes() || (settings != null && settings.scheduled());
+    }
+
+    /** Returns whether it is the finding of a test under the scheduler, in a known episode. */
+    public boolean isOfScheduledStorm() {
+        SavedTestSettings test = settings();
+        return test != null
+                && test.scheduled()
+                && scenarioFile == null
+                && finding() != null
+                && !brokeAvailability()
+                && origin().lastFault() > 0;
     }
 
     /** Returns whether it is the finding of a search of warm clusters, and has faults. */

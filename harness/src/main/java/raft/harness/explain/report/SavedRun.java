@@ -185,7 +185,8 @@ public final class SavedRun {
                 Math.max(
                         parameters.timeMillis(),
                         mayHaveGrown ? plan.faults().getLast().endMillis() : 0),
-                parameters.faultIntervalMillis());
+                parameters.faultIntervalMillis(),
+                parameters.availability());
     }
 
     /**

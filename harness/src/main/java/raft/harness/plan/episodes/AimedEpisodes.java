@@ -14,7 +14,6 @@ import raft.harness.plan.FindingOrigin;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -26,7 +25,7 @@ import java.util.stream.Stream;
 
 /**
  * Plans the episodes with which a search looks for the rest of a known mistake (docs/replay.md).
- * They stay near the finding's kinds of fault, because others would find other bugs. Thread-safe.
+ * They have only {@link RelatedFaults}. Thread-safe.
  */
 public final class AimedEpisodes {
 
@@ -55,14 +54,6 @@ public final class AimedEpisodes {
 
     private static final int SIMILAR_COUNT = 6;
 
-    /** The faults of these families need no rare circumstance. */
-    private static final Set<FaultKind.Family> ORDINARY =
-            Sets.immutableEnumSet(
-                    FaultKind.Family.PARTITION,
-                    FaultKind.Family.PACKETS,
-                    FaultKind.Family.KILL,
-                    FaultKind.Family.PAUSE);
-
     /**
      * @param turn null if the faults are the saved ones, which keep their load
      */
@@ -80,39 +71,11 @@ public final class AimedEpisodes {
     public AimedEpisodes(List<FaultPlan> saved, FindingOrigin origin, Set<FaultKind> allowed) {
         this.saved = saved;
         this.origin = origin;
-        Set<FaultKind> own = EnumSet.noneOf(FaultKind.class);
-        saved.forEach(plan -> own.addAll(plan.kinds()));
         this.kinds =
-                EpisodeCatalogue.faultsInRealTime().stream()
-                        .filter(allowed::contains)
-                        .filter(kind -> isNear(kind, own))
-                        .collect(Sets.toImmutableEnumSet());
-    }
-
-    private boolean isNear(FaultKind kind, Set<FaultKind> own) {
-        FaultKind.Family family = kind.family();
-        boolean hasFamily = own.stream().anyMatch(one -> one.family() == family);
-        if (own.contains(kind) || kind == FaultKind.PARTITION_ONE) {
-            return true;
-        }
-        if (kind.cutsPower()) {
-            return own.stream().anyMatch(FaultKind::cutsPower);
-        }
-        if (ORDINARY.contains(family) && kind != FaultKind.PAUSE_THREADS) {
-            return hasFamily
-                    || origin.families().contains(family.label())
-                    || (family == FaultKind.Family.KILL
-                            && own.stream().anyMatch(FaultKind::restarts))
-                    // Episodes hold a timer back with a pause, which shrinking often drops.
-                    || (family == FaultKind.Family.PAUSE && origin.families().isEmpty());
-        }
-        // A slow disk also carries the load of some episodes.
-        return hasFamily && (family == FaultKind.Family.MEMBERSHIP || kind == FaultKind.DISK_SLOW);
-    }
-
-    /** Returns the kinds of fault that the episodes may have, besides the saved ones. */
-    public Set<FaultKind> kinds() {
-        return kinds;
+                Sets.immutableEnumSet(
+                        Sets.intersection(
+                                RelatedFaults.of(saved, origin),
+                                Sets.intersection(allowed, EpisodeCatalogue.faultsInRealTime())));
     }
 
     /**
@@ -247,7 +210,7 @@ public final class AimedEpisodes {
             FaultKind kind = fault.kind();
             all.add(
                     List.of(
-                            ORDINARY.contains(kind.family()) ? kind.family() : kind,
+                            RelatedFaults.ORDINARY.contains(kind.family()) ? kind.family() : kind,
                             fault.target()));
             all.add(fault.clients());
         }

@@ -16,10 +16,8 @@ import java.util.Set;
  * They have the kinds of fault of the saved plan. See {@link AimedEpisodes} for warm clusters.
  *
  * @param runMillis how long the clients of a run work
- * @param isSimulated whether the lab knows the leader and the messages, whatever the plan waits for
  */
-public record AimedPlans(
-        FaultPlan saved, List<String> members, long runMillis, boolean isSimulated) {
+public record AimedPlans(FaultPlan saved, List<String> members, long runMillis) {
 
     /** Returns in turn the saved faults with a swapped role, and a plan with fresh choices. */
     public FaultPlan plan(long seed, int number) {
@@ -42,7 +40,7 @@ public record AimedPlans(
                         members,
                         kinds,
                         saved.electionMillis(),
-                        isSimulated || !saved.cues().isEmpty(),
+                        !saved.cues().isEmpty(),
                         knowsLeader());
         return EpisodeChainPlanner.test(seed, cluster, runMillis);
     }
@@ -57,6 +55,6 @@ public record AimedPlans(
     }
 
     private boolean knowsLeader() {
-        return isSimulated || saved.faults().stream().anyMatch(PlannedFault::needsLeader);
+        return saved.faults().stream().anyMatch(PlannedFault::needsLeader);
     }
 }

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * Aims the faults of a plan at nodes with other roles. A mistake is often fixed only for the role
  * in which it was seen. The faults keep their kinds, their order and their overlaps.
  */
-final class RoleSwaps {
+public final class RoleSwaps {
 
     private RoleSwaps() {}
 
@@ -26,7 +26,7 @@ final class RoleSwaps {
      * Returns the plans in which one fault hits a node with another role. In the first one, both
      * ends of each message change places, if the plan aims at those.
      */
-    static List<FaultPlan> of(FaultPlan plan) {
+    public static List<FaultPlan> of(FaultPlan plan) {
         List<PlannedFault> faults = plan.faults();
         List<FaultPlan> all = new ArrayList<>();
         List<PlannedFault> mirrored =

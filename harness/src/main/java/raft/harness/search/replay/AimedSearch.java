@@ -3,10 +3,12 @@ package raft.harness.search.replay;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.FaultKind;
+import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
 import raft.harness.judge.FindingKind;
 import raft.harness.judge.FindingSignature;
 import raft.harness.plan.FindingOrigin;
+import raft.harness.plan.PlanFile;
 import raft.harness.plan.SavedTestSettings;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.episodes.AimedEpisodes;
@@ -26,8 +28,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Checks the fix of a search's finding on warm clusters. They have its size, workload and waivers,
- * and play its {@link SavedRound} between {@link AimedEpisodes}. Thread-safe.
+ * Checks the fix of a finding on warm clusters. They have its size, workload and waivers, and play
+ * its {@link SavedRound} between {@link AimedEpisodes}. Thread-safe.
  */
 public final class AimedSearch implements AutoCloseable {
 
@@ -88,13 +90,36 @@ public final class AimedSearch implements AutoCloseable {
                 test == null || options.workload() != null
                         ? usual
                         : usual.with(usual.load().with(test.workload()));
+        return new AimedSearch(runner, saved, script(start, whole.plan()), options);
+    }
+
+    /**
+     * @param saved it {@link SavedFailure#isOfScheduledStorm}
+     */
+    static AimedSearch ofTest(ScenarioRunner runner, SavedFailure saved, SearchOptions options)
+            throws IOException {
+        SavedTestSettings test = Objects.requireNonNull(saved.settings());
+        Scenario start =
+                WarmScenarioFactory.emptyCluster(test.seed(), test.nodes(), options)
+                        .with(test.load());
+        FaultPlan storm =
+                PlanFile.read(
+                        Objects.requireNonNull(saved.planFile()),
+                        Scenario.members(start.options()));
+        // A storm has more faults than its run could get through.
+        List<PlannedFault> played =
+                storm.faults().stream().limit(saved.origin().lastFault()).toList();
+        return new AimedSearch(
+                runner, saved, script(start, PlanParts.only(storm, played)), options);
+    }
+
+    private static List<Scenario> script(Scenario start, FaultPlan whole) {
         List<Scenario> script = new ArrayList<>(List.of(start));
-        for (List<PlannedFault> faults : PlanParts.episodes(whole.plan())) {
-            script.add(
-                    WarmScenarioFactory.episode(
-                            start, PlanParts.only(whole.plan(), faults), start.load()));
+        for (List<PlannedFault> faults : PlanParts.episodes(whole)) {
+            FaultPlan plan = PlanParts.early(PlanParts.only(whole, faults));
+            script.add(WarmScenarioFactory.episode(start, plan, start.load()));
         }
-        return new AimedSearch(runner, saved, script, options);
+        return script;
     }
 
     /** Plays one cluster. Returns null if it was aborted before it could show anything. */

@@ -8,7 +8,6 @@ import raft.harness.judge.Gate;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.RunRecord;
 import raft.harness.plan.Scenario;
-import raft.harness.plan.episodes.AimedPlans;
 import raft.harness.search.PlantedBugScore;
 import raft.harness.search.RunHandle;
 import raft.harness.virtual.sim.NodeCode;
@@ -23,14 +22,14 @@ import java.util.function.LongSupplier;
 /** Plays a scenario in the simulation, without a folder. */
 final class InMemoryPlayer implements PlanPlayer {
 
-    private final Scenario scenario;
+    private final ScenarioVariations scenarios;
     private final Showed showed;
     private final NodeCode code;
     private final AtomicLong spentNanos = new AtomicLong();
     private final AtomicLong runCount = new AtomicLong();
 
-    InMemoryPlayer(Scenario scenario, Showed showed, NodeCode code) {
-        this.scenario = scenario;
+    InMemoryPlayer(ScenarioVariations scenarios, Showed showed, NodeCode code) {
+        this.scenarios = scenarios;
         this.showed = showed;
         this.code = code;
     }
@@ -41,15 +40,7 @@ final class InMemoryPlayer implements PlanPlayer {
     }
 
     Scenario scenario(RunVariation variation) {
-        long seed = scenario.options().seed();
-        var plans =
-                new AimedPlans(
-                        scenario.plan(),
-                        Scenario.members(scenario.options()),
-                        scenario.runNanos() / 1_000_000,
-                        true);
-        return scenario.with(scenario.options().withSeed(seed + variation.seedOffset()))
-                .with(variation.plan(plans, seed));
+        return scenarios.scenario(variation);
     }
 
     long runCount() {

@@ -50,7 +50,9 @@ public record OlderSimulationReplay(
         if (!saved.showed().isFailureElsewhere()) {
             return plain(saved);
         }
-        var player = new InMemoryPlayer(saved.scenario(), saved.showed(), code);
+        var player =
+                new InMemoryPlayer(
+                        ScenarioVariations.ofSeeds(saved.scenario()), saved.showed(), code);
         String change = change(saved, code);
         ReplayResult result = replay(saved, player, change);
         ReplayRun failed = result.shown();
@@ -142,7 +144,10 @@ public record OlderSimulationReplay(
             ReplayResult result =
                     replay(
                             saved,
-                            new InMemoryPlayer(saved.scenario(), saved.showed(), code),
+                            new InMemoryPlayer(
+                                    ScenarioVariations.ofSeeds(saved.scenario()),
+                                    saved.showed(),
+                                    code),
                             change);
             if (result.outcome() == Outcome.VALID) {
                 return new OlderSimulationReplay(

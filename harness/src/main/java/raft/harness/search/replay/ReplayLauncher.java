@@ -154,11 +154,14 @@ public final class ReplayLauncher {
                 : quota.filling(() -> end.secondsLeft() > seconds);
     }
 
-    /** Returns null unless warm clusters have shown the finding. */
+    /** Returns null unless the finding has come from episodes that a warm cluster can play. */
     private @Nullable AimedSearch search(Subject subject) throws IOException {
         if (subject.mode().usesScheduler() && source.hasEpisodes() && source.finding() != null) {
             return AimedSearch.inVirtualTime(
                     runner(subject).apart(), source, searchOptions(subject));
+        }
+        if (subject.mode().usesScheduler() && source.isOfScheduledStorm()) {
+            return AimedSearch.ofTest(runner(subject).apart(), source, searchOptions(subject));
         }
         if (subject.mode().repeatsExactly() || !source.isOfWarmCluster()) {
             return null;
@@ -210,6 +213,7 @@ public final class ReplayLauncher {
                     subject, source, testSettings(subject, members), null, options, listener);
         }
         Scenario scenario = source.scenario();
+        var scenarios = ScenarioVariations.of(source, subject, subject.policy().waived(waived));
         SavedRun run = source.run();
         RequestedSettings requestedSettings =
                 RequestedSettings.NOTHING
@@ -226,17 +230,18 @@ public final class ReplayLauncher {
                                 subject.policy(),
                                 members,
                                 scenario.options().seed()),
-                        scenario,
+                        scenarios,
                         options,
                         listener);
         // A run in memory knows no waivers, and no promise of availability.
         boolean fitsMemory =
                 subject.mode().runsInMemory()
                         && waived.isEmpty()
-                        && requestedSettings.availability() == null;
+                        && requestedSettings.availability() == null
+                        && !source.brokeAvailability();
         return fitsMemory
                 ? new SimulationPlayer(
-                        new InMemoryPlayer(scenario, source.showed(), subject.code()),
+                        new InMemoryPlayer(scenarios, source.showed(), subject.code()),
                         test,
                         run != null)
                 : test;

@@ -1,8 +1,5 @@
 package raft.harness.search.replay;
 
-import raft.harness.faults.FaultPlan;
-import raft.harness.plan.episodes.AimedPlans;
-
 /**
  * How one run of a replay differs from the original.
  *
@@ -24,7 +21,7 @@ public record RunVariation(Kind kind, int number) {
 
         OTHER_SEED,
 
-        /** Another seed, and one of the {@link AimedPlans}. */
+        /** Another seed, and other faults of the same kinds. */
         OTHER_PLAN,
 
         /** A warm cluster of the {@link AimedSearch}. */
@@ -43,12 +40,5 @@ public record RunVariation(Kind kind, int number) {
     /** Returns what it adds to the original's seed. */
     long seedOffset() {
         return number + (isAimed() ? FIRST_AIMED_SEED : 0);
-    }
-
-    /** Returns the plan of a run that needs a new cluster. */
-    FaultPlan plan(AimedPlans plans, long originalSeed) {
-        return kind == Kind.OTHER_PLAN
-                ? plans.plan(originalSeed + seedOffset(), number)
-                : plans.saved();
     }
 }

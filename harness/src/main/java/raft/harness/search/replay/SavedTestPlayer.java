@@ -10,7 +10,6 @@ import raft.harness.faults.FaultPlan;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.RequestedSettings;
 import raft.harness.plan.SavedTestSettings;
-import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
 import raft.harness.plan.SimOptions;
 import raft.harness.plan.SubjectRunDefaults;
@@ -35,25 +34,25 @@ final class SavedTestPlayer implements PlanPlayer {
     private final Subject subject;
     private final SavedFailure source;
     private final Settings settings;
-    private final @Nullable Scenario scenario;
+    private final @Nullable ScenarioVariations scenarios;
     private final ReplayOptions options;
     private final SearchListener listener;
     private final Set<String> runIds = Sets.newConcurrentHashSet();
 
     /**
-     * @param scenario null unless the lab delivers the nodes' messages
+     * @param scenarios null unless the lab delivers the nodes' messages
      */
     SavedTestPlayer(
             Subject subject,
             SavedFailure source,
             Settings settings,
-            @Nullable Scenario scenario,
+            @Nullable ScenarioVariations scenarios,
             ReplayOptions options,
             SearchListener listener) {
         this.subject = subject;
         this.source = source;
         this.settings = settings;
-        this.scenario = scenario;
+        this.scenarios = scenarios;
         this.options = options;
         this.listener = listener;
     }
@@ -73,9 +72,9 @@ final class SavedTestPlayer implements PlanPlayer {
         Settings varied = settings(variation);
         List<String> members = settings.members();
         SimOptions simulation =
-                scenario == null
+                scenarios == null
                         ? SimOptions.defaults(varied.seed(), members.size()).withNames(members)
-                        : scenario.options().withSeed(varied.seed());
+                        : scenarios.saved().options().withSeed(varied.seed());
         var run =
                 SubjectRun.planned(
                         nodes,
@@ -111,29 +110,41 @@ final class SavedTestPlayer implements PlanPlayer {
         }
         RunResult saved =
                 RunResult.ofTest(run.played(results), varied.asked().waived(), results, mode());
-        return ReplayRun.of(variation, saved, saved.outcome() == Outcome.VALID);
+        return ReplayRun.of(
+                variation,
+                saved,
+                saved.outcome() == Outcome.VALID
+                        && (varied.asked().availability() != null || !source.brokeAvailability()));
     }
 
     private Settings settings(RunVariation variation) {
-        FaultPlan plan = settings.plan();
-        RequestedSettings requestedSettings =
-                variation.isExact() || plan == null
-                        ? settings.asked()
-                        : settings.asked()
-                                .withPlan(
-                                        variation.plan(
-                                                new AimedPlans(
-                                                        plan,
-                                                        settings.members(),
-                                                        settings.time().toMillis(),
-                                                        scenario != null),
-                                                settings.seed()),
-                                        null);
+        long seed = settings.seed() + variation.seedOffset();
         return Settings.of(
-                requestedSettings,
+                variation.isAimed() ? aimed(variation, seed) : reseeded(variation),
                 subject.policy(),
                 settings.members(),
-                settings.seed() + variation.seedOffset());
+                seed);
+    }
+
+    private RequestedSettings reseeded(RunVariation variation) {
+        return variation.isExact() || settings.plan() == null
+                ? settings.asked()
+                : settings.asked().withPlan(settings.plan(), null);
+    }
+
+    /** The user has promised availability only under the saved faults. */
+    private RequestedSettings aimed(RunVariation variation, long seed) {
+        RequestedSettings asked = reseeded(variation).withAvailability(null);
+        if (scenarios != null && mode().runsInMemory()) {
+            return asked.repeating(scenarios.scenario(variation));
+        }
+        FaultPlan plan = settings.plan();
+        return plan == null
+                ? asked
+                : asked.withPlan(
+                        new AimedPlans(plan, settings.members(), settings.time().toMillis())
+                                .plan(seed, variation.number()),
+                        null);
     }
 
     @Override

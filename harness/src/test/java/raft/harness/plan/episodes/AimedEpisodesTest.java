@@ -194,7 +194,7 @@ final class AimedEpisodesTest {
                                 fault(1, FaultKind.PARTITION_ONE, Target.LEADER),
                                 fault(2, FaultKind.KILL_ONE, Target.ANY)),
                         isStorm);
-        var plans = new AimedPlans(saved, NODES, 30_000, false);
+        var plans = new AimedPlans(saved, NODES, 30_000);
 
         assertThat(IntStream.rangeClosed(1, 6).mapToObj(number -> plans.plan(number, number)))
                 .doesNotHaveDuplicates()
