@@ -1,9 +1,9 @@
 package raft.harness.clients.program;
 
 import raft.harness.support.files.FileTools;
+import raft.harness.support.files.SecretFreeText;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -20,23 +20,43 @@ import java.util.zip.CheckedOutputStream;
 /**
  * The files that a program's command names. Files that the program loads itself are unknown.
  *
- * @param fingerprint checksum of the files' content and of the other arguments. It stays the same
- *     if the files move. It is "" if a file cannot be read
+ * @param fingerprint checksum of the files' content and of the other arguments, without secrets. It
+ *     stays the same if the files move. It is "" if a file cannot be read
  */
 public record ProgramFiles(Program program, List<Path> files, String fingerprint) {
     public static ProgramFiles of(Program program) {
+        return of(program, true);
+    }
+
+    /**
+     * Returns whether a saved fingerprint is this program's, also if it is from 0.4.0 or earlier.
+     */
+    public boolean hasFingerprint(String saved) {
+        return saved.equals(fingerprint) || saved.equals(of(program, false).fingerprint);
+    }
+
+    /**
+     * @param isPortable false for the fingerprint with secrets and folders
+     */
+    private static ProgramFiles of(Program program, boolean isPortable) {
         List<String> command = program.command();
+        List<String> words = isPortable ? SecretFreeText.ofWords(command) : command;
         List<Path> files = new ArrayList<>();
         CRC32 sum = new CRC32();
         try (OutputStream summed = new CheckedOutputStream(OutputStream.nullOutputStream(), sum)) {
-            for (String word : command.subList(hasInterpreter(command) ? 1 : 0, command.size())) {
-                List<Path> named = filesOf(word);
+            for (int i = hasInterpreter(command) ? 1 : 0; i < command.size(); i++) {
+                List<Path> named = filesOf(words.get(i));
                 for (Path file : named) {
-                    try (InputStream content = Files.newInputStream(file)) {
-                        content.transferTo(summed);
+                    if (isPortable) {
+                        writeWithoutSecrets(file, summed);
+                    } else {
+                        Files.copy(file, summed);
                     }
                 }
-                summed.write((named.isEmpty() ? word + "\n" : "").getBytes(StandardCharsets.UTF_8));
+                if (named.isEmpty()) {
+                    String word = isPortable ? withoutFolder(words.get(i), files) : words.get(i);
+                    summed.write((word + "\n").getBytes(StandardCharsets.UTF_8));
+                }
                 files.addAll(named);
             }
         } catch (IOException | UncheckedIOException e) {
@@ -44,6 +64,21 @@ public record ProgramFiles(Program program, List<Path> files, String fingerprint
         }
         return new ProgramFiles(
                 program, List.copyOf(files), HexFormat.of().toHexDigits((int) sum.getValue()));
+    }
+
+    private static void writeWithoutSecrets(Path file, OutputStream output) throws IOException {
+        String text = SecretFreeText.isSecretFile(file) ? "" : SecretFreeText.ofFile(file);
+        if (text == null) {
+            Files.copy(file, output);
+        } else {
+            output.write(text.getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    /** Removes the folder of the program's first file from an argument. */
+    private static String withoutFolder(String word, List<Path> files) {
+        Path folder = files.isEmpty() ? null : files.getFirst().getParent();
+        return folder == null ? word : word.replace(folder.toString(), "");
     }
 
     /** An update of Python or Java does not change the user's program. */

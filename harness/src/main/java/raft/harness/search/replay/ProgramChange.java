@@ -125,7 +125,7 @@ public record ProgramChange(State state, List<String> parts) {
             return "";
         }
         if (showed.program() != null) {
-            return showed.program().equals(now.fingerprint()) ? "" : "its checksum differs";
+            return now.hasFingerprint(showed.program()) ? "" : "its checksum differs";
         }
         try {
             String edit = edit(scenario, now);

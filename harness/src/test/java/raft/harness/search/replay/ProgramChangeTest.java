@@ -12,10 +12,13 @@ import raft.harness.virtual.sim.Showed;
 import raft.testing.NeedsPrograms;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.zip.CRC32;
 
 /** A program counts as changed only if there is evidence. */
 final class ProgramChangeTest {
@@ -36,6 +39,38 @@ final class ProgramChangeTest {
 
         write("node.sh", "fix", 100);
         assertThat(evidence(saved, "node.sh")).contains("checksum");
+    }
+
+    @Test
+    void checksumOfAScenarioHasNoSecretAndNoFolder() throws IOException {
+        Files.createDirectory(folder.resolve("copy"));
+        write("copy/node.sh", "bug", 100);
+
+        assertThat(withToken(folder, "one").fingerprint())
+                .isEqualTo(withToken(folder.resolve("copy"), "two").fingerprint());
+    }
+
+    @Test
+    void checksumOfAnOlderScenarioStillMatches() throws IOException {
+        var sum = new CRC32();
+        sum.update(
+                ("bug--data=" + folder + "/data\n--token\none\n").getBytes(StandardCharsets.UTF_8));
+        String saved = HexFormat.of().toHexDigits((int) sum.getValue());
+
+        assertThat(withToken(folder, "one").hasFingerprint(saved)).isTrue();
+        write("node.sh", "fix", 100);
+        assertThat(withToken(folder, "one").hasFingerprint(saved)).isFalse();
+    }
+
+    private static ProgramFiles withToken(Path project, String token) throws IOException {
+        return ProgramFiles.of(
+                Program.find(
+                        "sh",
+                        List.of(
+                                project + "/node.sh",
+                                "--data=" + project + "/data",
+                                "--token",
+                                token)));
     }
 
     @Test
