@@ -12,6 +12,8 @@ import java.util.List;
  *
  * @param program the checksum of the tested program
  * @param options the checksum of the options that name it
+ * @param programWithoutGit the program's checksum in a copy without Git; null in plans of 0.4.0
+ * @param digestVersion the version of program.json whose method gave these checksums; null for 1
  * @param history the checksum of the history, if the scheduler can repeat it; otherwise null
  * @param rate how often the plan has failed; a {@link ReproductionParameters} has its own count
  * @param test null unless it was a test without a scenario
@@ -22,6 +24,8 @@ import java.util.List;
 public record ReplayMetadata(
         String program,
         @Nullable String options,
+        @Nullable String programWithoutGit,
+        @Nullable Integer digestVersion,
         @Nullable String history,
         FailureRate rate,
         List<String> waived,

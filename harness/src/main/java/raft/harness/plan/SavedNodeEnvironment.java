@@ -1,5 +1,6 @@
 package raft.harness.plan;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Maps;
@@ -11,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * Where and when nodes ran under the scheduler, and which variables they inherited. Paths and
@@ -23,6 +25,7 @@ import java.util.Objects;
  * @param interpreters the paths of those that the commands name
  * @param date what their wall clocks showed at the start, in ISO 8601
  * @param images the digest of each image in which they ran, by its name
+ * @param imageIds the IDs of today's images, by which plans of 0.4.0 name them; never saved
  */
 public record SavedNodeEnvironment(
         String folder,
@@ -31,7 +34,8 @@ public record SavedNodeEnvironment(
         Map<String, String> values,
         List<String> interpreters,
         String date,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> images) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> images,
+        @JsonIgnore Set<String> imageIds) {
 
     /** The date of all runs whose plans name none. */
     public static final String OLD_DATE = "2027-01-15T08:00:00Z";
@@ -44,15 +48,29 @@ public record SavedNodeEnvironment(
         lengths = present(lengths);
         values = present(values);
         images = present(images);
+        imageIds = Objects.requireNonNullElse(imageIds, Set.of());
         interpreters =
                 interpreters == null
                         ? List.of()
                         : interpreters.stream().filter(Objects::nonNull).toList();
     }
 
+    public SavedNodeEnvironment(
+            String folder,
+            String ids,
+            Map<String, Long> lengths,
+            Map<String, String> values,
+            List<String> interpreters,
+            String date,
+            Map<String, String> images) {
+        this(folder, ids, lengths, values, interpreters, date, images, Set.of());
+    }
+
     /** Returns the environment of nodes in containers, which inherit nothing. */
-    public static SavedNodeEnvironment ofImages(String date, Map<String, String> images) {
-        return new SavedNodeEnvironment("", "", Map.of(), Map.of(), List.of(), date, images);
+    public static SavedNodeEnvironment ofImages(
+            String date, Map<String, String> images, Set<String> imageIds) {
+        return new SavedNodeEnvironment(
+                "", "", Map.of(), Map.of(), List.of(), date, images, imageIds);
     }
 
     /** Returns it as far as a replay can restore it. */
@@ -62,7 +80,9 @@ public record SavedNodeEnvironment(
 
     /** Returns the names of the images that have another digest today. */
     public List<String> otherImages(SavedNodeEnvironment today) {
-        return List.copyOf(Maps.difference(images, today.images).entriesDiffering().keySet());
+        return Maps.difference(images, today.images).entriesDiffering().keySet().stream()
+                .filter(name -> !today.imageIds.contains(images.get(name)))
+                .toList();
     }
 
     private static <V> Map<String, V> present(@Nullable Map<String, V> all) {

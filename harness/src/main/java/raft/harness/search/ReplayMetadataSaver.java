@@ -93,6 +93,8 @@ public final class ReplayMetadataSaver {
                 new ReplayMetadata(
                         program.checksum(),
                         program.options(),
+                        program.checksumWithoutGit(subject.parts()),
+                        FileFormat.PROGRAM.version(),
                         subject.mode().usesScheduler() && run.isWhole()
                                 ? ReplayDivergence.historyChecksum(run)
                                 : null,
@@ -112,8 +114,11 @@ public final class ReplayMetadataSaver {
                 folder.resolve(FILE), FileFormat.PROGRAM.stamped(program).toPrettyString() + "\n");
     }
 
+    /** The content of program.json. */
+    public record SavedProgram(long version, ProgramDigest digest) {}
+
     /** Returns the program of a saved run, or null if the run does not list it. */
-    public static @Nullable ProgramDigest program(Path folder) {
+    public static @Nullable SavedProgram program(Path folder) {
         Path file = folder.resolve(FILE);
         try {
             JsonNode saved =
@@ -122,7 +127,9 @@ public final class ReplayMetadataSaver {
             SortedMap<String, String> parts = new TreeMap<>();
             saved.path("parts")
                     .forEachEntry((name, checksum) -> parts.put(name, checksum.asString("")));
-            return parts.isEmpty() ? null : new ProgramDigest(parts);
+            return parts.isEmpty()
+                    ? null
+                    : new SavedProgram(FileFormat.of(saved), new ProgramDigest(parts));
         } catch (IOException | JacksonException e) {
             return null;
         }

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -175,6 +176,21 @@ public record Choice(
             }
             return SecretVariables.withoutValues(words);
         }
+    }
+
+    /** Returns the files that its commands and variables name as the place of a secret. */
+    Set<Path> secretFiles(Path folder) {
+        return ProgramParts.secretsNamedIn(
+                folder,
+                Stream.concat(
+                        Stream.of(
+                                        run,
+                                        bin,
+                                        String.join(" ", binArguments),
+                                        client.program(),
+                                        client.leader())
+                                .filter(Objects::nonNull),
+                        nodes.words().stream()));
     }
 
     /** Returns whether this is our own node, perhaps with a planted bug. */

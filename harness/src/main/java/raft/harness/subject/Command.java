@@ -33,6 +33,7 @@ import raft.harness.real.netns.LocalNode;
 import raft.harness.real.netns.Namespaces;
 import raft.harness.real.netns.Workplace;
 import raft.harness.support.files.FileWarnings;
+import raft.harness.support.files.SecretFreeText;
 import raft.harness.support.files.ShellWords;
 import raft.harness.support.os.OperatingSystem;
 import raft.harness.system.ImageSource;
@@ -545,6 +546,8 @@ final class Command implements Subject {
                 workingFolder,
                 paths,
                 Stream.ofNullable(choice.image()).toList(),
+                files.texts().map(SecretFreeText::ofSettings).collect(Collectors.joining()),
+                choice.secretFiles(workingFolder),
                 files.texts().collect(Collectors.joining()));
     }
 }

@@ -8,6 +8,7 @@ import raft.harness.clients.program.UserClient;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.SlowStep;
 import raft.harness.plan.SubjectRunDefaults;
+import raft.harness.real.compose.ComposeFile;
 import raft.harness.real.compose.ComposedSystem;
 import raft.harness.real.compose.ServicePorts;
 import raft.harness.real.docker.DockerCluster;
@@ -25,9 +26,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** The services of a Compose file, with the user's client program. */
@@ -179,12 +182,18 @@ final class Composed extends InContainers {
 
     @Override
     public ProgramParts parts() {
-        List<Path> paths = new ArrayList<>(services.file().sources());
+        List<Path> paths = new ArrayList<>(services.file().buildSources());
+        paths.addAll(services.file().mounted());
         paths.addAll(choice().client().files());
+        Set<Path> leftOut = new HashSet<>(services.file().secretFiles());
+        leftOut.addAll(ComposeFile.withBase(file.toAbsolutePath().normalize()));
+        leftOut.addAll(choice().secretFiles(Path.of("").toAbsolutePath()));
         return new ProgramParts(
                 projects().getFirst(),
                 paths,
                 services.file().readyImages(),
+                services.file().content(),
+                leftOut,
                 services.file().settings());
     }
 }

@@ -17,6 +17,7 @@ import raft.harness.real.docker.engine.ContainerSpec;
 import raft.harness.real.docker.engine.Images;
 import raft.harness.real.docker.engine.ProjectFolder;
 import raft.harness.real.docker.engine.Sandbox;
+import raft.harness.real.docker.engine.UnpackedImage;
 import raft.harness.support.files.FileTools;
 import raft.harness.system.Deployment;
 import raft.harness.virtual.scheduled.HostRole;
@@ -24,6 +25,7 @@ import raft.harness.virtual.scheduled.SandboxClient;
 import raft.harness.virtual.scheduled.Service;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -79,6 +81,40 @@ final class ComposedNodes implements ImageNodes {
     @Override
     public Collection<ContainerSpec> containers(Consumer<String> progress) throws IOException {
         return specs(progress).values();
+    }
+
+    /** If a build may have put a secret into the image's layers, its sources stand for those. */
+    @Override
+    public String digest(UnpackedImage image) throws IOException {
+        ComposeFile file = services.file();
+        if (!file.readyImages().contains(image.name())) {
+            var sources =
+                    new ProgramParts(
+                            subject.projects().getFirst(),
+                            withNamedFiles(file.buildSources()),
+                            List.of(),
+                            "",
+                            file.secretFiles(),
+                            "");
+            if (file.buildsWithSecrets() || ProjectFiles.haveSecrets(sources)) {
+                return "sha256:" + ProgramDigest.of(sources, _ -> {}).checksum();
+            }
+        }
+        return image.identity().digest();
+    }
+
+    /** Adds the files that a Dockerfile copies by name, which need not look like code. */
+    private static List<Path> withNamedFiles(List<Path> sources) throws IOException {
+        List<Path> all = new ArrayList<>(sources);
+        for (Path dockerfile : sources.stream().filter(Files::isRegularFile).toList()) {
+            List<String> lines = Files.readAllLines(dockerfile, StandardCharsets.ISO_8859_1);
+            for (Path context : sources.stream().filter(Files::isDirectory).toList()) {
+                ProgramParts.namedIn(context, lines).stream()
+                        .filter(file -> file.startsWith(context))
+                        .forEach(all::add);
+            }
+        }
+        return all;
     }
 
     @Override

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.clients.program.UserClient;
 import raft.harness.real.docker.engine.ContainerSpec;
+import raft.harness.real.docker.engine.UnpackedImage;
 import raft.harness.real.host.Forwarding;
 import raft.harness.system.SystemUnderTest;
 import raft.harness.virtual.scheduled.SandboxClient;
@@ -38,7 +39,12 @@ interface ImageNodes {
     /** Returns the nodes' containers. The first call builds and unpacks their images. */
     Collection<ContainerSpec> containers(Consumer<String> progress) throws IOException;
 
-    /** The same for the clients. */
+    /** Returns the digest that a plan saves for the image of a node. */
+    default String digest(UnpackedImage image) throws IOException {
+        return image.identity().digest();
+    }
+
+    /** Returns the clients. The first call builds and unpacks their image. */
     SandboxClient client(Consumer<String> progress) throws IOException;
 
     Lineup lineup(Setup setup) throws IOException;

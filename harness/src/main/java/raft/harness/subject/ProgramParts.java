@@ -5,12 +5,16 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.run.PlantedBug;
 import raft.harness.support.files.FileTools;
 import raft.harness.support.files.Git;
+import raft.harness.support.files.SecretVariables;
 
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -18,10 +22,37 @@ import java.util.stream.Stream;
  *
  * @param project the folder whose Git commit names the program; null if it is not the user's
  * @param paths files, and folders with sources or build results
- * @param settings any other text that defines the nodes
+ * @param settings any other text that defines the nodes, without secrets
+ * @param leftOut the full paths of files that are secrets, or whose content is in the settings
+ * @param olderSettings the settings for {@link OlderProgramDigest}, which may hold secrets
  */
 public record ProgramParts(
-        @Nullable Path project, List<Path> paths, List<String> images, String settings) {
+        @Nullable Path project,
+        List<Path> paths,
+        List<String> images,
+        String settings,
+        Set<Path> leftOut,
+        String olderSettings) {
+
+    /** As in "DB_PASSWORD_FILE=db.txt" or "--token-file t". */
+    private static final Pattern FILE_SETTING =
+            Pattern.compile(
+                    "(?i)(?<![\\w.-])-*([\\w.-]+)[_.-](?:FILE|PATH)[= ]['\"]?([^\\s'\";\\x00]+)");
+
+    public ProgramParts(
+            @Nullable Path project, List<Path> paths, List<String> images, String settings) {
+        this(project, paths, images, settings, Set.of(), settings);
+    }
+
+    /** Returns the files that commands or variables name as the place of a secret. */
+    static Set<Path> secretsNamedIn(Path folder, Stream<String> texts) {
+        return texts.flatMap(text -> FILE_SETTING.matcher(text).results())
+                .filter(setting -> SecretVariables.isSecret(setting.group(1), setting.group(2)))
+                .flatMap(setting -> named(folder, setting.group(2)))
+                .filter(Files::isRegularFile)
+                .collect(Collectors.toSet());
+    }
+
     /** Returns the sources of our own node, and the user's planted bug. */
     static ProgramParts ofOwnNode(Choice choice, Installation lab) {
         String bug = choice.bug();

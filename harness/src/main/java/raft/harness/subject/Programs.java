@@ -171,6 +171,7 @@ public final class Programs implements Subject {
                                 Path.of("").toAbsolutePath(), Objects.requireNonNull(choice.bin()))
                         .folder();
         paths.add(folder);
-        return new ProgramParts(folder, paths, List.of(), "");
+        return new ProgramParts(
+                folder, paths, List.of(), "", choice.secretFiles(Path.of("").toAbsolutePath()), "");
     }
 }

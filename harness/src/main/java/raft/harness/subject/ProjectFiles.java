@@ -1,5 +1,7 @@
 package raft.harness.subject;
 
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Streams;
 
 import org.jspecify.annotations.Nullable;
@@ -7,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.real.netns.WritableFolders;
 import raft.harness.support.files.Git;
+import raft.harness.support.files.SecretFreeText;
 
 import java.io.File;
 import java.io.IOException;
@@ -20,9 +23,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -35,6 +36,8 @@ import java.util.stream.Stream;
  * count.
  */
 public final class ProjectFiles {
+
+    public static final String OPTIONS_FILE = "raft.options";
 
     private static final int VISITS_MAX = 100_000;
 
@@ -64,24 +67,48 @@ public final class ProjectFiles {
 
     private ProjectFiles() {}
 
-    /** Returns each file by a name that stays the same if the project moves. */
-    static SortedMap<String, Path> of(ProgramParts program) {
-        Path project =
-                program.project() == null ? null : program.project().toAbsolutePath().normalize();
-        SortedMap<String, Path> all = new TreeMap<>();
-        for (Path path : roots(program)) {
-            Path base =
-                    project != null && path.startsWith(project)
-                            ? project
-                            : Objects.requireNonNullElse(path.getParent(), path);
-            String prefix = base.equals(project) ? "" : "…/";
-            for (Path file : Files.isDirectory(path) ? inFolder(path) : Set.of(path)) {
+    /**
+     * Returns the files of each of the program's paths.
+     *
+     * @param asksGit false for only those files that a copy without Git has too
+     */
+    static SetMultimap<Path, Path> of(ProgramParts program, boolean asksGit) {
+        SetMultimap<Path, Path> all = LinkedHashMultimap.create();
+        for (Path root : roots(program)) {
+            for (Path file : Files.isDirectory(root) ? inFolder(root, asksGit) : Set.of(root)) {
                 if (Files.isRegularFile(file)) {
-                    all.putIfAbsent(prefix + base.relativize(file), file);
+                    all.put(root, file);
                 }
             }
         }
         return all;
+    }
+
+    /**
+     * Returns whether one of these files must get no checksum, because it is a secret or its
+     * content counts among the settings.
+     */
+    static boolean isLeftOut(ProgramParts program, Path file) {
+        Path folder = file.resolveSibling("");
+        boolean isAmongSecrets =
+                folder.endsWith("secrets")
+                        && !top(program).startsWith(folder)
+                        && SecretFreeText.isPlainText(file);
+        return program.leftOut().stream().anyMatch(file::startsWith)
+                || (!hasNameOfCode(file.toString())
+                        && (isAmongSecrets || SecretFreeText.isSecretFile(file)));
+    }
+
+    /** Returns whether these paths have a secret that the lab knows of. */
+    static boolean haveSecrets(ProgramParts program) throws IOException {
+        for (Path file : of(program, true).values()) {
+            if (isLeftOut(program, file)
+                    || (Files.isReadable(file) && SecretFreeText.ofFile(file) != null)) {
+                return true;
+            }
+        }
+        return program.leftOut().stream()
+                .anyMatch(file -> roots(program).stream().anyMatch(file::startsWith));
     }
 
     /**
@@ -92,6 +119,24 @@ public final class ProjectFiles {
         return roots(program).stream()
                 .filter(path -> !path.startsWith(folder) && !WritableFolders.isOfSystem(path))
                 .toList();
+    }
+
+    /**
+     * Returns the folder of raft.options, which may be above the program's; otherwise that folder.
+     */
+    public static Path top(ProgramParts program) {
+        Path project =
+                Objects.requireNonNullElse(program.project(), Path.of(""))
+                        .toAbsolutePath()
+                        .normalize();
+        return Stream.iterate(project, Objects::nonNull, Path::getParent)
+                .filter(ProjectFiles::hasOptions)
+                .findFirst()
+                .orElse(project);
+    }
+
+    static boolean hasOptions(Path folder) {
+        return Files.isRegularFile(folder.resolve(OPTIONS_FILE));
     }
 
     /** Returns the interpreters that a program's commands name. */
@@ -105,7 +150,7 @@ public final class ProjectFiles {
         return List.copyOf(all);
     }
 
-    private static List<Path> roots(ProgramParts program) {
+    static List<Path> roots(ProgramParts program) {
         return program.paths().stream()
                 .map(path -> path.toAbsolutePath().normalize())
                 .distinct()
@@ -120,11 +165,15 @@ public final class ProjectFiles {
                         .contains(String.valueOf(path.getParent()));
     }
 
-    private static Set<Path> inFolder(Path folder) {
+    private static Set<Path> inFolder(Path folder, boolean asksGit) {
         Set<Path> files = new TreeSet<>();
-        Git.files(folder).stream()
-                .filter(file -> !isSkipped(folder.relativize(file).getParent()) && !isOfLab(file))
-                .forEach(files::add);
+        (asksGit ? Git.files(folder) : List.<Path>of())
+                .stream()
+                        .filter(
+                                file ->
+                                        !isSkipped(folder.relativize(file).getParent())
+                                                && !isOfLab(file))
+                        .forEach(files::add);
         Deque<File> waiting = new ArrayDeque<>(entries(folder.toFile()));
         for (int visits = 0; visits < VISITS_MAX && !waiting.isEmpty(); visits++) {
             File entry = waiting.remove();

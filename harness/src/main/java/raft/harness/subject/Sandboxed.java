@@ -14,6 +14,7 @@ import raft.harness.plan.SubjectRunDefaults;
 import raft.harness.real.docker.engine.ContainerSpec;
 import raft.harness.real.docker.engine.Engine;
 import raft.harness.real.docker.engine.ProjectFolder;
+import raft.harness.real.docker.engine.UnpackedImage;
 import raft.harness.real.host.Equipment;
 import raft.harness.support.files.FileTools;
 import raft.harness.virtual.scheduled.Places;
@@ -27,13 +28,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * A subject in containers, in virtual time. Its nodes and the scheduler share one container, the
@@ -115,13 +115,20 @@ final class Sandboxed implements Subject {
     @Override
     public SavedNodeEnvironment environment() throws IOException {
         Map<String, String> digests = new TreeMap<>();
-        Stream.concat(
-                        nodes.containers(remarks).stream(),
-                        Stream.of(nodes.client(remarks).container()))
-                .map(ContainerSpec::image)
-                .filter(Objects::nonNull)
-                .forEach(image -> digests.put(image.name(), image.digest()));
-        return SavedNodeEnvironment.ofImages(date.toString(), digests);
+        Set<String> ids = new HashSet<>();
+        for (ContainerSpec container : nodes.containers(remarks)) {
+            UnpackedImage image = container.image();
+            if (image != null) {
+                digests.put(image.name(), nodes.digest(image));
+                ids.addAll(image.identity().ids());
+            }
+        }
+        UnpackedImage client = nodes.client(remarks).container().image();
+        if (client != null) {
+            digests.put(client.name(), client.identity().digest());
+            ids.addAll(client.identity().ids());
+        }
+        return SavedNodeEnvironment.ofImages(date.toString(), digests, ids);
     }
 
     @Override

@@ -29,7 +29,7 @@ public final class TestSubjects implements Installation {
     private TestSubjects() {}
 
     public static Subject program(Object bin) throws Exception {
-        return of(bin.toString(), null, null, NO_CLIENT);
+        return of(bin.toString(), null, null, NO_CLIENT, USUAL_NODES);
     }
 
     /**
@@ -37,11 +37,19 @@ public final class TestSubjects implements Installation {
      */
     public static Subject sockets(Path folder) throws Exception {
         String client = "python3 " + HOME.resolve("examples/sockets/client.py");
+        return command(folder, "python3 node.py {index} {count}", client, Map.of());
+    }
+
+    /** Returns nodes of --run that listen on the ports from 8000 on. */
+    public static Subject command(
+            Path folder, String run, String client, Map<String, String> variables)
+            throws Exception {
         return of(
                 null,
-                "python3 node.py {index} {count}",
+                run,
                 folder,
-                new Choice.Client(client, List.of(), "{8000+index}", null));
+                new Choice.Client(client, List.of(), "{8000+index}", null),
+                new Choice.Nodes(variables, null, null, List.of(), false, null, null));
     }
 
     /**
@@ -84,25 +92,14 @@ public final class TestSubjects implements Installation {
         return Files.copy(bugs.resolve(id + ".json"), file, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    private static Subject of(String bin, String run, Path folder, Choice.Client client)
+    private static Subject of(
+            String bin, String run, Path folder, Choice.Client client, Choice.Nodes nodes)
             throws Exception {
         Subject subject =
                 Subjects.of(
                         new Choice(
-                                bin,
-                                List.of(),
-                                null,
-                                null,
-                                null,
-                                null,
-                                false,
-                                null,
-                                null,
-                                List.of(),
-                                run,
-                                folder,
-                                client,
-                                USUAL_NODES),
+                                bin, List.of(), null, null, null, null, false, null, null,
+                                List.of(), run, folder, client, nodes),
                         new TestSubjects());
         subject.prepare(List.of("n1", "n2", "n3"));
         return subject;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import raft.harness.support.files.Git;
@@ -100,5 +101,86 @@ final class ProgramDigestTest {
         write("b/.env", "DB_PASSWORD=two\nSYNC=0");
         write("c/.env", "DB_PASSWORD=two\nSYNC=1");
         assertThat(digest("b")).isEqualTo(digest("a")).isNotEqualTo(digest("c"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    .env.local       | DB=postgres://app:%s@db/main
+                    variables        | DB_PASSWORD=%s
+                    node.yml         | password: %s
+                    config.json      | {"token": "%s"}
+                    start.sh         | exec node --password %s
+                    Dockerfile       | ENV DB_PASSWORD=%s
+                    db_password.txt  | %s
+                    secrets/db       | %s
+                    tls.key          | %s
+                    """)
+    void aSecretInAFileOfGitIsInNoChecksum(String file, String text) throws IOException {
+        write("a/" + file, text.formatted("one"));
+        Git.ask(folder.resolve("a"), "init");
+        Git.ask(folder.resolve("a"), "add", "--force", ".");
+        String before = digest("a");
+        write("a/" + file, text.formatted("another"));
+
+        assertThat(digest("a")).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"token.py", "raft.conf.py", "secrets/store.go"})
+    void codeCountsEvenIfItLooksLikeASecret(String file) throws IOException {
+        write("a/" + file, "VOTE_KEY='term'");
+        String before = digest("a");
+        write("a/" + file, "VOTE_KEY='vote'");
+
+        assertThat(digest("a")).isNotEqualTo(before);
+    }
+
+    @Test
+    void aCloneMayLackAFileThatHasOnlySecrets() throws IOException {
+        write("a/.env", "# Not in Git.\nDB_PASSWORD=one\n");
+        write("a/node.py", "1");
+        write("b/node.py", "1");
+
+        assertThat(digest("b")).isEqualTo(digest("a"));
+    }
+
+    @Test
+    void theNameOfAFolderAboveOrBesideTheProjectDoesNotCount() throws IOException {
+        List<ProgramDigest> digests = new ArrayList<>();
+        for (String name : List.of("a", "b")) {
+            write(name + "/node.py", "1");
+            write(name + "/docker/Dockerfile", "1");
+            write(name + "-lib/wal.py", "1");
+            List<Path> paths = List.of(folder.resolve(name), folder.resolve(name + "-lib"));
+            var program =
+                    new ProgramParts(
+                            folder.resolve(name + "/docker"), paths, List.of(), paths.toString());
+            digests.add(ProgramDigest.of(program, _ -> {}));
+        }
+
+        assertThat(digests.getFirst()).isEqualTo(digests.getLast());
+        assertThat(digests.getFirst().parts()).containsKey("../node.py");
+    }
+
+    @Test
+    void anImageCountsByItsContentAndItsPlaceButNotByItsName() {
+        ProgramDigest saved = ofImages("a_store:1", "a_db:2");
+
+        assertThat(ofImages("b_store:1", "b_db:2").checksum()).isEqualTo(saved.checksum());
+        assertThat(ofImages("b_store:1", "b_db:2").changesSince(saved)).isEmpty();
+        assertThat(ofImages("b_store:3", "b_db:2").changesSince(saved))
+                .containsExactly("the image b_store:3");
+        assertThat(ofImages("a_db:2", "a_store:1").changesSince(saved)).hasSize(2);
+    }
+
+    /** The tag of each image stands for its content. */
+    private static ProgramDigest ofImages(String... images) {
+        return ProgramDigest.of(
+                new ProgramParts(null, List.of(), List.of(images), ""),
+                "",
+                image -> image.substring(image.indexOf(':')));
     }
 }

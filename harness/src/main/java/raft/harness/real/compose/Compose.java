@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -57,19 +58,20 @@ final class Compose {
                         + " docker-compose' (docs.docker.com/compose/install)");
     }
 
-    /** Returns a file as Compose reads it, with the services of all profiles. */
-    String config(Path file) throws IOException {
-        return run(Map.of(PROFILES, "*"), on(file, "config"));
+    /**
+     * Returns a file as Compose reads it, with the services of all profiles.
+     *
+     * @param variables these override the user's
+     */
+    String config(Path file, Map<String, String> variables) throws IOException {
+        Map<String, String> environment = new HashMap<>(variables);
+        environment.put(PROFILES, "*");
+        return run(environment, on(file, "config"));
     }
 
     private static List<String> on(Path file, String... command) {
         List<String> words = new ArrayList<>();
-        for (String name :
-                OverrideFiles.withBase(
-                        String.valueOf(file.getFileName()),
-                        other -> Files.isRegularFile(file.resolveSibling(other)))) {
-            words.addAll(List.of("-f", file.resolveSibling(name).toString()));
-        }
+        ComposeFile.withBase(file).forEach(one -> words.addAll(List.of("-f", one.toString())));
         words.addAll(List.of(command));
         return words;
     }

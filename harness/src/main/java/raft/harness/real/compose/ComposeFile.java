@@ -1,10 +1,14 @@
 package raft.harness.real.compose;
 
+import com.google.common.collect.Iterables;
+
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
+import raft.harness.support.files.SecretFreeText;
+import raft.harness.support.files.SecretVariables;
 import raft.harness.system.Deployment;
 
 import tools.jackson.databind.JsonNode;
@@ -16,14 +20,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -68,6 +75,9 @@ public final class ComposeFile {
     private final ObjectNode tree;
     private final SortedMap<String, Deployment.Host> hosts = new TreeMap<>();
 
+    /** The same file, resolved without the user's secrets and the name of the project. */
+    private ComposeFile neutral = this;
+
     /** Services that the tested ones depend on. */
     private final Set<String> helpers = new TreeSet<>();
 
@@ -89,13 +99,33 @@ public final class ComposeFile {
             throw new IOException(file + " does not exist; --compose takes your Compose file");
         }
         try {
-            ObjectNode tree = tree(compose.config(file));
-            return new ComposeFile(
-                    tree, file.toString(), services, compose.enabled(file, profiles(tree)), port);
+            ObjectNode tree = tree(compose.config(file, Map.of()));
+            Set<String> enabled = compose.enabled(file, profiles(tree));
+            var read = new ComposeFile(tree, file.toString(), services, enabled, port);
+            Map<String, String> variables = ComposeContent.neutralVariables(withBase(file), tree);
+            try {
+                if (!variables.isEmpty()) {
+                    ObjectNode other = tree(compose.config(file, variables));
+                    read.neutral = new ComposeFile(other, file.toString(), services, enabled, port);
+                }
+            } catch (IOException e) {
+                // A variable with a secret's name is something else, such as a duration.
+            }
+            return read;
         } catch (YamlEngineException e) {
             throw new IOException(
                     "cannot parse Compose's output for " + file + ": " + e.getMessage(), e);
         }
+    }
+
+    /** Returns a file, after its base if it is an override file. */
+    public static List<Path> withBase(Path file) {
+        return OverrideFiles.withBase(
+                        String.valueOf(file.getFileName()),
+                        other -> Files.isRegularFile(file.resolveSibling(other)))
+                .stream()
+                .map(file::resolveSibling)
+                .toList();
     }
 
     /** Reads the output of {@code compose config}. */
@@ -167,6 +197,7 @@ public final class ComposeFile {
         hosts.putAll(same.hosts);
         helpers.addAll(same.helpers);
         leftOut.addAll(same.leftOut);
+        neutral = same.neutral;
         drafts.forEach(
                 (name, draft) ->
                         service(name)
@@ -523,8 +554,105 @@ public final class ComposeFile {
         return tree.toString();
     }
 
-    /** Returns the folders from which the started services are built, and what they mount. */
-    public List<Path> sources() {
+    /**
+     * Returns the {@link #settings} of a file as they would be in another folder. Compose names the
+     * project, its networks and its volumes after the folder.
+     */
+    public static String inFolder(String settings, Path folder, Path other) {
+        return settings.replaceAll(
+                "(?<=\"name\":\")" + Pattern.quote(projectName(folder)) + "(?=[\"_])",
+                projectName(other));
+    }
+
+    /** Returns whether these {@link #settings} have the project's name. Compose 1 leaves it out. */
+    public static boolean namesProject(String settings) {
+        return JsonMapper.shared().readTree(settings).has("name");
+    }
+
+    private static String projectName(Path folder) {
+        return String.valueOf(folder.getFileName())
+                .toLowerCase(Locale.ROOT)
+                .replaceAll("[^a-z0-9_-]", "")
+                .replaceFirst("^[_-]+", "");
+    }
+
+    /**
+     * Returns the settings with which a run starts the services, for a checksum. The text has no
+     * secrets, and names an image by its position in {@link #readyImages}.
+     */
+    public String content() {
+        StringBuilder content = new StringBuilder();
+        for (String name : Iterables.concat(hosts.keySet(), helpers)) {
+            ObjectNode service = neutral.service(name).deepCopy().remove(REPLACED);
+            service.remove(
+                    List.copyOf(service.propertyNames()).stream()
+                            .filter(key -> key.startsWith("x-"))
+                            .toList());
+            String image = service(name).path("image").asString("");
+            service.put("image", readyImages().indexOf(image));
+            // These have the real paths, and the volume of --data.
+            service.set("volumes", service(name).path("volumes").deepCopy());
+            Deployment.Host host = neutral.network(name);
+            String settings =
+                    List.of(
+                                    name,
+                                    host.port(),
+                                    host.hostname(),
+                                    host.aliases(),
+                                    new TreeSet<>(host.extraHosts()),
+                                    host.dns())
+                            + ComposeContent.of(service).toString();
+            content.append(
+                    SecretFreeText.withoutValuesOf(entries(service.path("environment")), settings));
+        }
+        return content.toString();
+    }
+
+    /** Returns the files of this machine that the services get as secrets. */
+    public Set<Path> secretFiles() {
+        Set<Path> files = new HashSet<>();
+        for (JsonNode secret : tree.path("secrets")) {
+            files.add(Path.of(secret.path("file").asString("")));
+        }
+        for (ObjectNode service : started()) {
+            Map<String, String> variables = entries(service.path("environment"));
+            variables
+                    .keySet()
+                    .removeIf(
+                            name ->
+                                    !name.endsWith("_FILE")
+                                            || !SecretVariables.isSecret(
+                                                    name.replaceFirst("_FILE$", ""), "any value"));
+            for (JsonNode written : service.path("volumes")) {
+                ObjectNode mount = Mounts.longForm(written);
+                Path source = Path.of(mount.path("source").asString(""));
+                Path target = Path.of(mount.path("target").asString(""));
+                if (target.startsWith("/run/secrets")) {
+                    files.add(source);
+                }
+                variables.values().stream()
+                        .map(Path::of)
+                        .filter(file -> file.startsWith(target))
+                        .forEach(file -> files.add(source.resolve(target.relativize(file))));
+            }
+        }
+        files.removeIf(file -> !file.isAbsolute());
+        return files;
+    }
+
+    /** Returns whether the build of a started service gets a secret. */
+    public boolean buildsWithSecrets() {
+        return started().stream()
+                .map(service -> service.path("build"))
+                .anyMatch(
+                        build ->
+                                build.has("secrets")
+                                        || !SecretFreeText.ofCommand(build.toString())
+                                                .equals(build.toString()));
+    }
+
+    /** Returns the folders and Dockerfiles from which the started services are built. */
+    public List<Path> buildSources() {
         List<Path> sources = new ArrayList<>();
         for (ObjectNode service : started()) {
             JsonNode build = service.path("build");
@@ -534,7 +662,6 @@ public final class ComposeFile {
                 sources.add(context);
                 sources.add(context.resolve(build.path("dockerfile").asString("Dockerfile")));
             }
-            sources.addAll(Mounts.sources(service));
         }
         return sources;
     }

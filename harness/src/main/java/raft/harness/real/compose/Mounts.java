@@ -85,7 +85,7 @@ final class Mounts {
     }
 
     /** Returns a mount in the long form. The short one is {@code [SOURCE:]TARGET[:OPTIONS]}. */
-    private static ObjectNode longForm(JsonNode mount) {
+    static ObjectNode longForm(JsonNode mount) {
         if (mount instanceof ObjectNode already) {
             return already;
         }

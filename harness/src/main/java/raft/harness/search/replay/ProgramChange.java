@@ -9,12 +9,17 @@ import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.SourceProjectFinder;
 import raft.harness.explain.why.SourceProject;
 import raft.harness.plan.ReplayMetadata;
+import raft.harness.plan.SavedNodeEnvironment;
+import raft.harness.real.compose.ComposeFile;
 import raft.harness.search.ReplayMetadataSaver;
 import raft.harness.search.SavedFailure;
+import raft.harness.subject.OlderProgramDigest;
 import raft.harness.subject.ProgramDigest;
 import raft.harness.subject.Programs;
+import raft.harness.subject.ProjectFiles;
 import raft.harness.subject.Subject;
 import raft.harness.support.files.Git;
+import raft.harness.support.files.SecretFreeText;
 import raft.harness.support.files.UserJson;
 import raft.harness.virtual.sim.ScenarioFile;
 import raft.harness.virtual.sim.Showed;
@@ -23,8 +28,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
 
 /**
  * Whether the user's program has changed since a run was saved. Only evidence makes it count as
@@ -45,6 +53,9 @@ public record ProgramChange(State state, List<String> parts) {
     static final ProgramChange UNKNOWN = new ProgramChange(State.UNKNOWN, List.of());
     static final ProgramChange SOME = new ProgramChange(State.CHANGED, List.of());
 
+    private static final ProgramChange OF_OPTIONS =
+            new ProgramChange(State.CHANGED, List.of(ProgramDigest.OPTIONS));
+
     /** Files that are copied or unpacked together get times that differ by less than this. */
     private static final Duration SAME_COPY = Duration.ofSeconds(2);
 
@@ -53,21 +64,35 @@ public record ProgramChange(State state, List<String> parts) {
         SavedRun run = source.run();
         Path scenario = source.scenarioFile();
         ReplayMetadata replayMetadata = source.recording();
-        ProgramDigest listed = run == null ? null : ReplayMetadataSaver.program(run.folder());
+        ReplayMetadataSaver.SavedProgram listed =
+                run == null ? null : ReplayMetadataSaver.program(run.folder());
         if (listed != null) {
-            List<String> parts = ProgramDigest.of(subject).changesSince(listed);
-            return parts.isEmpty() ? NONE : new ProgramChange(State.CHANGED, parts);
+            return listed.version() > 1
+                    ? ofParts(
+                            today(source, subject, listed.digest().options())
+                                    .changesSince(listed.digest()))
+                    : byOlderDigest(
+                            source, subject, older -> ofParts(older.changesSince(listed.digest())));
         }
-        String checksum =
-                replayMetadata != null
-                        ? replayMetadata.program()
-                        : scenario == null ? null : ScenarioFile.project(scenario);
+        if (replayMetadata != null) {
+            return replayMetadata.digestVersion() != null
+                    ? byPlan(
+                            replayMetadata,
+                            today(source, subject, replayMetadata.options()),
+                            subject)
+                    : byOlderDigest(source, subject, older -> byOlderPlan(replayMetadata, older));
+        }
+        String checksum = scenario == null ? null : ScenarioFile.project(scenario);
         if (checksum != null) {
+            // A scenario does not say which release has computed its checksum.
             ProgramDigest today = ProgramDigest.of(subject);
-            if (replayMetadata != null && !today.options().equals(replayMetadata.options())) {
-                return new ProgramChange(State.CHANGED, List.of(ProgramDigest.OPTIONS));
-            }
-            return checksum.equals(today.checksum()) ? NONE : SOME;
+            return checksum.equals(today.checksum())
+                            || checksum.equals(today.checksumWithoutGit(subject.parts()))
+                    ? NONE
+                    : byOlderDigest(
+                            source,
+                            subject,
+                            older -> older.gives(checksum, older.options()) ? NONE : SOME);
         }
         if (scenario != null
                 && subject instanceof Programs bin
@@ -75,6 +100,115 @@ public record ProgramChange(State state, List<String> parts) {
             return SOME;
         }
         return run == null ? UNKNOWN : byTimes(run, subject);
+    }
+
+    private static ProgramChange ofParts(List<String> parts) {
+        return parts.isEmpty() ? NONE : new ProgramChange(State.CHANGED, parts);
+    }
+
+    /** The options of a project that has moved may still name its former folder. */
+    private static ProgramDigest today(
+            SavedFailure source, Subject subject, @Nullable String savedOptions) {
+        ProgramDigest today = ProgramDigest.of(subject);
+        Move move = Move.of(source, subject);
+        return today.options().equals(savedOptions) || move == null
+                ? today
+                : ProgramDigest.ofMoved(subject, move.then());
+    }
+
+    private static ProgramChange byPlan(
+            ReplayMetadata saved, ProgramDigest today, Subject subject) {
+        if (!today.options().equals(saved.options())) {
+            return OF_OPTIONS;
+        }
+        return today.checksum().equals(saved.program())
+                        || today.checksum().equals(saved.programWithoutGit())
+                        || today.checksumWithoutGit(subject.parts()).equals(saved.program())
+                ? NONE
+                : SOME;
+    }
+
+    private static ProgramChange byOlderPlan(ReplayMetadata saved, OlderProgramDigest today) {
+        if (!today.gives(
+                saved.program(), Objects.requireNonNullElse(saved.options(), today.options()))) {
+            return SOME;
+        }
+        return today.options().equals(saved.options()) ? NONE : OF_OPTIONS;
+    }
+
+    /** Compares with checksums of 0.4.0, as they would be here and in the saved run's folder. */
+    private static ProgramChange byOlderDigest(
+            SavedFailure source,
+            Subject subject,
+            Function<OlderProgramDigest, ProgramChange> comparison)
+            throws IOException {
+        Path here = Path.of("").toAbsolutePath();
+        ProgramChange change = comparison.apply(new OlderProgramDigest(subject, here, here));
+        Move move = Move.of(source, subject);
+        if (change.isCertain() && move != null) {
+            ProgramChange there =
+                    comparison.apply(new OlderProgramDigest(subject, move.now(), move.then()));
+            change =
+                    !there.isCertain() || there.parts.size() <= change.parts.size()
+                            ? there
+                            : change;
+        }
+        return change.equals(OF_OPTIONS) && mayBeNameOrSecret(source, subject) ? UNKNOWN : change;
+    }
+
+    /**
+     * In 0.4.0, the options' checksum covers a Compose project's secrets, and its folder's name,
+     * which a copy of a plan does not have. So a difference is evidence only together with an edit.
+     */
+    private static boolean mayBeNameOrSecret(SavedFailure source, Subject subject)
+            throws IOException {
+        Path compose = subject.choice().compose();
+        Path plan = source.planFile();
+        if (compose == null || plan == null) {
+            return false;
+        }
+        String settings = subject.parts().olderSettings();
+        SavedRun run = source.run();
+        RunParameters.Source before = run == null ? null : run.parameters().source();
+        boolean hasSecrets = !SecretFreeText.ofCommand(settings).equals(settings);
+        if (before != null && (!hasSecrets || !before.arguments().equals(subject.arguments()))) {
+            return false;
+        }
+        List<Path> files = new ArrayList<>(ComposeFile.withBase(compose.toAbsolutePath()));
+        files.add(ProjectFiles.top(subject.parts()).resolve(ProjectFiles.OPTIONS_FILE));
+        if (!hasSecrets) {
+            files.add(compose.toAbsolutePath().resolveSibling(".env"));
+        }
+        files.removeIf(file -> !Files.exists(file));
+        return (hasSecrets || ComposeFile.namesProject(settings)) && edit(plan, files).isEmpty();
+    }
+
+    /** Where a folder of the project was for the saved run, and where it is now. */
+    private record Move(Path then, Path now) {
+        /** Returns null if the project has not moved, or if the saved files do not say. */
+        static @Nullable Move of(SavedFailure source, Subject subject) {
+            SavedRun run = source.run();
+            RunParameters.Source before = run == null ? null : run.parameters().source();
+            SavedNodeEnvironment environment = source.environment();
+            Path project = subject.parts().project();
+            Move move = null;
+            if (before != null) {
+                String file = Objects.requireNonNullElse(before.optionsFile(), "");
+                move =
+                        file.isEmpty()
+                                ? new Move(path(before.folder()), path(""))
+                                : new Move(
+                                        path(file).resolveSibling(""),
+                                        ProjectFiles.top(subject.parts()));
+            } else if (environment != null && !environment.folder().isEmpty() && project != null) {
+                move = new Move(path(environment.folder()), project.toAbsolutePath().normalize());
+            }
+            return move == null || move.then.equals(move.now) ? null : move;
+        }
+
+        private static Path path(String text) {
+            return Path.of(text.replace("\0", "")).toAbsolutePath().normalize();
+        }
     }
 
     /**
@@ -128,7 +262,7 @@ public record ProgramChange(State state, List<String> parts) {
             return now.hasFingerprint(showed.program()) ? "" : "its checksum differs";
         }
         try {
-            String edit = edit(scenario, now);
+            String edit = edit(scenario, now.files());
             return edit.isEmpty() ? replacement(scenario, showed, now) : edit;
         } catch (IOException e) {
             return "";
@@ -136,10 +270,10 @@ public record ProgramChange(State state, List<String> parts) {
     }
 
     /** Looks for a file of the program that was edited after the scenario was saved. */
-    private static String edit(Path scenario, ProgramFiles now) throws IOException {
+    private static String edit(Path scenario, List<Path> files) throws IOException {
         Path saved = scenario.toRealPath();
 
-        for (Path named : now.files()) {
+        for (Path named : files) {
             Path file = named.toRealPath();
             Path folder = file.resolveSibling("");
             String commit = Git.ask(folder, "log", "-1", "--format=%H", "--", saved.toString());
@@ -190,7 +324,7 @@ public record ProgramChange(State state, List<String> parts) {
                         && Collections.indexOfSubList(
                                         now.program().command(), failed.program().command())
                                 != 0;
-        return isOther && edit(scenario, failed).isEmpty() ? "it differs from " + bin : "";
+        return isOther && edit(scenario, failed.files()).isEmpty() ? "it differs from " + bin : "";
     }
 
     /** Returns the value of --bin that the scenario, its run or its search names, or null. */

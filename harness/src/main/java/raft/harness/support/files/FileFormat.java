@@ -46,7 +46,7 @@ public enum FileFormat {
     LINK_LINES(1),
     FILE_CHANGE_LINES(2),
     EXPERIMENT_LINES(2),
-    PROGRAM(1),
+    PROGRAM(2),
     NIGHT(2),
     NIGHT_SUMMARY(1),
     NIGHT_LINES(1),

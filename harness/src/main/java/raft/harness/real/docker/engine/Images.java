@@ -10,8 +10,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -165,16 +167,30 @@ public final class Images {
     }
 
     /**
-     * Returns the ID of an image, which is pulled if it is missing. Returns "" if that fails; a run
+     * Identifies an image, which is pulled if it is missing. If that fails, its digest is ""; a run
      * then says why.
      */
-    public static String id(String image, Consumer<String> progress) {
+    public static ImageIdentity identity(String image, Consumer<String> progress) {
         try (Engine engine = Engine.connect()) {
-            ImageStore store = new Images(engine, progress).store;
-            store.fetch(image);
-            return store.id(image);
+            new Images(engine, progress).store.fetch(image);
+            return ImageIdentity.of(engine.commands().inspectImageCmd(image).exec());
         } catch (EngineException | RuntimeException e) {
-            return "";
+            return ImageIdentity.MISSING;
+        }
+    }
+
+    /**
+     * Returns the IDs that an image has here and in the other store. That reads the whole image.
+     */
+    public static Set<String> idsInAnyStore(String image) {
+        Set<String> ids = new LinkedHashSet<>(identity(image, _ -> {}).ids());
+        try (Engine engine = Engine.connect()) {
+            // Without a tag, the archive would have all images of the repository.
+            String id = String.valueOf(engine.commands().inspectImageCmd(image).exec().getId());
+            ids.addAll(ImageIdentity.idsIn(engine.commands().saveImageCmd(id).exec()));
+            return ids;
+        } catch (IOException | RuntimeException e) {
+            return ids;
         }
     }
 

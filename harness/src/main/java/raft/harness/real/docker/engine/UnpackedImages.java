@@ -8,7 +8,6 @@ import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.Capability;
 import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.Volume;
-import com.google.common.hash.Hashing;
 import com.google.common.primitives.Longs;
 
 import raft.harness.real.host.Shell;
@@ -16,7 +15,6 @@ import raft.harness.system.ImageSource;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -86,14 +84,7 @@ public final class UnpackedImages {
     /** Unpacks an image that the engine has, unless that has been done. */
     UnpackedImage ensure(String name, String image) throws IOException {
         InspectImageResponse facts = engine.commands().inspectImageCmd(image).exec();
-        List<String> layers =
-                Objects.requireNonNullElse(
-                        Objects.requireNonNull(facts.getRootFS()).getLayers(), List.of());
-        String files =
-                Hashing.sha256()
-                        .hashString(String.join(" ", layers), StandardCharsets.UTF_8)
-                        .toString();
-        String key = files.substring(0, 24);
+        String key = ImageIdentity.layersDigest(facts).substring(0, 24);
         if (!engine.architecture().equals(facts.getArch())) {
             throw new EngineException(
                     "the image %s is for %s, and virtual time runs only programs for %s; use an image for that processor, or --no-virtual-time"
@@ -112,11 +103,7 @@ public final class UnpackedImages {
                 COMPLETE.add(key);
             }
         }
-        Map<String, String> labels =
-                facts.getConfig() == null ? null : facts.getConfig().getLabels();
-        boolean isOfOneRun = Cleaner.isOfAnyRun(labels);
-        return new UnpackedImage(
-                name, isOfOneRun ? "sha256:" + files : String.valueOf(facts.getId()), key);
+        return new UnpackedImage(name, ImageIdentity.of(facts), key);
     }
 
     static boolean exists(Engine engine, String key) {
