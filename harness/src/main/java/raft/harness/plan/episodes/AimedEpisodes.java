@@ -1,6 +1,5 @@
 package raft.harness.plan.episodes;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 
 import org.jspecify.annotations.Nullable;
@@ -8,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
+import raft.harness.faults.GoalCounts;
 import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Trigger;
 import raft.harness.plan.FindingOrigin;
@@ -62,7 +62,11 @@ public final class AimedEpisodes {
     private final List<FaultPlan> saved;
     private final FindingOrigin origin;
     private final Set<FaultKind> kinds;
-    private final Map<ClusterCapabilities, List<Episode>> related = new ConcurrentHashMap<>();
+
+    /** Episodes that wait for a snapshot are the longest, and many stores have none. */
+    private volatile boolean hasSnapshots;
+
+    private final Map<ClusterCapabilities, List<Episode>> rankings = new ConcurrentHashMap<>();
 
     /**
      * @param saved the episodes of the finding's plan that have faults
@@ -81,9 +85,14 @@ public final class AimedEpisodes {
     /**
      * Plans the episode with this number. Few numbers from 0 on try each idea.
      *
+     * @param goals what the cluster has reached so far
      * @return null if the cluster can have none of the faults
      */
-    public @Nullable Variant variant(long seed, int number, ClusterCapabilities whole) {
+    public @Nullable Variant variant(
+            long seed, int number, ClusterCapabilities whole, GoalCounts goals) {
+        if (goals.count(CoverageGoal.SNAPSHOT) > 0) {
+            hasSnapshots = true;
+        }
         ClusterCapabilities cluster = whole.within(kinds);
         Slot slot = CYCLE.get(number % CYCLE.size());
         // Each source has two slots, which count on together.
@@ -97,7 +106,7 @@ public final class AimedEpisodes {
                 return new Variant(plan, null);
             }
         }
-        List<Episode> near = related.computeIfAbsent(cluster, this::related);
+        List<Episode> near = related(cluster);
         List<Episode> episodes =
                 slot.source == Source.RELATED && !near.isEmpty() ? near : drawn(cluster);
         int place = slot.source == Source.RELATED ? turn / 2 : turn;
@@ -163,15 +172,42 @@ public final class AimedEpisodes {
         return plan;
     }
 
-    /** Those in which a former leader is elected again come first. */
-    private static List<Episode> drawn(ClusterCapabilities cluster) {
-        return EpisodeCatalogue.drawnOn(cluster).stream()
+    /** Those in which a former leader is elected again come first, and then the most similar. */
+    private List<Episode> drawn(ClusterCapabilities cluster) {
+        return rankings.computeIfAbsent(cluster, this::ranked).stream()
+                .filter(EpisodeCatalogue.drawnOn(cluster)::contains)
+                .filter(one -> mayReachGoal(one, cluster))
                 .sorted(Comparator.comparing(one -> one.goal() != CoverageGoal.LEADS_AGAIN))
                 .toList();
     }
 
+    private boolean mayReachGoal(Episode episode, ClusterCapabilities cluster) {
+        return hasSnapshots
+                || !cluster.hearsRaft()
+                || !episode.goal().needs().contains(CoverageGoal.Need.SNAPSHOTS);
+    }
+
     /** Returns the episodes that have led to the finding, in turn with similar ones. */
     private List<Episode> related(ClusterCapabilities cluster) {
+        List<Episode> ranked = rankings.computeIfAbsent(cluster, this::ranked);
+        List<Episode> named =
+                ranked.stream().filter(one -> origin.episodes().contains(one.toString())).toList();
+        List<Episode> all = new ArrayList<>();
+        for (Episode similar :
+                ranked.stream()
+                        .filter(one -> mayReachGoal(one, cluster))
+                        .limit(SIMILAR_COUNT)
+                        .toList()) {
+            if (!named.isEmpty()) {
+                all.add(named.get(all.size() / 2 % named.size()));
+            }
+            all.add(similar);
+        }
+        return all;
+    }
+
+    /** Returns all possible episodes. Those that resemble the saved faults most come first. */
+    private List<Episode> ranked(ClusterCapabilities cluster) {
         List<Episode> possible =
                 Stream.concat(
                                 EpisodeCatalogue.ALL.stream(),
@@ -187,20 +223,9 @@ public final class AimedEpisodes {
                     one,
                     Sets.intersection(own, wanted).size() / (1.0 + Sets.union(own, wanted).size()));
         }
-        List<Episode> ranked =
-                possible.stream()
-                        .sorted(Comparator.comparing(likeness::get, Comparator.reverseOrder()))
-                        .toList();
-        List<Episode> named =
-                ranked.stream().filter(one -> origin.episodes().contains(one.toString())).toList();
-        List<Episode> all = new ArrayList<>();
-        for (Episode similar : Iterables.limit(ranked, SIMILAR_COUNT)) {
-            if (!named.isEmpty()) {
-                all.add(named.get(all.size() / 2 % named.size()));
-            }
-            all.add(similar);
-        }
-        return all;
+        return possible.stream()
+                .sorted(Comparator.comparing(likeness::get, Comparator.reverseOrder()))
+                .toList();
     }
 
     /** Returns what a plan does, without its times and nodes. */

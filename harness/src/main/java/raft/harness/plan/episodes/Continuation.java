@@ -24,16 +24,16 @@ enum Continuation {
         @Override
         FaultPlan after(FaultPlan first, PlanBuilder plan) {
             int chosen = pick(first, fault -> fault.target() == Target.LEADER, plan);
-            plan.beginWith(first);
-            if (plan.onceIn(2)) {
-                SharedFaultSequences.fillTail(plan, chosen);
-            }
+            beginWith(first, chosen, plan);
             SharedFaultSequences.elect(plan, chosen);
             return plan.build();
         }
     },
 
-    /** The node must start from the files that its first start has left, and then serve. */
+    /**
+     * The node must start from the files that its first start has left. Then it must lead, before
+     * any other leader can repair it.
+     */
     RESTARTS_TWICE {
         @Override
         boolean isPossible(FaultPlan first, ClusterCapabilities cluster) {
@@ -43,21 +43,31 @@ enum Continuation {
 
         @Override
         FaultPlan after(FaultPlan first, PlanBuilder plan) {
-            int chosen = pick(first, fault -> fault.kind().restarts(), plan);
-            plan.beginWith(first);
-            boolean hasRestarted = first.faults().get(chosen - 1).kind().restarts();
-            for (int left = hasRestarted ? 1 : 2; left > 0; left--) {
-                if (plan.onceIn(2)) {
-                    SharedFaultSequences.settle(plan);
-                }
-                int crash = plan.begin(SharedFaultSequences.worstCrash(plan.cluster), Target.ANY);
-                plan.like(crash, chosen);
-                plan.end(crash);
+            boolean followsRestart = plan.onceIn(2);
+            int chosen =
+                    pick(
+                            first,
+                            fault ->
+                                    followsRestart
+                                            ? fault.kind().restarts()
+                                            : fault.target() == Target.LEADER,
+                            plan);
+            beginWith(first, chosen, plan);
+            if (!first.faults().get(chosen - 1).kind().restarts() && plan.onceIn(2)) {
+                crash(chosen, plan);
             }
-            if (LEADS_AGAIN.isPossible(first, plan.cluster)) {
-                SharedFaultSequences.audit(plan, chosen);
+            if (LEADS_AGAIN.isPossible(first, plan.cluster) && !plan.onceIn(4)) {
+                SharedFaultSequences.elect(plan, chosen, () -> crash(chosen, plan));
+            } else {
+                crash(chosen, plan);
             }
             return plan.build();
+        }
+
+        private static void crash(int chosen, PlanBuilder plan) {
+            int crash = plan.begin(SharedFaultSequences.worstCrash(plan.cluster), Target.ANY);
+            plan.like(crash, chosen);
+            plan.end(crash);
         }
     },
 
@@ -70,7 +80,9 @@ enum Continuation {
         @Override
         FaultPlan after(FaultPlan first, PlanBuilder plan) {
             List<FaultPlan> all = RoleSwaps.of(first);
-            return all.get(plan.onceIn(3) ? 0 : plan.random.nextInt(all.size()));
+            // The swaps around a message come first, and are the most telling.
+            return all.get(
+                    plan.random.nextInt(plan.onceIn(2) ? Math.min(3, all.size()) : all.size()));
         }
     };
 
@@ -83,6 +95,14 @@ enum Continuation {
      * @param plan it is still empty
      */
     abstract FaultPlan after(FaultPlan first, PlanBuilder plan);
+
+    /** Many open writes leave the node with a tail that outlasts the next few. */
+    private static void beginWith(FaultPlan first, int chosen, PlanBuilder plan) {
+        plan.beginWith(first);
+        if (plan.onceIn(2)) {
+            SharedFaultSequences.fillTail(plan, chosen);
+        }
+    }
 
     /** Returns the ID of a random fault, and mostly of a preferred one. */
     private static int pick(

@@ -2,15 +2,18 @@ package raft.harness.plan.episodes;
 
 import com.google.common.collect.Iterables;
 
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.NodeReferences;
 import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Target;
+import raft.harness.faults.Trigger;
 
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -20,11 +23,24 @@ import java.util.stream.Stream;
  */
 public final class RoleSwaps {
 
+    /** The messages before and after each one, which go the other way. */
+    private static final Map<Cue, List<Cue>> NEIGHBOURS =
+            Map.of(
+                    Cue.VOTE_REQUEST, List.of(Cue.VOTE),
+                    Cue.VOTE, List.of(Cue.NEW_LEADER, Cue.VOTE_REQUEST),
+                    Cue.NEW_LEADER, List.of(Cue.VOTE),
+                    Cue.ENTRIES, List.of(Cue.ACKNOWLEDGEMENT),
+                    Cue.ACKNOWLEDGEMENT, List.of(Cue.COMMIT, Cue.ENTRIES),
+                    Cue.COMMIT, List.of(Cue.ACKNOWLEDGEMENT),
+                    Cue.SNAPSHOT, List.of(Cue.SNAPSHOT_ANSWER),
+                    Cue.SNAPSHOT_ANSWER, List.of(Cue.SNAPSHOT));
+
     private RoleSwaps() {}
 
     /**
-     * Returns the plans in which one fault hits a node with another role. In the first one, both
-     * ends of each message change places, if the plan aims at those.
+     * Returns the plans in which one fault hits a node with another role. If the plan aims at the
+     * ends of a message, those change places in the first few: at that message, and at the ones
+     * before and after it.
      */
     public static List<FaultPlan> of(FaultPlan plan) {
         List<PlannedFault> faults = plan.faults();
@@ -39,6 +55,19 @@ public final class RoleSwaps {
                         .toList();
         if (!mirrored.equals(faults)) {
             all.add(plan.with(mirrored));
+            for (Cue cue : plan.cues()) {
+                for (Cue other : NEIGHBOURS.getOrDefault(cue, List.of())) {
+                    all.add(
+                            plan.with(
+                                    faults.stream()
+                                            .map(
+                                                    fault ->
+                                                            fault.on(
+                                                                    at(other, cue, fault.trigger()),
+                                                                    fault.until()))
+                                            .toList()));
+                }
+            }
         }
         boolean knowsLeader = faults.stream().anyMatch(PlannedFault::needsLeader);
         for (PlannedFault fault : Iterables.filter(faults, RoleSwaps::mayHitAnyNode)) {
@@ -51,6 +80,15 @@ public final class RoleSwaps {
             }
         }
         return all;
+    }
+
+    private static Trigger at(Cue other, Cue old, Trigger trigger) {
+        return switch (trigger) {
+            case Trigger.Heard(Cue cue) when cue == old -> new Trigger.Heard(other);
+            case Trigger.After(Trigger event, Trigger first) ->
+                    new Trigger.After(at(other, old, event), at(other, old, first));
+            default -> trigger;
+        };
     }
 
     private static List<PlannedFault> otherAims(PlannedFault fault, boolean knowsLeader) {

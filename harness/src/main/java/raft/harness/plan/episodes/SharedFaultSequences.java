@@ -290,12 +290,21 @@ final class SharedFaultSequences {
      * node. So no other log can win.
      */
     static void elect(PlanBuilder plan, int chosen) {
+        elect(plan, chosen, () -> {});
+    }
+
+    /**
+     * @param beforeElection plans what happens while no other node that can be reached has that
+     *     write
+     */
+    static void elect(PlanBuilder plan, int chosen, Runnable beforeElection) {
         List<Integer> taken = new ArrayList<>(List.of(chosen));
         List<Integer> behind = cutMinority(plan, Target.NOT_LEADER, taken);
         plan.setClients(behind.getLast(), ClientPattern.PROBE);
         plan.await(new Trigger.NewWrite());
         List<Integer> rivals = cutMinority(plan, Target.LEADER, taken);
         plan.setClients(rivals.getLast(), ClientPattern.PROBE);
+        beforeElection.run();
         behind.forEach(plan::end);
         awaitSuccessor(plan);
         rivals.forEach(plan::end);

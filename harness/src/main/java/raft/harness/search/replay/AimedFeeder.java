@@ -21,7 +21,7 @@ import java.util.Deque;
 final class AimedFeeder implements ScenarioRunner.EpisodeSource {
 
     /** Some bugs need a short log, and a failed run should be quick to repeat. */
-    private static final int EPISODES_PER_LIFE = 24;
+    private static final int EPISODES_PER_LIFE = 30;
 
     final Scenario start;
     final EpisodeNames names = new EpisodeNames();
@@ -76,7 +76,8 @@ final class AimedFeeder implements ScenarioRunner.EpisodeSource {
                         : aimed.variant(
                                 round.start().options().seed(),
                                 turn.number(),
-                                progress.capabilities());
+                                progress.capabilities(),
+                                progress.goals());
         if (variant == null) {
             round.episodes().forEach(one -> left.add(saved(one, turn, progress)));
             return true;

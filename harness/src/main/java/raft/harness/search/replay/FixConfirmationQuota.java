@@ -10,12 +10,17 @@ import java.util.function.BooleanSupplier;
 /**
  * How much a replay must test to confirm a fix. Its exact run counts too.
  *
+ * @param least what any failure needs, however frequent it was
  * @param assumedPeriod see {@link FailureRate#passesNeeded}
  * @param roundsMax how often it plays the saved faults at most
  * @param budget null if only the counts decide
  */
 public record FixConfirmationQuota(
-        FixEvidence needed, int assumedPeriod, int roundsMax, @Nullable TimeLimit budget) {
+        FixEvidence least,
+        FixEvidence needed,
+        int assumedPeriod,
+        int roundsMax,
+        @Nullable TimeLimit budget) {
     /**
      * @param hasTime says whether there is time for more
      * @param isFilled whether the replay goes on beyond the counts
@@ -23,7 +28,12 @@ public record FixConfirmationQuota(
     record TimeLimit(BooleanSupplier hasTime, boolean isFilled) {}
 
     private FixConfirmationQuota(int occasions, int variants, int assumedPeriod, int roundsMax) {
-        this(new FixEvidence(occasions, variants), assumedPeriod, roundsMax, null);
+        this(
+                new FixEvidence(occasions, variants),
+                new FixEvidence(occasions, variants),
+                assumedPeriod,
+                roundsMax,
+                null);
     }
 
     /**
@@ -31,10 +41,10 @@ public record FixConfirmationQuota(
      * even a bug that always failed needs some occasions. In real time all is costly, and only a
      * frequent failure is likely to be found at all.
      */
-    private static FixConfirmationQuota least(ExecutionMode mode, boolean isWarm) {
+    private static FixConfirmationQuota usual(ExecutionMode mode, boolean isWarm) {
         if (mode.repeatsExactly()) {
             return isWarm
-                    ? new FixConfirmationQuota(10, 72, 20, 1_000)
+                    ? new FixConfirmationQuota(10, 54, 20, 1_000)
                     : new FixConfirmationQuota(20, 30, 20, 200);
         }
         return isWarm
@@ -48,12 +58,14 @@ public record FixConfirmationQuota(
      * @param isWarm whether there is an {@link AimedSearch}
      */
     public static FixConfirmationQuota of(ExecutionMode mode, FailureRate before, boolean isWarm) {
-        FixConfirmationQuota least = least(mode, isWarm);
+        FixConfirmationQuota usual = usual(mode, isWarm);
+        int occasions = Math.max(usual.least.occasions(), before.passesNeeded(usual.assumedPeriod));
         return new FixConfirmationQuota(
-                Math.max(least.needed.occasions(), before.passesNeeded(least.assumedPeriod)),
-                least.needed.variants(),
-                least.assumedPeriod,
-                least.roundsMax);
+                usual.least,
+                new FixEvidence(occasions, usual.least.variants()),
+                usual.assumedPeriod,
+                usual.roundsMax,
+                null);
     }
 
     /**
@@ -61,7 +73,7 @@ public record FixConfirmationQuota(
      * differ.
      */
     static FixConfirmationQuota withoutFinding(ExecutionMode mode) {
-        int count = mode.repeatsExactly() ? 0 : least(mode, false).needed.occasions();
+        int count = mode.repeatsExactly() ? 0 : usual(mode, false).least.occasions();
         return brief(count, count);
     }
 
@@ -73,13 +85,13 @@ public record FixConfirmationQuota(
     /** Returns this quota, cut short if the time ends first. */
     public FixConfirmationQuota atMost(BooleanSupplier hasTime) {
         return new FixConfirmationQuota(
-                needed, assumedPeriod, roundsMax, new TimeLimit(hasTime, false));
+                least, needed, assumedPeriod, roundsMax, new TimeLimit(hasTime, false));
     }
 
     /** Returns this quota with as much as fits into the time. */
     public FixConfirmationQuota filling(BooleanSupplier hasTime) {
         return new FixConfirmationQuota(
-                needed, assumedPeriod, roundsMax, new TimeLimit(hasTime, true));
+                least, needed, assumedPeriod, roundsMax, new TimeLimit(hasTime, true));
     }
 
     /** Returns whether it is for the question whether a mistake is gone in all its forms. */

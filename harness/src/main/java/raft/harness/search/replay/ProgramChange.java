@@ -9,17 +9,12 @@ import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.SourceProjectFinder;
 import raft.harness.explain.why.SourceProject;
 import raft.harness.plan.ReplayMetadata;
-import raft.harness.plan.SavedNodeEnvironment;
-import raft.harness.real.compose.ComposeFile;
 import raft.harness.search.ReplayMetadataSaver;
 import raft.harness.search.SavedFailure;
-import raft.harness.subject.OlderProgramDigest;
 import raft.harness.subject.ProgramDigest;
 import raft.harness.subject.Programs;
-import raft.harness.subject.ProjectFiles;
 import raft.harness.subject.Subject;
 import raft.harness.support.files.Git;
-import raft.harness.support.files.SecretFreeText;
 import raft.harness.support.files.UserJson;
 import raft.harness.virtual.sim.ScenarioFile;
 import raft.harness.virtual.sim.Showed;
@@ -28,11 +23,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.Function;
 
 /**
  * Whether the user's program has changed since a run was saved. Only evidence makes it count as
@@ -53,7 +45,7 @@ public record ProgramChange(State state, List<String> parts) {
     static final ProgramChange UNKNOWN = new ProgramChange(State.UNKNOWN, List.of());
     static final ProgramChange SOME = new ProgramChange(State.CHANGED, List.of());
 
-    private static final ProgramChange OF_OPTIONS =
+    static final ProgramChange OF_OPTIONS =
             new ProgramChange(State.CHANGED, List.of(ProgramDigest.OPTIONS));
 
     /** Files that are copied or unpacked together get times that differ by less than this. */
@@ -71,7 +63,7 @@ public record ProgramChange(State state, List<String> parts) {
                     ? ofParts(
                             today(source, subject, listed.digest().options())
                                     .changesSince(listed.digest()))
-                    : byOlderDigest(
+                    : OlderChecksums.compare(
                             source, subject, older -> ofParts(older.changesSince(listed.digest())));
         }
         if (replayMetadata != null) {
@@ -80,7 +72,8 @@ public record ProgramChange(State state, List<String> parts) {
                             replayMetadata,
                             today(source, subject, replayMetadata.options()),
                             subject)
-                    : byOlderDigest(source, subject, older -> byOlderPlan(replayMetadata, older));
+                    : OlderChecksums.compare(
+                            source, subject, older -> OlderChecksums.byPlan(replayMetadata, older));
         }
         String checksum = scenario == null ? null : ScenarioFile.project(scenario);
         if (checksum != null) {
@@ -89,7 +82,7 @@ public record ProgramChange(State state, List<String> parts) {
             return checksum.equals(today.checksum())
                             || checksum.equals(today.checksumWithoutGit(subject.parts()))
                     ? NONE
-                    : byOlderDigest(
+                    : OlderChecksums.compare(
                             source,
                             subject,
                             older -> older.gives(checksum, older.options()) ? NONE : SOME);
@@ -110,7 +103,7 @@ public record ProgramChange(State state, List<String> parts) {
     private static ProgramDigest today(
             SavedFailure source, Subject subject, @Nullable String savedOptions) {
         ProgramDigest today = ProgramDigest.of(subject);
-        Move move = Move.of(source, subject);
+        ProjectMove move = ProjectMove.of(source, subject);
         return today.options().equals(savedOptions) || move == null
                 ? today
                 : ProgramDigest.ofMoved(subject, move.then());
@@ -126,89 +119,6 @@ public record ProgramChange(State state, List<String> parts) {
                         || today.checksumWithoutGit(subject.parts()).equals(saved.program())
                 ? NONE
                 : SOME;
-    }
-
-    private static ProgramChange byOlderPlan(ReplayMetadata saved, OlderProgramDigest today) {
-        if (!today.gives(
-                saved.program(), Objects.requireNonNullElse(saved.options(), today.options()))) {
-            return SOME;
-        }
-        return today.options().equals(saved.options()) ? NONE : OF_OPTIONS;
-    }
-
-    /** Compares with checksums of 0.4.0, as they would be here and in the saved run's folder. */
-    private static ProgramChange byOlderDigest(
-            SavedFailure source,
-            Subject subject,
-            Function<OlderProgramDigest, ProgramChange> comparison)
-            throws IOException {
-        Path here = Path.of("").toAbsolutePath();
-        ProgramChange change = comparison.apply(new OlderProgramDigest(subject, here, here));
-        Move move = Move.of(source, subject);
-        if (change.isCertain() && move != null) {
-            ProgramChange there =
-                    comparison.apply(new OlderProgramDigest(subject, move.now(), move.then()));
-            change =
-                    !there.isCertain() || there.parts.size() <= change.parts.size()
-                            ? there
-                            : change;
-        }
-        return change.equals(OF_OPTIONS) && mayBeNameOrSecret(source, subject) ? UNKNOWN : change;
-    }
-
-    /**
-     * In 0.4.0, the options' checksum covers a Compose project's secrets, and its folder's name,
-     * which a copy of a plan does not have. So a difference is evidence only together with an edit.
-     */
-    private static boolean mayBeNameOrSecret(SavedFailure source, Subject subject)
-            throws IOException {
-        Path compose = subject.choice().compose();
-        Path plan = source.planFile();
-        if (compose == null || plan == null) {
-            return false;
-        }
-        String settings = subject.parts().olderSettings();
-        SavedRun run = source.run();
-        RunParameters.Source before = run == null ? null : run.parameters().source();
-        boolean hasSecrets = !SecretFreeText.ofCommand(settings).equals(settings);
-        if (before != null && (!hasSecrets || !before.arguments().equals(subject.arguments()))) {
-            return false;
-        }
-        List<Path> files = new ArrayList<>(ComposeFile.withBase(compose.toAbsolutePath()));
-        files.add(ProjectFiles.top(subject.parts()).resolve(ProjectFiles.OPTIONS_FILE));
-        if (!hasSecrets) {
-            files.add(compose.toAbsolutePath().resolveSibling(".env"));
-        }
-        files.removeIf(file -> !Files.exists(file));
-        return (hasSecrets || ComposeFile.namesProject(settings)) && edit(plan, files).isEmpty();
-    }
-
-    /** Where a folder of the project was for the saved run, and where it is now. */
-    private record Move(Path then, Path now) {
-        /** Returns null if the project has not moved, or if the saved files do not say. */
-        static @Nullable Move of(SavedFailure source, Subject subject) {
-            SavedRun run = source.run();
-            RunParameters.Source before = run == null ? null : run.parameters().source();
-            SavedNodeEnvironment environment = source.environment();
-            Path project = subject.parts().project();
-            Move move = null;
-            if (before != null) {
-                String file = Objects.requireNonNullElse(before.optionsFile(), "");
-                move =
-                        file.isEmpty()
-                                ? new Move(path(before.folder()), path(""))
-                                : new Move(
-                                        path(file).resolveSibling(""),
-                                        ProjectFiles.top(subject.parts()));
-            } else if (environment != null && !environment.folder().isEmpty() && project != null) {
-                move = new Move(path(environment.folder()), project.toAbsolutePath().normalize());
-            }
-            return move == null || move.then.equals(move.now) ? null : move;
-        }
-
-        private static Path path(String text) {
-            return Path.of(text.replace("\0", "")).toAbsolutePath().normalize();
-        }
     }
 
     /**
@@ -270,7 +180,7 @@ public record ProgramChange(State state, List<String> parts) {
     }
 
     /** Looks for a file of the program that was edited after the scenario was saved. */
-    private static String edit(Path scenario, List<Path> files) throws IOException {
+    static String edit(Path scenario, List<Path> files) throws IOException {
         Path saved = scenario.toRealPath();
 
         for (Path named : files) {

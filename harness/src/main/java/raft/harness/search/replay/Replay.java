@@ -7,6 +7,7 @@ import raft.harness.search.Deadline;
 import raft.harness.search.RunHandle;
 import raft.harness.search.RunPool;
 import raft.harness.search.SearchListener;
+import raft.harness.search.Shrinker;
 import raft.harness.support.files.FileTools;
 
 import java.io.IOException;
@@ -29,6 +30,9 @@ public final class Replay {
     /** If so many runs have not tested the finding, and hardly any has, more would not help. */
     private static final int USELESS_RUNS_MAX = 5;
 
+    /** Until then, the time has gone mostly into starts. */
+    private static final int ESTIMATED_FROM_TURN = 10;
+
     private final PlanPlayer player;
     private final @Nullable AimedSearch search;
     private final ReplayBaseline baseline;
@@ -40,6 +44,7 @@ public final class Replay {
     private final Queue<ReplayRun> ended = new ConcurrentLinkedQueue<>();
     private final List<ReplayRun> runs = new ArrayList<>();
     private final List<RunPool.Job> running = new ArrayList<>();
+    private final long bornNanos = System.nanoTime();
     private int clusterCount;
 
     /**
@@ -242,14 +247,25 @@ public final class Replay {
     }
 
     private String progress(FixEvidence begun) {
+        if (!quota.checksFix()) {
+            return "it has not shown in " + Shrinker.count(runs.size(), "run");
+        }
         FixEvidence needed = quota.needed();
-        return quota.checksFix()
-                ? "looking for it: occasion %d of %d, variant %d of %d"
+        String counts =
+                "occasion %d of %d, variant %d of %d"
                         .formatted(
                                 begun.occasions(),
                                 needed.occasions(),
                                 begun.variants(),
-                                needed.variants())
-                : "looking for it: run " + (runs.size() + 1);
+                                needed.variants());
+        int doneCount = begun.occasions() + begun.variants();
+        double minutes =
+                (System.nanoTime() - bornNanos)
+                        / 6e10
+                        / Math.max(1, doneCount)
+                        * agenda.turnsLeft();
+        return quota.budget() != null || doneCount < ESTIMATED_FROM_TURN
+                ? counts
+                : counts + ", about " + (long) Math.ceil(minutes) + " min left";
     }
 }

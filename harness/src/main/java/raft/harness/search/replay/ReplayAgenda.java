@@ -35,17 +35,13 @@ final class ReplayAgenda {
     }
 
     /**
-     * Takes the kind of turn that is further behind. Returns null if none is wanted now.
+     * Takes the next turn. Returns null if none is wanted now.
      *
      * @param mayBeRound whether the caller can play the saved faults
      */
     synchronized @Nullable Turn take(boolean mayBeRound) {
-        FixEvidence needed = quota.needed();
-        boolean areRoundsBehind =
-                (long) taken.occasions() * needed.variants()
-                        <= (long) taken.variants() * needed.occasions();
         Turn turn = null;
-        if (mayBeRound && wantsRound() && (areRoundsBehind || !wantsVariant())) {
+        if (mayBeRound && wantsRound() && (isRoundDue() || !wantsVariant())) {
             turn = new Turn(true, roundCount++);
         } else if (wantsVariant()) {
             turn = new Turn(false, variantCount++);
@@ -72,6 +68,17 @@ final class ReplayAgenda {
 
     synchronized FixEvidence taken() {
         return taken;
+    }
+
+    /** The many rounds of a rare failure come last, so that half a fix fails early. */
+    private boolean isRoundDue() {
+        boolean lacksRounds = taken.occasions() < quota.needed().occasions();
+        boolean lacksVariants = taken.variants() < quota.needed().variants();
+        FixEvidence mix = quota.least();
+        return lacksRounds == lacksVariants
+                ? (long) taken.occasions() * mix.variants()
+                        <= (long) taken.variants() * mix.occasions()
+                : lacksRounds;
     }
 
     private boolean wantsRound() {

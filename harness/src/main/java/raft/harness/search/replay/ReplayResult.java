@@ -109,9 +109,7 @@ public final class ReplayResult {
                 switch (baseline.change().state()) {
                     case CHANGED -> true;
                     case UNCHANGED -> false;
-                    case UNKNOWN ->
-                            baseline.rate().wasMeasured()
-                                    || (mode.runsInMemory() && !baseline.isOfOtherSimulation());
+                    case UNKNOWN -> mode.runsInMemory() && !baseline.isOfOtherSimulation();
                 };
         return baseline.hasFailed()
                 && mayBeFixed

@@ -248,7 +248,7 @@ public record ReplayResultWording(ReplayResult result) {
             return "";
         }
         if (result.evidence().covers(quota.needed())) {
-            return "The saved file does not say which program failed, or how often.";
+            return "The saved file does not say which program failed.";
         }
         String remedy =
                 quota.needed().occasions() > quota.roundsMax()

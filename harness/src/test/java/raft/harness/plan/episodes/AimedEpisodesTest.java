@@ -6,8 +6,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
+import raft.harness.faults.GoalCounts;
 import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Target;
 import raft.harness.faults.Trigger;
@@ -16,6 +18,7 @@ import raft.harness.plan.FindingOrigin;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 final class AimedEpisodesTest {
@@ -37,7 +40,7 @@ final class AimedEpisodesTest {
             FaultPlan saved, FindingOrigin origin, ClusterCapabilities cluster) {
         var aimed = new AimedEpisodes(List.of(saved), origin, ALL);
         return IntStream.range(0, 72)
-                .mapToObj(number -> aimed.variant(1, number, cluster))
+                .mapToObj(number -> aimed.variant(1, number, cluster, new GoalCounts()))
                 .filter(Objects::nonNull)
                 .toList();
     }
@@ -100,6 +103,43 @@ final class AimedEpisodesTest {
                                         .toList()
                                         .toString())
                 .containsExactly("[sender, receiver]", "[sender, sender]", "[receiver, receiver]");
+    }
+
+    @Test
+    void theCrashOfAVoterAlsoHitsTheCandidateAndTheWinner() {
+        FaultPlan saved =
+                plan(
+                        fault(1, FaultKind.KILL_ONE, Target.SENDER)
+                                .on(Trigger.parse("vote after 5 ms"), Trigger.TIME));
+
+        assertThat(RoleSwaps.of(saved))
+                .extracting(plan -> plan.faults().getFirst())
+                .extracting(kill -> kill.target().label() + " at " + kill.trigger())
+                .contains(
+                        "receiver at vote after 5 ms",
+                        "sender at new-leader after 5 ms",
+                        "sender at vote-request after 5 ms");
+    }
+
+    @Test
+    void onlyAStoreWithSnapshotsGetsTheirLongEpisodes() {
+        var aimed =
+                new AimedEpisodes(
+                        List.of(plan(fault(1, FaultKind.PARTITION_ONE, Target.LEADER))),
+                        FindingOrigin.UNKNOWN,
+                        ALL);
+        var goals = new GoalCounts();
+        Supplier<List<String>> played =
+                () ->
+                        names(
+                                IntStream.range(0, 100)
+                                        .mapToObj(
+                                                number -> aimed.variant(1, number, CLUSTER, goals))
+                                        .toList());
+
+        assertThat(played.get()).noneMatch(name -> name.startsWith("Snapshot"));
+        goals.add(CoverageGoal.SNAPSHOT, 1);
+        assertThat(played.get()).contains("SnapshotCatchUp");
     }
 
     @Test

@@ -123,10 +123,11 @@ final class ReplayResultTest {
         assertEnds(replay(ReplayResultTest::passes), ReplayResult.Kind.NOT_SHOWN, 2);
     }
 
-    @Test
-    void anOldPlanOfAnUnknownProgramPassesButShowsNoFix() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"0,0", "10,10"})
+    void anOldPlanOfAnUnknownProgramPassesButShowsNoFix(int failures, int runs) throws Exception {
         change = ProgramChange.UNKNOWN;
-        rate = FailureRate.UNKNOWN;
+        rate = new FailureRate(failures, runs);
         assertEnds(replay(ReplayResultTest::passes), ReplayResult.Kind.NOT_SHOWN, 0);
     }
 
