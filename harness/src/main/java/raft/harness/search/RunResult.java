@@ -1,5 +1,7 @@
 package raft.harness.search;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryReader;
 import raft.harness.cluster.ExecutionMode;
@@ -97,15 +99,16 @@ public record RunResult(
                         .allMatch(Results.GateResult::passed);
     }
 
-    /** Returns whether it had all its faults, and would have noticed this finding. */
-    public boolean hasTested(FindingSignature finding) {
+    /** Returns whether it had all its faults, and {@link #wasJudged}. */
+    public boolean hasTested(@Nullable FindingSignature finding) {
         return wasJudged(finding)
                 && results.faults().stream().noneMatch(fault -> fault.injected().equals("skipped"));
     }
 
-    /** Returns whether it would have noticed this finding. */
-    public boolean wasJudged(FindingSignature finding) {
-        return isComplete() && finding.failedGate(results.messages(), waived) == null;
+    /** Returns whether it would have noticed this finding; any one, if that is null. */
+    public boolean wasJudged(@Nullable FindingSignature finding) {
+        return isComplete()
+                && (finding == null || finding.failedGate(results.messages(), waived) == null);
     }
 
     /**

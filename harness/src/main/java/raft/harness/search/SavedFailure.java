@@ -467,13 +467,15 @@ public final class SavedFailure {
                 && origin().lastFault() > 0;
     }
 
-    /** Returns whether it is the finding of a search of warm clusters, and has faults. */
-    public boolean isOfWarmCluster() {
-        return plan != null
-                && (run == null || run.parameters().fromSearch())
-                && finding() != null
-                && plan.plan().isPaced()
-                && !plan.plan().faults().isEmpty();
+    /**
+     * Returns whether it is known to be the finding of a search of warm clusters, and has faults.
+     */
+    public boolean isOfWarmSearch() {
+        boolean isOfSearch =
+                run == null
+                        ? !origin().equals(FindingOrigin.UNKNOWN)
+                        : run.parameters().fromSearch();
+        return isOfSearch && plan != null && plan.finding() != null && hasPacedFaults();
     }
 
     /**
@@ -481,7 +483,15 @@ public final class SavedFailure {
      * same time.
      */
     public boolean suitsFastClocks() {
-        return isOfWarmCluster() && Objects.requireNonNull(finding()).kind().countsAtAnySpeed();
+        FindingSignature finding = finding();
+        return (run == null || run.parameters().fromSearch())
+                && finding != null
+                && finding.kind().countsAtAnySpeed()
+                && hasPacedFaults();
+    }
+
+    private boolean hasPacedFaults() {
+        return plan != null && plan.plan().isPaced() && !plan.plan().faults().isEmpty();
     }
 
     /** Returns null unless the scheduler has run it. */

@@ -81,8 +81,12 @@ enum Continuation {
         FaultPlan after(FaultPlan first, PlanBuilder plan) {
             List<FaultPlan> all = RoleSwaps.of(first);
             // The swaps around a message come first, and are the most telling.
-            return all.get(
-                    plan.random.nextInt(plan.onceIn(2) ? Math.min(3, all.size()) : all.size()));
+            FaultPlan swapped =
+                    all.get(
+                            plan.random.nextInt(
+                                    plan.onceIn(2) ? Math.min(3, all.size()) : all.size()));
+            // The saved time of an election may be a long guess, and now some waits are in vain.
+            return new FaultPlan(swapped.faults(), true, plan.cluster.electionMillis());
         }
     };
 

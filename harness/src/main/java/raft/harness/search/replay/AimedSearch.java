@@ -34,7 +34,7 @@ import java.util.Set;
 public final class AimedSearch implements AutoCloseable {
 
     private final ScenarioRunner runner;
-    private final FindingSignature finding;
+    private final @Nullable FindingSignature finding;
     private final SavedRound round;
     private final AimedEpisodes episodes;
     private final FindingOrigin origin;
@@ -49,7 +49,7 @@ public final class AimedSearch implements AutoCloseable {
             List<Scenario> script,
             SearchOptions options) {
         this.runner = runner;
-        this.finding = Objects.requireNonNull(saved.finding());
+        this.finding = saved.finding();
         this.origin = saved.origin();
         this.round = SavedRound.of(script, saved);
         this.episodes =
@@ -64,12 +64,12 @@ public final class AimedSearch implements AutoCloseable {
                 ScenarioRunner.Conditions.untilBrokenRule(options.waived())
                         .withIf(hasDiskFaults, ScenarioRunner.Condition.DISK_FAULTS)
                         .withIf(
-                                isRealTime && !finding.kind().countsAtAnySpeed(),
+                                isRealTime && !saved.suitsFastClocks(),
                                 ScenarioRunner.Condition.TRUE_SPEED);
     }
 
     /**
-     * @param saved it has a finding, and {@link SavedFailure#hasEpisodes}
+     * @param saved it has failed, and {@link SavedFailure#hasEpisodes}
      */
     public static AimedSearch inVirtualTime(
             ScenarioRunner runner, SavedFailure saved, SearchOptions options) throws IOException {

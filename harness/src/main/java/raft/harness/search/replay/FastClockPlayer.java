@@ -10,6 +10,7 @@ import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Rules;
 import raft.harness.plan.Load;
 import raft.harness.plan.Scenario;
+import raft.harness.plan.episodes.AimedPlans;
 import raft.harness.plan.episodes.EpisodeChainPlanner;
 import raft.harness.search.Deadline;
 import raft.harness.search.Finding;
@@ -129,15 +130,23 @@ public final class FastClockPlayer implements PlanPlayer {
         Rounds(RunVariation variation) {
             this.variation = variation;
 
+            long seed = Objects.requireNonNull(saved.seed()).number() + variation.seedOffset();
+            this.empty =
+                    WarmScenarioFactory.emptyCluster(
+                            seed, saved.scenario().options().nodeCount(), options);
             this.plans =
                     saved.scenarios().stream()
                             .map(one -> PlanParts.only(one.plan(), one.plan().faults()))
+                            .map(plan -> variation.isAimed() ? aimed(plan, seed) : plan)
                             .toList();
-            this.empty =
-                    WarmScenarioFactory.emptyCluster(
-                            Objects.requireNonNull(saved.seed()).number() + variation.number(),
-                            saved.scenario().options().nodeCount(),
-                            options);
+        }
+
+        private FaultPlan aimed(FaultPlan plan, long seed) {
+            return new AimedPlans(
+                            plan,
+                            Scenario.members(empty.options()),
+                            WarmScenarioFactory.STORM_TIME_MAX.toMillis())
+                    .plan(seed, variation.number());
         }
 
         @Override

@@ -43,7 +43,7 @@ final class ReplayAgenda {
         Turn turn = null;
         if (mayBeRound && wantsRound() && (isRoundDue() || !wantsVariant())) {
             turn = new Turn(true, roundCount++);
-        } else if (wantsVariant()) {
+        } else if (wantsVariant() && !(wantsRound() && lacksOnlyRounds())) {
             turn = new Turn(false, variantCount++);
         }
         taken = turn == null ? taken : taken.plus(turn.evidence());
@@ -72,13 +72,15 @@ final class ReplayAgenda {
 
     /** The many rounds of a rare failure come last, so that half a fix fails early. */
     private boolean isRoundDue() {
-        boolean lacksRounds = taken.occasions() < quota.needed().occasions();
-        boolean lacksVariants = taken.variants() < quota.needed().variants();
         FixEvidence mix = quota.least();
-        return lacksRounds == lacksVariants
-                ? (long) taken.occasions() * mix.variants()
-                        <= (long) taken.variants() * mix.occasions()
-                : lacksRounds;
+        return lacksOnlyRounds()
+                || (long) taken.occasions() * mix.variants()
+                        <= (long) taken.variants() * mix.occasions();
+    }
+
+    private boolean lacksOnlyRounds() {
+        return taken.occasions() < quota.needed().occasions()
+                && taken.variants() >= quota.needed().variants();
     }
 
     private boolean wantsRound() {

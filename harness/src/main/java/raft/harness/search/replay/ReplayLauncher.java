@@ -156,14 +156,14 @@ public final class ReplayLauncher {
 
     /** Returns null unless the finding has come from episodes that a warm cluster can play. */
     private @Nullable AimedSearch search(Subject subject) throws IOException {
-        if (subject.mode().usesScheduler() && source.hasEpisodes() && source.finding() != null) {
+        if (subject.mode().usesScheduler() && source.hasEpisodes() && source.hasFailed()) {
             return AimedSearch.inVirtualTime(
                     runner(subject).apart(), source, searchOptions(subject));
         }
         if (subject.mode().usesScheduler() && source.isOfScheduledStorm()) {
             return AimedSearch.ofTest(runner(subject).apart(), source, searchOptions(subject));
         }
-        if (subject.mode().repeatsExactly() || !source.isOfWarmCluster()) {
+        if (subject.mode().repeatsExactly() || !source.isOfWarmSearch()) {
             return null;
         }
         SearchOptions search = searchOptions(subject);
