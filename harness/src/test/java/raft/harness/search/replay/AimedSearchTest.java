@@ -88,7 +88,8 @@ final class AimedSearchTest {
                                 new RunHandle());
         Path plan = Files.copy(run.planFile(), root.resolve("kept.json"));
         PlanFile.keep(
-                new ReplayMetadata("old", null, null, rate, List.of(), null, null, null, origin),
+                new ReplayMetadata(
+                        "old", null, null, null, null, rate, List.of(), null, null, null, origin),
                 SAVED,
                 plan);
         return SavedFailure.ofPlan(plan);

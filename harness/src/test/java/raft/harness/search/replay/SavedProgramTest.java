@@ -9,6 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import raft.harness.explain.report.SavedRun;
 import raft.harness.plan.FailureRate;
+import raft.harness.plan.FindingOrigin;
 import raft.harness.search.ReplayMetadataSaver;
 import raft.harness.search.SavedFailure;
 import raft.harness.search.TestSubjects;
@@ -128,7 +129,13 @@ final class SavedProgramTest {
 
     private void save(Subject subject) throws IOException {
         keep(RELEASED.resolve(RUN));
-        ReplayMetadataSaver.keep(subject, folder.resolve("run"), null, FailureRate.UNKNOWN, null);
+        ReplayMetadataSaver.keep(
+                subject,
+                folder.resolve("run"),
+                null,
+                FailureRate.UNKNOWN,
+                FindingOrigin.UNKNOWN,
+                null);
     }
 
     private void keep(Path run) throws IOException {
