@@ -4,6 +4,8 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.plan.episodes.FindingOrigin;
+
 import java.util.List;
 
 /**

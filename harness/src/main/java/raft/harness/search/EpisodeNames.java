@@ -2,8 +2,8 @@ package raft.harness.search;
 
 import raft.harness.faults.FaultPlan;
 import raft.harness.judge.FaultCounts;
-import raft.harness.plan.FindingOrigin;
 import raft.harness.plan.episodes.Episode;
+import raft.harness.plan.episodes.FindingOrigin;
 
 import java.io.IOException;
 import java.util.HashMap;

@@ -15,8 +15,8 @@ import raft.harness.judge.FindingKind;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rules;
-import raft.harness.plan.FindingOrigin;
 import raft.harness.plan.Scenario;
+import raft.harness.plan.episodes.FindingOrigin;
 
 import java.io.IOException;
 import java.util.List;

@@ -10,7 +10,6 @@ import raft.harness.faults.FaultPlan;
 import raft.harness.faults.GoalCounts;
 import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Trigger;
-import raft.harness.plan.FindingOrigin;
 
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -4,7 +4,6 @@ import com.google.common.collect.Sets;
 
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
-import raft.harness.plan.FindingOrigin;
 
 import java.util.EnumSet;
 import java.util.List;

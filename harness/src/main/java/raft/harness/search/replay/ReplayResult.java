@@ -10,7 +10,7 @@ import raft.harness.explain.report.ReplayDivergence;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.FailureRate;
-import raft.harness.plan.FindingOrigin;
+import raft.harness.plan.episodes.FindingOrigin;
 import raft.harness.search.Finding;
 import raft.harness.search.FindingPrecondition;
 import raft.harness.search.RunResult;

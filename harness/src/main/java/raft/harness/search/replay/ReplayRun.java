@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
-import raft.harness.plan.FindingOrigin;
+import raft.harness.plan.episodes.FindingOrigin;
 import raft.harness.search.RunResult;
 import raft.harness.support.files.FileTools;
 import raft.harness.virtual.sim.SimRun;

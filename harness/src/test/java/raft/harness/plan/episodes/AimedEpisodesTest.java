@@ -13,7 +13,6 @@ import raft.harness.faults.GoalCounts;
 import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Target;
 import raft.harness.faults.Trigger;
-import raft.harness.plan.FindingOrigin;
 
 import java.util.List;
 import java.util.Objects;

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import raft.harness.explain.report.SavedRun;
 import raft.harness.plan.FailureRate;
-import raft.harness.plan.FindingOrigin;
+import raft.harness.plan.episodes.FindingOrigin;
 import raft.harness.search.ReplayMetadataSaver;
 import raft.harness.search.SavedFailure;
 import raft.harness.search.TestSubjects;

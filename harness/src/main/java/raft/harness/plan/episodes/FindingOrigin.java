@@ -1,4 +1,4 @@
-package raft.harness.plan;
+package raft.harness.plan.episodes;
 
 import raft.harness.faults.PlannedFault;
 
@@ -76,7 +76,7 @@ public record FindingOrigin(
     }
 
     /** Returns false if an edit of the file has spoiled it. */
-    boolean isWhole() {
+    public boolean isWhole() {
         return episodes != null && families != null && lastFault >= 0;
     }
 }
