@@ -254,6 +254,17 @@ class BudgetTest {
                             Checker.check(history.events(), Models.CAS_REGISTER, budget, options));
                 }
             }
+
+            // A lucky search finds the order of a valid history. A violation needs all states.
+            History stale =
+                    HistoryGenerator.generate(
+                            new HistoryGenerator.Shape(1, 3_000, 100, 1, 0, 0.05, 0.9));
+            System.out.println(
+                    Checker.check(
+                            stale.events(),
+                            Models.CAS_REGISTER,
+                            new Budget(Duration.ofMinutes(10), 1L << 30),
+                            Check.Options.GENERAL));
         }
     }
 }
