@@ -148,6 +148,10 @@ final class MaelstromOptionsTest {
         assertThat(new Commands(folder).run("why").out())
                 .contains("--availability asks for 100 %")
                 .doesNotContain("First wrong step");
+
+        Commands.Ended replay = new Commands(folder).run("replay");
+        assertThat(replay.status()).as(replay.out() + replay.err()).isOne();
+        assertThat(replay.out()).contains("CAME BACK");
     }
 
     @Test

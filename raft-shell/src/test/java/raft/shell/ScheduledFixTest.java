@@ -88,16 +88,4 @@ final class ScheduledFixTest extends ThreadsProject {
                         "FIXED: node.py has changed, and the finding showed on none of \\d+"
                                 + " occasions");
     }
-
-    @Test
-    void aPromiseOfAvailabilityHoldsInTheReplayToo() throws Exception {
-        useOneNode();
-        run(1, "test --virtual-time --faults kill --availability total --time-limit 4s --seed 1");
-        Files.copy(project.resolve("histories/latest/plan.json"), project.resolve("kept.json"));
-
-        edit(RIGHT, RIGHT + "  # A harmless change.");
-
-        assertThat(run(1, "replay")).contains("CAME BACK");
-        assertThat(run(1, "replay kept.json")).contains("CAME BACK");
-    }
 }

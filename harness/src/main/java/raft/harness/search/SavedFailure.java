@@ -463,7 +463,6 @@ public final class SavedFailure {
                 && test.scheduled()
                 && scenarioFile == null
                 && finding() != null
-                && !brokeAvailability()
                 && origin().lastFault() > 0;
     }
 

@@ -11,7 +11,7 @@ public record RunVariation(Kind kind, int number) {
     static final RunVariation RESTORED = new RunVariation(Kind.RESTORED, 0);
 
     /** Runs with other faults get other seeds than the saved plan does. */
-    private static final int FIRST_AIMED_SEED = 1_000_000;
+    private static final long FIRST_AIMED_SEED = 1_000_000;
 
     public enum Kind {
         EXACT,
