@@ -214,7 +214,11 @@ final class CommandRun {
     }
 
     int awaitEnd() throws InterruptedException {
-        assertThat(process.waitFor(PATIENCE_MINUTES, TimeUnit.MINUTES)).as("ends in time").isTrue();
+        return awaitEnd(PATIENCE_MINUTES);
+    }
+
+    int awaitEnd(long minutes) throws InterruptedException {
+        assertThat(process.waitFor(minutes, TimeUnit.MINUTES)).as("ends in time").isTrue();
         return process.exitValue();
     }
 

@@ -83,7 +83,10 @@ final class ScheduledFixTest extends ThreadsProject {
         assertThat(run(1, "replay")).contains(SAME, "CAME BACK: in exactly the original run.");
 
         Files.writeString(node, whole);
-        assertThat(run(0, "replay", found.toString()))
+        // Without a counted rate, it plays over a hundred episodes.
+        CommandRun replay = start("replay", found.toString());
+        assertThat(replay.awaitEnd(15)).as(replay.said()).isZero();
+        assertThat(replay.said().replaceAll("\\s+", " "))
                 .containsPattern(
                         "FIXED: node.py has changed, and the finding showed on none of \\d+"
                                 + " occasions");

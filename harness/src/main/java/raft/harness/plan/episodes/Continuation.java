@@ -71,6 +71,24 @@ enum Continuation {
         }
     },
 
+    /** What a follower now saves, a leader may still lose. */
+    CRASHES_AS_LEADER {
+        @Override
+        boolean isPossible(FaultPlan first, ClusterCapabilities cluster) {
+            return first.kinds().stream().anyMatch(FaultKind::restarts)
+                    && cluster.members().size() > 2
+                    && LEADS_AGAIN.isPossible(first, cluster)
+                    && RESTARTS_TWICE.isPossible(first, cluster);
+        }
+
+        @Override
+        FaultPlan after(FaultPlan first, PlanBuilder plan) {
+            plan.beginWith(first);
+            SharedFaultSequences.relyOnCrashedLeader(plan);
+            return plan.build();
+        }
+    },
+
     SWAPS_ROLE {
         @Override
         boolean isPossible(FaultPlan first, ClusterCapabilities cluster) {

@@ -311,6 +311,24 @@ final class SharedFaultSequences {
     }
 
     /**
+     * The leader crashes after a write, and then forms a majority with the nodes that missed it.
+     */
+    static void relyOnCrashedLeader(PlanBuilder plan) {
+        List<Integer> taken = new ArrayList<>();
+        List<Integer> behind = cutMinority(plan, Target.NOT_LEADER, taken);
+        plan.setClients(behind.getLast(), ClientPattern.PROBE);
+        plan.await(new Trigger.NewWrite());
+        int crash = plan.begin(worstCrash(plan.cluster), Target.LEADER);
+        taken.add(crash);
+        List<Integer> witnesses = cutMinority(plan, Target.ANY, taken);
+        plan.setClients(witnesses.getLast(), ClientPattern.PROBE);
+        plan.end(crash);
+        behind.forEach(plan::end);
+        awaitSuccessor(plan);
+        witnesses.forEach(plan::end);
+    }
+
+    /**
      * @param taken the faults whose nodes are spared; it gets the new ones too
      */
     private static List<Integer> cutMinority(PlanBuilder plan, Target first, List<Integer> taken) {

@@ -88,6 +88,25 @@ final class AimedEpisodesTest {
     }
 
     @Test
+    void afterTheCrashOfAFollowerALeaderCrashesWithAWriteThatItsVotersLack() {
+        assertThat(continuations(plan(fault(1, FaultKind.DISK_LOST_WRITES, Target.NOT_LEADER))))
+                .map(
+                        plan ->
+                                plan.faults().stream()
+                                        .skip(1)
+                                        .map(one -> one.kind().label() + " " + one.target().label())
+                                        .toList())
+                .anyMatch(
+                        added ->
+                                added.size() == 3
+                                        && added.subList(0, 2)
+                                                .equals(
+                                                        List.of(
+                                                                "partition-one not-leader",
+                                                                "disk-lost-writes leader")));
+    }
+
+    @Test
     void aSwapHitsTheOtherEndOfEachMessage() {
         FaultPlan saved =
                 plan(
