@@ -209,7 +209,9 @@ final class WarmCluster implements Steering, AutoCloseable {
         endCalibration();
         checkClocks(nodes);
         MessageProgress messages = nodes.messages().progress();
-        boolean hasWrongClock = profile.keepsTrueTime() == clock.isAdjustable();
+        boolean hasWrongClock =
+                !conditions.has(ScenarioRunner.Condition.TRUE_SPEED)
+                        && profile.keepsTrueTime() == clock.isAdjustable();
         boolean lacksNode =
                 record.faults().stream()
                         .anyMatch(
