@@ -70,9 +70,11 @@ final class ScheduledFixTest extends ThreadsProject {
         run(
                 1,
                 "search --fail-fast --no-shrink --virtual-time --nodes 3 --faults partition --seed"
-                        + " 1");
+                        + " 1 --count 50");
         Path found = project.resolve("histories/latest").toRealPath();
 
+        // Several clusters share the variants by their speed. One plays the same ones each time.
+        variables = List.of("RAFT_JAVA_OPTIONS=-XX:TieredStopAtLevel=1 -XX:ActiveProcessorCount=1");
         // The mistake now needs the same node to lead again.
         edit(
                 "if self.commit in self.waiting:",
@@ -82,6 +84,7 @@ final class ScheduledFixTest extends ThreadsProject {
                 .doesNotContain("FIXED");
         assertThat(run(1, "replay")).contains(SAME, "CAME BACK: in exactly the original run.");
 
+        variables = List.of();
         Files.writeString(node, whole);
         // Without a counted rate, it plays over a hundred episodes.
         CommandRun replay = start("replay", found.toString());
