@@ -1,5 +1,7 @@
 package raft.harness.cluster;
 
+import java.util.Set;
+
 /** What the lab knows so far from the messages between the nodes of a cluster. */
 public interface MessageView {
     /** For a cluster whose messages the lab does not read. */
@@ -32,7 +34,7 @@ public interface MessageView {
 
     /**
      * Returns whether a correct Raft could be without writes now: a leader is still repairing a
-     * log, some nodes do not vote, or the lab is late with their packets.
+     * log, or the lab is late with their packets.
      */
     default boolean mayRightlyStall() {
         return false;
@@ -40,6 +42,21 @@ public interface MessageView {
 
     /** Returns whether a majority of the nodes may be no majority of the voters. */
     default boolean mayHaveOtherVoters() {
+        return false;
+    }
+
+    /** Returns whether some node has never taken part in an election. */
+    default boolean hasNonVoters() {
+        return false;
+    }
+
+    /**
+     * Returns whether these nodes owe service, although the members may have changed: all are known
+     * to vote, or one of them does not take its leader's committed entries.
+     *
+     * @param connected a majority of all nodes, which has stalled
+     */
+    default boolean mustServeAfterChange(Set<String> connected) {
         return false;
     }
 }

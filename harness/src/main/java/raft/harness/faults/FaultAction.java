@@ -232,6 +232,9 @@ public sealed interface FaultAction {
                 "the lab carries single messages only in the simulation, for --bin, and in the"
                         + " storms of --run";
 
+        /** This selection holds all messages, but lets the nodes open their connections. */
+        public static final int ALL_BUT_HANDSHAKES = -1;
+
         public PacketHold(List<Link> links, int selection) {
             this(links, selection, 0);
         }
@@ -244,6 +247,9 @@ public sealed interface FaultAction {
         public String toString() {
             if (catchMillis > 0) {
                 return "hold back the messages of the next " + catchMillis + " ms on " + links;
+            }
+            if (selection == ALL_BUT_HANDSHAKES) {
+                return "hold back all messages, but no handshakes, on " + links;
             }
             return (selection == 0
                             ? "hold back all messages"

@@ -482,7 +482,9 @@ public enum FaultKind {
             Family.RAFT,
             Target.ANY,
             true,
-            faultTargets -> new FaultAction.Maintenance(faultTargets.one()));
+            faultTargets -> new FaultAction.Maintenance(faultTargets.one())),
+    /** A node gets connections, but its messages arrive only when the fault ends. */
+    PACKETS_DEAF(Family.PACKETS, Target.ANY, true, FaultTargets::deaf);
 
     /** Groups of faults that users name on the command line. */
     public enum Family {

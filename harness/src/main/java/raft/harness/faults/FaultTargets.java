@@ -203,6 +203,11 @@ record FaultTargets(List<String> order, int voterCount, String leader) {
     }
 
     /** Holds back what a short time brings on these links. */
+    FaultAction deaf() {
+        return new FaultAction.PacketHold(
+                links(rest(), first()), FaultAction.PacketHold.ALL_BUT_HANDSHAKES);
+    }
+
     FaultAction late(List<String> from, List<String> to, long catchMillis) {
         return new FaultAction.PacketHold(links(from, to), 0, Math.toIntExact(catchMillis));
     }

@@ -24,11 +24,20 @@ public final class ExcusedNodes {
                         < record.lastStatus().size();
     }
 
+    /**
+     * @param hasNonVoters if so, any excused node may be a voter that the others need
+     */
+    public static boolean leaveMajority(RunRecord record, boolean hasNonVoters) {
+        return hasNonVoters ? of(record).isEmpty() : leaveMajority(record);
+    }
+
     public static Set<String> of(RunRecord record) {
         Set<String> leaving = new HashSet<>();
         Set<String> unsynced = new HashSet<>();
+        Set<String> removed = new HashSet<>();
         for (RunRecord.FaultRecord fault : record.faults()) {
             FaultAction action = fault.resolved.action();
+            removed.addAll(action.nodesThatLeave());
             if (fault.mayLast()) {
                 leaving.addAll(action.nodesThatLeave());
             }
@@ -43,11 +52,10 @@ public final class ExcusedNodes {
                 unsynced.removeAll(kill.nodes());
             }
         }
-        if (record.hasChangedMembers()) {
-            record.lastStatus().stream()
-                    .filter(node -> !node.reachable())
-                    .forEach(node -> leaving.add(node.node()));
-        }
+        // A node may end whenever it reads its own removal in the log.
+        record.lastStatus().stream()
+                .filter(node -> !node.reachable() && removed.contains(node.node()))
+                .forEach(node -> leaving.add(node.node()));
         return Sets.union(leaving, unsynced);
     }
 }

@@ -1,6 +1,9 @@
 package raft.harness.run;
 
+import com.google.common.collect.Sets;
+
 import raft.harness.cluster.Completion;
+import raft.harness.cluster.MessageView;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.ClockSkews;
 import raft.harness.faults.FaultAction;
@@ -16,6 +19,7 @@ import raft.harness.judge.RunRecord;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -279,8 +283,7 @@ final class ActiveFaults {
         boolean isAlone = inForce.size() == 1 && installing.isEmpty() && healing.isEmpty();
         if (isAlone
                 && !run.cluster.messages().mayRightlyStall()
-                && !run.cluster.messages().mayHaveOtherVoters()
-                && !run.record.hasChangedMembers()
+                && hasVoters(Sets.difference(Set.copyOf(run.cluster.nodes()), run.state.away()))
                 && run.record.faults().stream().noneMatch(RunRecord.FaultRecord::wasLeftInForce)
                 && (run.state.isRecovering()
                         ? run.state.hasWrittenInVain()
@@ -293,6 +296,32 @@ final class ActiveFaults {
         } else {
             heal(fault);
         }
+    }
+
+    /** Returns whether the voters give these nodes no excuse for a stall. */
+    private boolean hasVoters(Set<String> connected) {
+        MessageView messages = run.cluster.messages();
+        if (messages.hasNonVoters()) {
+            return false;
+        }
+        return !(messages.mayHaveOtherVoters() || run.record.hasChangedMembers())
+                || messages.mustServeAfterChange(connected)
+                || (run.plan.isPaced() && reportMajority(connected));
+    }
+
+    /** Returns whether each of these nodes reports voters of which they are a majority. */
+    private boolean reportMajority(Set<String> connected) {
+        return connected.size()
+                == run.record.lastStatus().stream()
+                        .filter(node -> connected.contains(node.node()))
+                        .filter(
+                                node ->
+                                        2
+                                                        * node.voters().stream()
+                                                                .filter(connected::contains)
+                                                                .count()
+                                                > node.voters().size())
+                        .count();
     }
 
     /** Heals these faults now, whatever their planned end is. */

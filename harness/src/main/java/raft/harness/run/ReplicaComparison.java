@@ -98,7 +98,7 @@ final class ReplicaComparison {
     }
 
     private boolean mayBeRepairing() {
-        return run.cluster.messages().mayRightlyStall();
+        return run.cluster.messages().mayRightlyStall() || run.cluster.messages().hasNonVoters();
     }
 
     private long electionNanos() {

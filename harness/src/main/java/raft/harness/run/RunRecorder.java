@@ -246,7 +246,9 @@ final class RunRecorder {
         if (run.hasSearchPlan()) {
             nodes.report().failedRestarts().stream().map(Judgment::of).forEach(judgments::add);
         }
-        mustProgress &= !cluster.messages().mayRightlyStall() && ExcusedNodes.leaveMajority(record);
+        mustProgress &=
+                !cluster.messages().mayRightlyStall()
+                        && ExcusedNodes.leaveMajority(record, cluster.messages().hasNonVoters());
         goals.addAll(ReachedGoals.of(record, cluster));
         exits = cluster.exits();
         warnings.addAll(nodes.report().warnings());

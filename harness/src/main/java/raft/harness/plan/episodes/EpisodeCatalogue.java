@@ -180,6 +180,7 @@ public final class EpisodeCatalogue {
             Sets.immutableEnumSet(
                     FaultKind.PARTITION_RESET,
                     FaultKind.PACKETS_RESET,
+                    FaultKind.PACKETS_DEAF,
                     FaultKind.DISK_HANG,
                     FaultKind.PAUSE_THREADS);
 

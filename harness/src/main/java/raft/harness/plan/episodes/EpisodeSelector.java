@@ -257,7 +257,7 @@ public final class EpisodeSelector {
         PlanBuilder plan = builder(able, random.nextLong());
         plan.favourites.retainAll(swarm.favourites);
         episode.write(plan);
-        FaultPlan faults = plan.build();
+        FaultPlan faults = probed(plan, episode);
         return faults.faults().isEmpty()
                 ? null
                 : new Turn(episode, faults, swarm.requestsPerElection(storm.mode), false);
@@ -393,7 +393,16 @@ public final class EpisodeSelector {
             }
         }
         episode.write(plan);
-        return plan.build();
+        return episode instanceof SimpleEpisode ? plan.build() : probed(plan, episode);
+    }
+
+    /**
+     * Some harm needs a node that hears the others at once, so half of the plans stay as they are.
+     */
+    private static FaultPlan probed(PlanBuilder plan, Episode episode) {
+        return plan.onceIn(2)
+                ? Probes.withDeafRestarts(plan.build(), episode, plan.cluster)
+                : plan.build();
     }
 
     private EpisodeRotation.@Nullable Place nextPlace(Storm storm, ClusterCapabilities cluster) {

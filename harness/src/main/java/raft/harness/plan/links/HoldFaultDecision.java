@@ -27,6 +27,9 @@ public enum HoldFaultDecision {
         if (hold.catchMillis() > 0 && ageNanos > hold.catchMillis() * 1_000_000L) {
             return PASSED;
         }
+        if (hold.selection() == FaultAction.PacketHold.ALL_BUT_HANDSHAKES) {
+            return type.isEmpty() ? PASSED : HELD;
+        }
         if (hold.selection() < 2) {
             return hold.selection() == 0 ? HELD : LOST;
         }

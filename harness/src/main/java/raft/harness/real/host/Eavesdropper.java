@@ -3,6 +3,7 @@ package raft.harness.real.host;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.ElectionProgress;
+import raft.harness.cluster.Invocation;
 import raft.harness.cluster.LogWindow;
 import raft.harness.cluster.MessageView;
 import raft.harness.cluster.NodeStatus;
@@ -63,8 +64,8 @@ public interface Eavesdropper extends MessageView, AutoCloseable {
 
     default void healed(long fault) {}
 
-    /** A client sends a read to this node. */
-    default void readBegins(String node) {}
+    /** A client sends a request. */
+    default void requestBegins(Invocation invocation) {}
 
     /** Waits until all messages so far have been read. */
     default void catchUp() {}

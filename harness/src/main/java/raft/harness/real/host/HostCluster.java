@@ -13,7 +13,6 @@ import raft.harness.cluster.Exit;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.MessageView;
 import raft.harness.cluster.NodeStatus;
-import raft.harness.cluster.Outcomes;
 import raft.harness.cluster.SlowStep;
 import raft.harness.cluster.Timeline;
 import raft.harness.faults.ActiveFault;
@@ -348,9 +347,7 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
 
     @Override
     public void invoke(Invocation invocation) {
-        if (Outcomes.isRead(invocation.f())) {
-            eavesdropper.readBegins(invocation.node());
-        }
+        eavesdropper.requestBegins(invocation);
         clients.invoke(
                 invocation.within(settings.equipment.clock().trueNanos(invocation.timeoutNanos())));
     }

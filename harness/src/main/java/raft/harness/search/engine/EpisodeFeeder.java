@@ -16,6 +16,7 @@ import raft.harness.plan.episodes.ClusterCapabilities;
 import raft.harness.plan.episodes.Episode;
 import raft.harness.plan.episodes.EpisodeCatalogue;
 import raft.harness.plan.episodes.EpisodeSelector;
+import raft.harness.plan.episodes.Probes;
 import raft.harness.plan.episodes.SwarmTestingConfig;
 import raft.harness.search.Deadline;
 import raft.harness.search.EpisodeNames;
@@ -82,6 +83,7 @@ final class EpisodeFeeder implements ScenarioRunner.EpisodeSource {
 
     @Nullable Episode lastEpisode;
     final EpisodeNames names = new EpisodeNames();
+    private FaultPlan lastPlan = FaultPlan.NONE;
     private long beganNanos;
     private int stormCount;
     private int episodeCount;
@@ -182,6 +184,10 @@ final class EpisodeFeeder implements ScenarioRunner.EpisodeSource {
                                         ? faults
                                         : Sets.difference(
                                                 faults, Set.of(FaultKind.RAFT_MAINTENANCE)));
+        EpisodeSelector.Turn probe = Probes.after(lastPlan, episodeCount, cluster);
+        if (probe != null) {
+            return begin(probe, progress);
+        }
         if (shape.isExtra()) {
             storm = Objects.requireNonNullElseGet(storm, EpisodeSelector::briefStorm);
             return nextEpisode(progress, cluster);
@@ -246,6 +252,11 @@ final class EpisodeFeeder implements ScenarioRunner.EpisodeSource {
         episodeCount++;
         lastEpisode = turn.episode();
         names.add(lastEpisode, turn.plan(), progress.faults());
+        return begin(turn, progress);
+    }
+
+    private Scenario begin(EpisodeSelector.Turn turn, EpisodeSelectionInputs progress) {
+        lastPlan = turn.plan();
         return WarmScenarioFactory.episode(
                 empty,
                 withSkews(turn.plan(), progress),

@@ -9,6 +9,7 @@ import raft.harness.plan.SimOptions;
 import raft.harness.plan.episodes.AimedEpisodes;
 import raft.harness.plan.episodes.EpisodeChainPlanner;
 import raft.harness.plan.episodes.EpisodeSelector;
+import raft.harness.plan.episodes.Probes;
 import raft.harness.search.EpisodeNames;
 import raft.harness.search.WarmScenarioFactory;
 import raft.harness.search.warm.EpisodeSelectionInputs;
@@ -91,6 +92,13 @@ final class AimedFeeder implements ScenarioRunner.EpisodeSource {
                         ? savedLoad(round.episodes().getLast(), turn, progress)
                         : progress.load(fresh);
         left.add(WarmScenarioFactory.episode(start, variant.plan(), load.with(start.workload())));
+        EpisodeSelector.Turn probe =
+                Probes.after(variant.plan(), turn.number(), progress.capabilities());
+        if (probe != null) {
+            left.add(
+                    WarmScenarioFactory.episode(
+                            start, probe.plan(), progress.load(probe).with(start.workload())));
+        }
         return true;
     }
 

@@ -208,12 +208,15 @@ final class AckedEntryRules {
         return index;
     }
 
-    /** Checks the node's own request for votes. */
-    void stands(Rpc request) {
-        keepsCommitted(request, request, request.term - 1);
+    /**
+     * Checks the node's own request for votes or pre-votes.
+     *
+     * @param term the last one whose leader can have reached it
+     */
+    void stands(Rpc request, long term) {
+        keepsCommitted(request, request, term);
         Held known = held;
-        // Only the leader of that term can have reached it since.
-        long index = known == null ? Rpc.NONE : kept(known, request, request.term - 1);
+        long index = known == null ? Rpc.NONE : kept(known, request, term);
         if (known == null || index == Rpc.NONE || request.lastIndex == Rpc.NONE) {
             return;
         }

@@ -165,6 +165,11 @@ final class AssumptionAdvice {
             case OLDER_TERMS ->
                     "Answers may carry an older term than their requests. A shorter run would"
                             + " settle it.";
+            case UNREAD_MESSAGES ->
+                    "Messages of Raft may be missing, because "
+                            + check.unreadChannels.doubt()
+                            + ". A function 'decode' in the client settles that"
+                            + " (docs/messages.md).";
             case LOOSE_HEARTBEATS ->
                     doubt(
                             "Followers may ignore the previous term in a heartbeat",

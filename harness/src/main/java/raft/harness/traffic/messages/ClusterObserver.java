@@ -183,7 +183,7 @@ public final class ClusterObserver implements MessageView {
     /** Returns whether the messages are known to be those of Raft. */
     @Override
     public boolean hearsRaft() {
-        return raftMessages.showsLeaders();
+        return raftMessages.areOfRaft();
     }
 
     /** Notes that a fault begins. */

@@ -34,7 +34,7 @@ final class ConfigEntryDetector {
             Pattern.compile("(?i)read|write|cas|get|put|set|txn|append|key|no.?op|nothing");
 
     private final UserFieldNames names;
-    private final DialectConfidence dialectConfidence;
+    private final VoterEvidence voterEvidence;
     private final List<MembershipEntry> assumed;
     private final Map<Set<String>, Long> forms = new LinkedHashMap<>();
 
@@ -43,10 +43,9 @@ final class ConfigEntryDetector {
 
     private long entryCount;
 
-    ConfigEntryDetector(
-            UserFieldNames names, Dialect dialect, DialectConfidence dialectConfidence) {
+    ConfigEntryDetector(UserFieldNames names, Dialect dialect, VoterEvidence voterEvidence) {
         this.names = names;
-        this.dialectConfidence = dialectConfidence;
+        this.voterEvidence = voterEvidence;
         this.assumed = dialect.all(MembershipEntry.class);
     }
 
@@ -57,7 +56,7 @@ final class ConfigEntryDetector {
             Long highest = counted.get(term);
             if (highest == null || index > highest) {
                 counted.put(term, index);
-                count(wordsOf(append.entries.get(i)), highest == null);
+                count(wordsOf(append.entries.get(i)), index, highest == null);
             }
         }
         LeaderTerms.trim(counted);
@@ -66,7 +65,7 @@ final class ConfigEntryDetector {
     /**
      * @param beginsTerm a new leader first writes an empty entry, or its unchanged configuration
      */
-    private void count(Set<String> words, boolean beginsTerm) {
+    private void count(Set<String> words, long index, boolean beginsTerm) {
         entryCount++;
         if (!beginsTerm && (forms.size() < FORMS_MAX || forms.containsKey(words))) {
             forms.merge(words, 1L, Long::sum);
@@ -74,7 +73,7 @@ final class ConfigEntryDetector {
 
         if (words.stream().anyMatch(names::changesMembers)
                 || assumed.contains(new MembershipEntry(words))) {
-            dialectConfidence.stop(RulePrerequisite.MEMBERS, "an entry has changed the members");
+            voterEvidence.entryChanges("an entry has changed the members", index);
         }
     }
 

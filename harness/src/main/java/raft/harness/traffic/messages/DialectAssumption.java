@@ -50,7 +50,9 @@ sealed interface DialectAssumption {
         /** An answer carries the term that its sender had before the request. */
         OLDER_TERMS,
         /** No follower compares the previous term of a heartbeat, so it may be any number. */
-        LOOSE_HEARTBEATS
+        LOOSE_HEARTBEATS,
+        /** Some messages of Raft are among the {@link UnreadChannels}. */
+        UNREAD_MESSAGES
     }
 
     /** Returns whether this assumption changes what a majority is. */

@@ -37,6 +37,7 @@ final class DialectConfidence {
     private final Map<Rule, Long> cases = new HashMap<>();
     private final Set<DialectAssumption> corrections = new LinkedHashSet<>();
     private boolean isCalm = true;
+    private boolean lackedMessageWhileCalm;
 
     /** Returns whether no fault has been injected yet. */
     boolean isCalm() {
@@ -45,6 +46,11 @@ final class DialectConfidence {
 
     void endCalm() {
         isCalm = false;
+    }
+
+    /** Returns whether a breach before the first fault may come from a message that was missed. */
+    boolean lackedMessageWhileCalm() {
+        return lackedMessageWhileCalm;
     }
 
     void confirm(RulePrerequisite rulePrerequisite) {
@@ -57,6 +63,15 @@ final class DialectConfidence {
 
     void stop(RulePrerequisite rulePrerequisite, String why) {
         stopped.putIfAbsent(rulePrerequisite, why);
+    }
+
+    /** Ends a {@link #stop}, unless the aspect was stopped for another reason too. */
+    void resume(RulePrerequisite rulePrerequisite, String why) {
+        stopped.remove(rulePrerequisite, why);
+    }
+
+    boolean isDoubted(RulePrerequisite rulePrerequisite) {
+        return doubted.containsKey(rulePrerequisite) || stopped.containsKey(rulePrerequisite);
     }
 
     /** Returns whether rules that need this aspect are checked now. */
@@ -134,6 +149,7 @@ final class DialectConfidence {
         if (keys.size() == KEYS_MAX || needed.stream().anyMatch(stopped::containsKey)) {
             return;
         }
+        lackedMessageWhileCalm |= isCalm && needed.contains(RulePrerequisite.COMPLETE);
         SuspectedViolation suspectedViolation =
                 new SuspectedViolation(rule, culprit, words, proof, needed);
         keys.putIfAbsent(suspectedViolation.key(), needed);

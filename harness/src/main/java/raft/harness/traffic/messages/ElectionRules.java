@@ -80,15 +80,24 @@ final class ElectionRules {
         }
         candidacies(request.from).putIfAbsent(request.term, new Candidacy(request));
         LeaderTerms.trim(candidacies(request.from));
+        // A candidate may ask again after a restart, but not in a term that it had left.
+        keepsTerm(request, request.term, "asks for votes");
+    }
+
+    /**
+     * @param term the highest one in which its sender can be
+     */
+    void asksPreVote(Rpc request, long term) {
+        keepsTerm(request, term, "asks for pre-votes");
+    }
+
+    private void keepsTerm(Rpc request, long term, String deed) {
         List<Rpc> promise = promises.get(request.from);
-        if (promise != null) {
-            Rpc promised = promise.getLast();
-            // A candidate may ask again after a restart, but not in a term that it had left.
-            if (request.term < promise.getFirst().term
-                    && NodesAllowedToLoseState.restartedBetween(promised, request)
-                    && durabilityExpectations.bind(promised, request)) {
-                wentBack(promise, request.term, "asks for votes", List.of(request));
-            }
+        if (promise != null
+                && term < promise.getFirst().term
+                && NodesAllowedToLoseState.restartedBetween(promise.getLast(), request)
+                && durabilityExpectations.bind(promise.getLast(), request)) {
+            wentBack(promise, term, deed, List.of(request));
         }
     }
 

@@ -225,6 +225,9 @@ final class FalseAlarmHypotheses {
      */
     private void questionOtherMessages() {
         check.unknown.traits().forEach(trait -> add(new Opaque(trait)));
+        if (!check.unreadChannels.doubt().isEmpty()) {
+            add(Habit.UNREAD_MESSAGES);
+        }
         for (MessageFieldPredicate trait : census.traitsOf(new Sort(RpcKind.APPEND, null))) {
             if (mayHideEntries(trait)) {
                 add(new Opaque(trait));

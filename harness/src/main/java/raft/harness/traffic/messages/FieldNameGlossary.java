@@ -82,7 +82,16 @@ final class FieldNameGlossary {
                 names.source(RaftFieldName.PREV_LOG_INDEX) == null
                         ? EtcdMessages.translated(body)
                         : body,
-                this::holdsData);
+                field -> holdsData(field) && !isSnapshotCall(field, body));
+    }
+
+    /** Tells {"install_snapshot": {"term": …}} from a message with a term and a snapshot. */
+    private boolean isSnapshotCall(Field field, JsonNode body) {
+        Field parent = field.parent();
+        return meaning(field).isSnapshot
+                && isEnvelope(field.value())
+                && !isEnvelope(body)
+                && (parent == null || !isEnvelope(parent.value()));
     }
 
     MessageTypeMeaning words(String type) {

@@ -29,6 +29,9 @@ public final class InterpretationReport {
     /** The reading of the newest message; a correction replaces it. */
     private final Supplier<DialectConfidence> current;
 
+    /** See {@link UnreadChannels#firstProblem}. */
+    private final Supplier<String> unreadProblem;
+
     /** One message of each form, by its type and the names of its fields. */
     private final Map<List<Object>, Rpc> samples = new LinkedHashMap<>();
 
@@ -41,8 +44,12 @@ public final class InterpretationReport {
     /** For how long all rules were on. */
     private long checkedMillis;
 
-    InterpretationReport(UserFieldNames names, Supplier<DialectConfidence> current) {
+    InterpretationReport(
+            UserFieldNames names,
+            Supplier<DialectConfidence> current,
+            Supplier<String> unreadProblem) {
         this.names = names;
+        this.unreadProblem = unreadProblem;
         this.current = current;
     }
 
@@ -153,6 +160,9 @@ public final class InterpretationReport {
             if (!dialectConfidence.isOn(need)
                     && !dialectConfidence.whyOff(RulePrerequisite.COMPLETE).isEmpty()) {
                 return dialectConfidence.whyOff(RulePrerequisite.COMPLETE);
+            }
+            if (!dialectConfidence.isOn(need) && !unreadProblem.get().isEmpty()) {
+                return unreadProblem.get();
             }
             if (!dialectConfidence.isOn(need)) {
                 return messageCount == 0 ? NO_MESSAGE : UNCONFIRMED;

@@ -36,6 +36,7 @@ final class ProtocolDeviationDetector {
 
     private final DialectConfidence dialectConfidence;
     private final FieldNameGlossary glossary;
+    private final VoterEvidence voterEvidence;
 
     /** The two newest values of a field that may name a group, in one series of messages. */
     private final Map<List<Object>, List<JsonNode>> recent = new HashMap<>();
@@ -56,8 +57,12 @@ final class ProtocolDeviationDetector {
     private boolean hasPreVotes;
     private boolean hasPreVoteAnswers;
 
-    ProtocolDeviationDetector(DialectConfidence dialectConfidence, FieldNameGlossary glossary) {
+    ProtocolDeviationDetector(
+            DialectConfidence dialectConfidence,
+            FieldNameGlossary glossary,
+            VoterEvidence voterEvidence) {
         this.glossary = glossary;
+        this.voterEvidence = voterEvidence;
         this.dialectConfidence = dialectConfidence;
     }
 
@@ -151,9 +156,11 @@ final class ProtocolDeviationDetector {
                     "most appends may bring a snapshot; if they do not, write 'ignore = %s'"
                             .formatted(append.snapshotField));
         }
-        for (JsonNode entry : append.entries) {
+        for (int i = 0; i < append.entries.size(); i++) {
+            JsonNode entry = append.entries.get(i);
+            long index = append.prevIndex == Rpc.NONE ? Rpc.NONE : append.prevIndex + 1 + i;
             if (!repeatsMembers(entry)) {
-                entry.properties().forEach(field -> seeInEntry(field.getKey(), field.getValue()));
+                entry.forEachEntry((name, value) -> seeInEntry(name, value, index));
             }
         }
     }
@@ -180,7 +187,7 @@ final class ProtocolDeviationDetector {
         return !lists.isEmpty() && lists.equals(calmMembers);
     }
 
-    private void seeInEntry(String name, JsonNode value) {
+    private void seeInEntry(String name, JsonNode value, long index) {
         boolean isType = name.equalsIgnoreCase("type") || name.equalsIgnoreCase("kind");
         boolean isNewType =
                 isType && value.isIntegralNumber() && !calmEntryTypes.contains(value.asLong(0));
@@ -194,8 +201,7 @@ final class ProtocolDeviationDetector {
                 || (isType && isAboutMembers(value.asString("")))
                 // A new leader may write its configuration again, unchanged.
                 || (isConfiguration && !value.equals(calmConfiguration))) {
-            dialectConfidence.stop(
-                    RulePrerequisite.MEMBERS, "an entry may have changed the members");
+            voterEvidence.entryChanges("an entry may have changed the members", index);
         }
     }
 

@@ -65,7 +65,11 @@ public final class RaftMessages {
         this.checks = dialect -> new RuleCheck(glossary, dialect, rejectsOnlyMismatches);
         this.check = checks.apply(Dialect.PLAIN);
         this.trace = new RuleInputReplayBuffer(traceBytesMax);
-        this.interpretationReport = new InterpretationReport(names, () -> check.dialectConfidence);
+        this.interpretationReport =
+                new InterpretationReport(
+                        names,
+                        () -> check.dialectConfidence,
+                        () -> check.unreadChannels.firstProblem());
     }
 
     /** Tells something to the present check, and to each one that replays the run. */
@@ -101,11 +105,15 @@ public final class RaftMessages {
         tell(RuleCheck::disksFail);
     }
 
-    public void membersChange() {
-        tell(
-                each ->
-                        each.dialectConfidence.stop(
-                                RulePrerequisite.MEMBERS, "a fault changed the members"));
+    /** Notes that a fault may change the members, until it is healed. */
+    public void membersChange(long fault) {
+        tell(each -> each.voterEvidence.faultBegins(fault));
+    }
+
+    public void healed(long fault) {
+        if (check.voterEvidence.hasChanged()) {
+            tell(each -> each.voterEvidence.faultEnds(fault));
+        }
     }
 
     /** Notes that the lab may have missed messages. */
@@ -124,6 +132,20 @@ public final class RaftMessages {
     }
 
     // ---- Messages ----
+
+    /** Notes the key of a client's request, which a node may pass on. */
+    public void requested(String key) {
+        if (!check.forwardedRequests.knows(key)) {
+            tell(each -> each.forwardedRequests.requested(key));
+        }
+    }
+
+    /** See {@link UnreadChannels#see}. */
+    public void unread(String channel, String why) {
+        if (!check.unreadChannels.knows(channel)) {
+            tell(each -> each.unreadChannels.see(channel, why));
+        }
+    }
 
     /** Reads a message on its way. */
     public void sent(Said said) {
@@ -245,6 +267,7 @@ public final class RaftMessages {
     public boolean mayHaveOtherVoters(Collection<ObservedNode> nodes) {
         return check.dialectConfidence.isOn(RulePrerequisite.VOTES)
                 && (!check.dialectConfidence.isOn(RulePrerequisite.MEMBERS)
+                        || check.voterEvidence.hasChanged()
                         || !check.entries.unexplained().isEmpty()
                         || nodes.stream()
                                 .anyMatch(
@@ -253,6 +276,20 @@ public final class RaftMessages {
                                                         && !check.elections.hasVoted(node))
                         || retrial().assumed().stream()
                                 .anyMatch(DialectAssumption::concernsVoters));
+    }
+
+    /** See {@link raft.harness.cluster.MessageView#mustServeAfterChange}. */
+    public boolean mustServeAfterChange(Collection<ObservedNode> connected, long nowMillis) {
+        return check.voterEvidence.hasChanged()
+                && check.dialectConfidence.isOn(RulePrerequisite.LOGS)
+                && hasSeenAllOfRaft()
+                && (check.voterEvidence.areVoters(connected)
+                        || check.voterEvidence.isAnyLeftBehind(connected, nowMillis));
+    }
+
+    private boolean hasSeenAllOfRaft() {
+        return check.dialectConfidence.isOn(RulePrerequisite.COMPLETE)
+                && check.unreadChannels.doubt().isEmpty();
     }
 
     public ElectionProgress electionProgress() {
@@ -275,12 +312,23 @@ public final class RaftMessages {
 
     /** Returns whether no message can have been missed. */
     public boolean hasSeenAll() {
-        return check.dialectConfidence.isOn(RulePrerequisite.COMPLETE);
+        return check.dialectConfidence.isOn(RulePrerequisite.COMPLETE)
+                && check.unreadChannels.firstProblem().isEmpty();
     }
 
-    /** Returns whether the messages are known to show who leads. */
-    public boolean showsLeaders() {
+    /** Returns whether the messages are known to be those of one Raft. */
+    public boolean areOfRaft() {
         return check.dialectConfidence.isOn(RulePrerequisite.LEADERS);
+    }
+
+    /**
+     * Returns whether they show who leads. Appends do that even if their answers are not
+     * understood.
+     */
+    public boolean showsLeaders() {
+        return areOfRaft()
+                || (check.hasSeenAppend()
+                        && !check.dialectConfidence.isDoubted(RulePrerequisite.LEADERS));
     }
 
     /**

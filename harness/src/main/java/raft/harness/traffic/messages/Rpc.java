@@ -99,6 +99,9 @@ final class Rpc {
 
     boolean isForClients;
 
+    /** Whether it is known to be a request of the lab's clients, or the answer to one. */
+    boolean isForwarded;
+
     /** Whether it names a node as its receiver that does not get it. */
     boolean isForAnother;
 
@@ -208,5 +211,10 @@ final class Rpc {
 
     boolean hasEntries() {
         return prevIndex != NONE && entryTerms.length > 0;
+    }
+
+    /** Returns whether it asks for a pre-vote. Requests and answers have one kind. */
+    boolean asksPreVote() {
+        return kind == RpcKind.PRE_VOTE && !isAnswer && yes == null;
     }
 }

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Decides the {@link RpcKind} of a message: by its request, the user's table of names, its type, or
@@ -25,6 +26,41 @@ final class RpcClassifier {
     RpcClassifier(FieldNameGlossary glossary) {
         this.glossary = glossary;
         this.names = glossary.names;
+    }
+
+    /**
+     * Returns the name of the object that holds a message, as in {"request_vote": {…}}, if that
+     * tells its kind; otherwise "".
+     */
+    String envelopeOf(Rpc rpc, ConsumableMessageFields values) {
+        Field envelope = null;
+        for (Field field : values.all()) {
+            boolean isNamed =
+                    field.value().isObject()
+                            && !values.isIgnored(field)
+                            && glossary.namesTopic(FieldFlattener.lastPart(field.path()));
+            if (isNamed && envelope == null) {
+                envelope = field;
+            } else if (isNamed && envelope != null && !isInside(field, envelope)) {
+                return ""; // One structure has a member for each kind.
+            }
+        }
+        return envelope != null
+                        && !glossary.namesTopic(rpc.label)
+                        && holdsAllButTerm(envelope, values)
+                ? FieldFlattener.lastPart(envelope.path())
+                : "";
+    }
+
+    private static boolean holdsAllButTerm(Field envelope, ConsumableMessageFields values) {
+        return Stream.of(RaftFieldName.values())
+                .filter(name -> name != RaftFieldName.TERM)
+                .flatMap(name -> values.candidates(name).stream())
+                .allMatch(field -> isInside(field, envelope));
+    }
+
+    private static boolean isInside(Field field, Field outer) {
+        return field.path().startsWith(outer.path() + ".");
     }
 
     /** Returns the program's word for the kind. An envelope may have a type that tells nothing. */

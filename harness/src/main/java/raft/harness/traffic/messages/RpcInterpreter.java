@@ -88,6 +88,7 @@ final class RpcInterpreter {
         if (isReceipt(rpc, values)) {
             return;
         }
+        rpc.type = rpc.type.isEmpty() ? rpcClassifier.envelopeOf(rpc, values) : rpc.type;
         MessageTypeMeaning type = rpcClassifier.wordsOf(rpc, values);
         rpc.kind = rpcClassifier.of(rpc, values, type);
         rpc.isForClients = type.isForClients();
@@ -144,7 +145,14 @@ final class RpcInterpreter {
                                 number(rpc, RaftFieldName.LAST_LOG_TERM, values));
                 omittedZero |= !seen.contains(RaftFieldName.LAST_LOG_TERM);
             }
-            case VOTE_ANSWER, PRE_VOTE -> successFlagReader.read(rpc, values, type);
+            case PRE_VOTE -> {
+                successFlagReader.read(rpc, values, type);
+                if (rpc.asksPreVote()) {
+                    rpc.lastIndex = number(rpc, RaftFieldName.LAST_LOG_INDEX, values);
+                    rpc.lastTerm = number(rpc, RaftFieldName.LAST_LOG_TERM, values);
+                }
+            }
+            case VOTE_ANSWER -> successFlagReader.read(rpc, values, type);
             case APPEND -> fillAppend(rpc, values);
             case APPEND_ANSWER -> {
                 successFlagReader.read(rpc, values, type);

@@ -59,6 +59,11 @@ final class RuleCheck {
     final LogIndexCalibration calibration;
     final ElectionRules elections;
     final ConfigEntryDetector entries;
+    final ForwardedRequestDetector forwardedRequests;
+    final UnreadChannels unreadChannels;
+    final VoterEvidence voterEvidence;
+
+    private final PreVoteCalibration preVotes = new PreVoteCalibration();
     private final NodeIdInference nodeIdInference = new NodeIdInference(dialectConfidence);
     private final EntryTermFieldInference entryTermInference;
     private final BatchSplitter batchSplitter;
@@ -71,6 +76,7 @@ final class RuleCheck {
 
     private final boolean rejectsOnlyMismatches;
     private boolean mayRefuse;
+    private boolean hasSeenAppend;
     private long eventCount;
 
     RuleCheck(FieldNameGlossary glossary, Dialect dialect, boolean rejectsOnlyMismatches) {
@@ -84,9 +90,12 @@ final class RuleCheck {
         unknown = new UnknownMessages(glossary, dialectConfidence);
         batchSplitter = new BatchSplitter(glossary);
         rpcParser = new RpcInterpreter(glossary, dialect, dialectConfidence, nodeIdInference);
-        deviations = new ProtocolDeviationDetector(dialectConfidence, glossary);
+        forwardedRequests = new ForwardedRequestDetector(glossary);
+        unreadChannels = new UnreadChannels(dialect, dialectConfidence);
+        voterEvidence = new VoterEvidence(dialectConfidence, leaderTerms);
+        deviations = new ProtocolDeviationDetector(dialectConfidence, glossary, voterEvidence);
         calibration = new LogIndexCalibration(dialectConfidence, dialect);
-        entries = new ConfigEntryDetector(names, dialect, dialectConfidence);
+        entries = new ConfigEntryDetector(names, dialect, voterEvidence);
         entryTermInference = new EntryTermFieldInference(dialect, dialectConfidence);
         elections =
                 new ElectionRules(dialectConfidence, leaderTerms, durabilityExpectations, dialect);
@@ -111,6 +120,11 @@ final class RuleCheck {
         return receivers.keySet();
     }
 
+    /** Returns whether an append has had a term and a place in the log. */
+    boolean hasSeenAppend() {
+        return hasSeenAppend;
+    }
+
     /** Returns whether a node has asked for votes or led. */
     boolean hasStood(ObservedNode node) {
         return ambitions.containsKey(node);
@@ -128,7 +142,7 @@ final class RuleCheck {
             rpc.request = asked.size() == 1 && parts.size() == 1 ? asked.getFirst() : null;
             said.rpcs.add(rpc);
             read(rpc, part.fields());
-            if (!rpc.isForAnother) {
+            if (!rpc.isForAnother && !rpc.isForwarded) {
                 judge(rpc);
             }
         }
@@ -152,14 +166,30 @@ final class RuleCheck {
             rpc.kind = RpcKind.OTHER;
             rpc.term = Rpc.NONE;
         }
+        if (forwardedRequests.isForwarded(rpc, fields, leads(rpc.from))) {
+            rpc.isForwarded = true;
+            rpc.isForClients = true;
+            rpc.kind = RpcKind.OTHER;
+            return;
+        }
         dialect.apply(rpc);
+    }
+
+    /** Returns whether a node has led, and has not heard of a later leader. */
+    private boolean leads(ObservedNode node) {
+        long term = ambitions.getOrDefault(node, Rpc.NONE);
+        return leaderTerms.of(node, term) != null && at(node).heardTerm <= term;
     }
 
     private void judge(Rpc rpc) {
         census.see(rpc);
         deviations.see(rpc);
+        if (rpc.isAppend() || rpc.kind == RpcKind.SNAPSHOT) {
+            voterEvidence.offers(rpc);
+        }
         switch (rpc.kind) {
             case VOTE_REQUEST -> asks(rpc);
+            case PRE_VOTE -> preVotes(rpc);
             case VOTE_ANSWER -> votes(rpc);
             case APPEND -> appends(rpc);
             case APPEND_ANSWER, SNAPSHOT_ANSWER -> answers(rpc);
@@ -190,7 +220,7 @@ final class RuleCheck {
     private static void noteCue(Rpc rpc) {
         Cue cue =
                 switch (rpc.kind) {
-                    case PRE_VOTE -> rpc.isAnswer || rpc.yes != null ? null : Cue.PRE_VOTE;
+                    case PRE_VOTE -> rpc.asksPreVote() ? Cue.PRE_VOTE : null;
                     case VOTE_REQUEST -> Cue.VOTE_REQUEST;
                     case VOTE_ANSWER -> rpc.isYes() ? Cue.VOTE : null;
                     case APPEND -> rpc.hasEntries() || rpc.hasData ? Cue.ENTRIES : null;
@@ -222,7 +252,9 @@ final class RuleCheck {
     void arrived(Said said, int life) {
         for (Rpc rpc : said.rpcs.isEmpty() ? List.of(new Rpc(said, said.body)) : said.rpcs) {
             rpc.lifeAtArrival = life;
-            arrived(rpc);
+            if (!rpc.isForwarded) {
+                arrived(rpc);
+            }
         }
     }
 
@@ -251,9 +283,30 @@ final class RuleCheck {
 
     private void asks(Rpc request) {
         if (request.term != Rpc.NONE) {
+            if (request.term > ambitions.getOrDefault(request.from, Rpc.NONE)) {
+                preVotes.stands(request);
+            }
             ambitions.merge(request.from, request.term, Math::max);
+            voterEvidence.stands(request);
             elections.asks(request);
-            at(request.from).acknowledged.stands(request);
+            // Only the leader of the term before can have reached it since.
+            at(request.from).acknowledged.stands(request, request.term - 1);
+        }
+    }
+
+    /** A pre-vote promises nothing, but its request shows what its sender remembers. */
+    private void preVotes(Rpc request) {
+        if (!request.asksPreVote() || request.isVoid) {
+            return;
+        }
+        preVotes.asks(request);
+        long term = preVotes.senderTerm(request);
+        if (term != Rpc.NONE) {
+            voterEvidence.stands(request);
+            elections.asksPreVote(request, term);
+            if (preVotes.namesLogEnd(request)) {
+                at(request.from).acknowledged.stands(request, term);
+            }
         }
     }
 
@@ -270,6 +323,7 @@ final class RuleCheck {
             return;
         }
         ambitions.merge(append.from, append.term, Math::max);
+        hasSeenAppend |= append.prevIndex != Rpc.NONE;
         Rpc candidacy = elections.requestOf(append.from, append.term);
         LeaderTerm leaderTerm = leaderTerms.of(append.from, append.term);
         if (leaderTerm == null) {
@@ -431,6 +485,7 @@ final class RuleCheck {
             matchIndexInference.see(request, answer);
         }
         long index = dialect.acknowledgedIndex(request, answer);
+        voterEvidence.accepts(request, index, calibration.committedIndex(request));
         if (index < request.end() && index <= request.prevIndex) {
             if (dialect.knowsMatchIndex()) {
                 calibration.sawSuccess(request);

@@ -185,4 +185,11 @@ public final class Said {
     public List<RaftFields> gists() {
         return gists;
     }
+
+    /**
+     * Returns whether it is a request of the lab's clients that a node passes on, or its answer.
+     */
+    public boolean isForwarded() {
+        return !rpcs.isEmpty() && rpcs.stream().allMatch(rpc -> rpc.isForwarded);
+    }
 }

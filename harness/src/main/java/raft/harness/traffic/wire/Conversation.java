@@ -33,6 +33,10 @@ final class Conversation implements Connection.Listener {
     private boolean takesTurns = true;
 
     private @Nullable Said unanswered;
+
+    /** It has no name until the first byte, which tells the protocols at one port apart. */
+    private Transcript.Channel channel;
+
     private long nanos;
     private boolean isBroken;
 
@@ -45,6 +49,7 @@ final class Conversation implements Connection.Listener {
             Transcript transcript) {
         this.caller = caller;
         this.port = port;
+        this.channel = new Transcript.Channel(port, "");
         this.transcript = transcript;
         this.streams.put(Side.CALLER, new Stream(opening.sequence(), caller.life()));
         this.backlog = decoders.backlog();
@@ -123,6 +128,9 @@ final class Conversation implements Connection.Listener {
     }
 
     private void read(Side side, Stream stream, byte[] bytes, int from, int length) {
+        if (channel.name().isEmpty() && length > 0) {
+            channel = new Transcript.Channel(port, "byte " + bytes[from]);
+        }
         decoder.read(side, bytes, from, length);
         if (unreadable.contains(side)) {
             ObservedNode to = node(side == Side.CALLER ? Side.LISTENER : Side.CALLER);
@@ -149,7 +157,8 @@ final class Conversation implements Connection.Listener {
                         nanos / 1_000_000);
         pair(sender, message, said);
         stream.whenArrived(
-                message.end(), transcript.sent(said, message, port, sender == Side.CALLER, nanos));
+                message.end(),
+                transcript.sent(said, message, channel, sender == Side.CALLER, nanos));
     }
 
     private void pair(Side sender, Decoded message, Said said) {
@@ -163,7 +172,7 @@ final class Conversation implements Connection.Listener {
             case ANSWER -> {
                 Said asked = exchanges.remove(key ^ 1);
                 if (asked == null && message.exchange() >= 0 && !message.body().isMissingNode()) {
-                    transcript.unreadable(port, "an answer came before the end of its request");
+                    transcript.unreadable(channel, "an answer came before the end of its request");
                 }
                 said.answers(asked);
             }
@@ -183,7 +192,7 @@ final class Conversation implements Connection.Listener {
         unreadable.add(sender);
         // A kill may cut off the last message, which the receiver cannot read either.
         if (!closed.contains(sender)) {
-            transcript.unreadable(port, why);
+            transcript.unreadable(channel, why);
         }
     }
 }

@@ -119,6 +119,7 @@ final class Network {
     private Runnable datagram(ObservedNode from, Transcript.Port to, Packet packet) {
         int life = datagramLives.getOrDefault(from, 0);
         List<Runnable> onArrival = new ArrayList<>(1);
+        var channel = new Transcript.Channel(to, "");
         decoders.datagram(
                 packet.data(),
                 new Connection.Listener() {
@@ -133,12 +134,12 @@ final class Network {
                                         message.whole(),
                                         packet.nanos / 1_000_000);
                         pair(new Call(from, to.node(), message.exchange()), message, said);
-                        onArrival.add(transcript.sent(said, message, to, false, packet.nanos));
+                        onArrival.add(transcript.sent(said, message, channel, false, packet.nanos));
                     }
 
                     @Override
                     public void unreadable(Connection.Side sender, String why) {
-                        transcript.unreadable(to, why);
+                        transcript.unreadable(channel, why);
                         onArrival.add(transcript.opaque(from, to.node(), to, life, packet.nanos));
                     }
                 });

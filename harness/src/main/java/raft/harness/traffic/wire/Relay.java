@@ -252,7 +252,7 @@ final class Relay implements Source, Carrier {
     private boolean tellCues(List<Said> all) {
         Consumer<Completion> run = listener;
         boolean meets = false;
-        for (Said said : run == null || !messages.showsLeaders() ? List.<Said>of() : all) {
+        for (Said said : run == null || !messages.areOfRaft() ? List.<Said>of() : all) {
             for (Completion.Heard heard : said.heard(awaited)) {
                 standStill();
                 meets |= heard.cue().meetsFault();

@@ -1,5 +1,7 @@
 package raft.harness.traffic.wire;
 
+import com.google.common.base.CharMatcher;
+
 import raft.harness.traffic.decode.Decoded;
 import raft.harness.traffic.messages.ObservedNode;
 import raft.harness.traffic.messages.RaftMessages;
@@ -17,8 +19,21 @@ import java.util.Set;
 /** Passes the decoded messages to the rules and to the file, and notices what was not readable. */
 final class Transcript {
     private static final int PORTS_MAX = 1_000;
+    private static final CharMatcher DIGITS = CharMatcher.inRange('0', '9');
 
     record Port(ObservedNode node, int number) {}
+
+    /**
+     * The way of some data to or from a port.
+     *
+     * @param name the path of a call, or the first byte of a connection; "" for a datagram
+     */
+    record Channel(Port port, String name) {
+        /** A path may have the key of a request, or the number of a node. */
+        Channel ofCall(String label) {
+            return label.isEmpty() ? this : new Channel(port, DIGITS.collapseFrom(label, '0'));
+        }
+    }
 
     private final RaftMessages messages;
     private final Recording recording;
@@ -30,7 +45,10 @@ final class Transcript {
      */
     private final Map<Port, Boolean> ofRaft = new Newest<>(PORTS_MAX);
 
-    private final Map<Port, String> unreadable = new Newest<>(PORTS_MAX);
+    private final Map<Channel, String> unreadable = new Newest<>(PORTS_MAX);
+
+    /** The names of the channels that have carried messages of Raft, at any node. */
+    private final Map<String, Boolean> raftChannels = new Newest<>(PORTS_MAX);
 
     /** The port to which each node's leaders connect. */
     private final Map<ObservedNode, Port> appendPorts = new HashMap<>();
@@ -53,18 +71,19 @@ final class Transcript {
      *
      * @param isCall whether its sender opened a connection to that port
      */
-    Runnable sent(Said said, Decoded message, Port port, boolean isCall, long nanos) {
+    Runnable sent(Said said, Decoded message, Channel channel, boolean isCall, long nanos) {
+        Port port = channel.port;
         messages.sent(said);
         if (keepsFresh) {
             fresh.add(said);
         }
-        if (message.bytes() != null) {
-            unreadable(port, message.problem());
+        if (message.bytes() != null && !said.isForwarded()) {
+            unreadable(channel.ofCall(message.label()), message.problem());
         } else if (!message.body().isEmpty()) {
             (said.isOfRaft() ? encodings : otherEncodings).add(message.encoding());
         }
-        if (said.isOfRaft() && ofRaft.put(port, true) == null && unreadable.containsKey(port)) {
-            unreadable(port, unreadable.get(port));
+        if (said.isOfRaft()) {
+            carriesRaft(channel, message.label());
         }
         if (isCall
                 && said.isAppend()
@@ -106,12 +125,33 @@ final class Transcript {
         missed(why);
     }
 
-    /** Other ports may carry anything, such as gossip or the requests of clients. */
-    void unreadable(Port port, String why) {
+    private void carriesRaft(Channel channel, String label) {
+        boolean isNew = ofRaft.put(channel.port, true) == null;
+        isNew |= raftChannels.put(channel.name, true) == null;
+        isNew |= raftChannels.put(channel.ofCall(label).name, true) == null;
+        if (isNew) {
+            unreadable.forEach(this::tellRules);
+        }
+    }
+
+    void unreadable(Channel channel, String why) {
         firstProblem = firstProblem.isEmpty() ? why : firstProblem;
-        unreadable.put(port, why);
-        if (ofRaft.containsKey(port)) {
-            missed("data at port " + port.number + " of " + port.node + " is not readable: " + why);
+        unreadable.put(channel, why);
+        tellRules(channel, why);
+    }
+
+    /** Other ports may carry anything, such as gossip or the requests of clients. */
+    private void tellRules(Channel channel, String why) {
+        Port port = channel.port;
+        if (!ofRaft.containsKey(port)) {
+            return;
+        }
+        String words =
+                "data at port " + port.number + " of " + port.node + " is not readable: " + why;
+        if (raftChannels.containsKey(channel.name)) {
+            missed(words);
+        } else {
+            messages.unread(channel.name, words);
         }
     }
 

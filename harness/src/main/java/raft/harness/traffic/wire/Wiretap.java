@@ -1,11 +1,16 @@
 package raft.harness.traffic.wire;
 
+import com.google.common.collect.Maps;
+
 import org.jspecify.annotations.Nullable;
 
+import raft.checker.history.Value;
 import raft.harness.cluster.ElectionProgress;
+import raft.harness.cluster.Invocation;
 import raft.harness.cluster.LogWindow;
 import raft.harness.cluster.MessageProgress;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.cluster.Outcomes;
 import raft.harness.cluster.ScaledClock;
 import raft.harness.cluster.Transition;
 import raft.harness.faults.FaultAction;
@@ -115,7 +120,7 @@ public final class Wiretap implements Eavesdropper {
     @Override
     public boolean hearsRaft() {
         synchronized (messages) {
-            return source instanceof Relay && messages.showsLeaders();
+            return source instanceof Relay && messages.areOfRaft();
         }
     }
 
@@ -146,9 +151,22 @@ public final class Wiretap implements Eavesdropper {
             if (source instanceof Relay relay && relay.isBehind()) {
                 return true;
             }
-            return hearsRaft()
-                    && (messages.voterCount() != nodes.size()
-                            || messages.isRepairing(clock.utcMillis()));
+            return hearsRaft() && messages.isRepairing(clock.utcMillis());
+        }
+    }
+
+    @Override
+    public boolean hasNonVoters() {
+        synchronized (messages) {
+            return hearsRaft() && messages.voterCount() != nodes.size();
+        }
+    }
+
+    @Override
+    public boolean mustServeAfterChange(Set<String> connected) {
+        synchronized (messages) {
+            return messages.mustServeAfterChange(
+                    Maps.filterKeys(nodes, connected::contains).values(), clock.utcMillis());
         }
     }
 
@@ -218,7 +236,7 @@ public final class Wiretap implements Eavesdropper {
                     .map(nodes::get)
                     .forEach(messages::mayForget);
             if (action.mayChangeMembers()) {
-                messages.membersChange();
+                messages.membersChange(fault);
             }
             if (action instanceof FaultAction.FullDisk
                     || action instanceof FaultAction.DiskErrors
@@ -235,6 +253,9 @@ public final class Wiretap implements Eavesdropper {
     @Override
     public void healed(long fault) {
         holding.remove(fault);
+        synchronized (messages) {
+            messages.healed(fault);
+        }
     }
 
     @Override
@@ -265,10 +286,11 @@ public final class Wiretap implements Eavesdropper {
     }
 
     @Override
-    public void readBegins(String name) {
-        ObservedNode node = nodes.get(name);
-        if (node != null) {
-            synchronized (messages) {
+    public void requestBegins(Invocation invocation) {
+        ObservedNode node = nodes.get(invocation.node());
+        synchronized (messages) {
+            messages.requested(Value.plain(invocation.key()));
+            if (node != null && Outcomes.isRead(invocation.f())) {
                 messages.read(node);
             }
         }
