@@ -8,6 +8,7 @@ import raft.checker.Verdict;
 import raft.checker.history.History;
 import raft.checker.model.Model;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -113,6 +114,17 @@ public final class Judges {
                 run.history() == null
                         ? List.of()
                         : List.of(Availability.judge(run.history(), share, endNanos));
+    }
+
+    /** Returns the judge of {@code --max-outage}. */
+    public static Judge ofOutages(List<String> members, Duration limit) {
+        return run -> {
+            MajorityOutage outage =
+                    run.history() == null
+                            ? null
+                            : MajorityOutage.find(run.history(), run.record(), members, limit);
+            return outage == null ? List.of() : List.of(outage.violation(limit, run.startMillis()));
+        };
     }
 
     /** Returns the judge that requires enough evidence. */

@@ -259,6 +259,11 @@ public final class Rules {
             liveness(
                     "liveness",
                     "Without faults, the cluster must elect a leader and serve its clients.");
+    public static final Rule MAX_OUTAGE =
+            liveness(
+                    "max outage",
+                    "While a connected majority is healthy, writes must not fail for longer than"
+                            + " --max-outage.");
     public static final Rule LIVENESS_OF_ELECTIONS =
             liveness(
                     "liveness (§5.2)",
@@ -335,6 +340,7 @@ public final class Rules {
                         PROGRAM,
                         LOG_LINE,
                         AVAILABILITY,
+                        MAX_OUTAGE,
                         LIVENESS,
                         SIMULATOR)
                 .contains(rule);

@@ -18,6 +18,7 @@ import java.util.List;
  * @param digestVersion the version of program.json whose method gave these checksums; null for 1
  * @param history the checksum of the history, if the scheduler can repeat it; otherwise null
  * @param rate how often the plan has failed; a {@link ReproductionParameters} has its own count
+ * @param maxOutageMillis the limit of {@code --max-outage}, or null
  * @param test null unless it was a test without a scenario
  * @param environment null unless the scheduler ran the nodes
  * @param replayOf the run or file that this run has replayed, relative to its folder; or null
@@ -32,6 +33,7 @@ public record ReplayMetadata(
         @Nullable String history,
         FailureRate rate,
         List<String> waived,
+        @Nullable Long maxOutageMillis,
         @Nullable SavedTestSettings test,
         @Nullable SavedNodeEnvironment environment,
         @Nullable String replayOf,
@@ -41,6 +43,7 @@ public record ReplayMetadata(
     boolean isWhole() {
         return program != null
                 && waived != null
+                && (maxOutageMillis == null || maxOutageMillis > 0)
                 && rate != null
                 && rate.isPossible()
                 && (origin == null || origin.isWhole());

@@ -23,13 +23,18 @@ import java.util.Set;
  * @param time how long clients send requests
  * @param availability share of the requests that must be served
  * @param waived what the store does not promise yet
+ * @param maxOutage how long writes may fail while a majority is healthy
  */
 public record RequestedSettings(
         Clients clients,
         Faults faults,
         @Nullable Duration time,
         @Nullable Double availability,
-        Set<Promise> waived) {
+        Set<Promise> waived,
+        @Nullable Duration maxOutage) {
+
+    public static final String OUTAGE_NEEDS_PROGRESS =
+            "--max-outage contradicts --waive progress; leave one of them out";
 
     /** Leaves every choice open. */
     public static final RequestedSettings NOTHING =
@@ -45,7 +50,7 @@ public record RequestedSettings(
             Faults faults,
             @Nullable Duration time,
             @Nullable Double availability) {
-        this(clients, faults, time, availability, Set.of());
+        this(clients, faults, time, availability, Set.of(), null);
     }
 
     /**
@@ -100,7 +105,8 @@ public record RequestedSettings(
                 withPlan(saved.plan(), faults.planFile).faults,
                 Duration.ofNanos(saved.runNanos()),
                 availability,
-                waived);
+                waived,
+                maxOutage);
     }
 
     public RequestedSettings withPlan(@Nullable FaultPlan plan, @Nullable Path file) {
@@ -154,15 +160,19 @@ public record RequestedSettings(
     }
 
     public RequestedSettings withAvailability(@Nullable Double share) {
-        return new RequestedSettings(clients, faults, time, share, waived);
+        return new RequestedSettings(clients, faults, time, share, waived, maxOutage);
+    }
+
+    public RequestedSettings withMaxOutage(@Nullable Duration limit) {
+        return new RequestedSettings(clients, faults, time, availability, waived, limit);
     }
 
     public RequestedSettings waiving(Set<Promise> promises) {
-        return new RequestedSettings(clients, faults, time, availability, promises);
+        return new RequestedSettings(clients, faults, time, availability, promises, maxOutage);
     }
 
     private RequestedSettings with(Faults other) {
-        return new RequestedSettings(clients, other, time, availability, waived);
+        return new RequestedSettings(clients, other, time, availability, waived, maxOutage);
     }
 
     /**
@@ -188,6 +198,7 @@ public record RequestedSettings(
         require(
                 faults.length == null || faults.length.toMillis() >= 50,
                 "--fault-length must be at least 50ms");
+        require(maxOutage == null || !waived.contains(Promise.PROGRESS), OUTAGE_NEEDS_PROGRESS);
         if (faults.names != null) {
             var _ = FaultChoice.parse(faults.names);
         }

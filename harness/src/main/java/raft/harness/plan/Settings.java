@@ -326,6 +326,7 @@ public record Settings(
         ShellWords.add(words, "--plan", asked.faults().planFile());
         ShellWords.add(
                 words, "--waive", asked.waived().isEmpty() ? null : Promise.labels(asked.waived()));
+        ShellWords.add(words, "--max-outage", asked.maxOutage());
         return words;
     }
 

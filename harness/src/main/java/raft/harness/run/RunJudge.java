@@ -19,6 +19,7 @@ import raft.harness.plan.SubjectRunDefaults.Trait;
 import raft.harness.workload.DataType;
 import raft.harness.workload.Profile;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -59,6 +60,11 @@ public record RunJudge(Profile profile, Budget budget) {
         judges.addAll(policy.judges());
         if (run.mustProgress() && !judges.contains(Judges.PROGRESS)) {
             judges.add(Judges.PROGRESS);
+        }
+        Duration maxOutage = played.settings().asked().maxOutage();
+        if (maxOutage != null) {
+            judges.add(
+                    Judges.unlessUnsafe(Judges.ofOutages(played.settings().members(), maxOutage)));
         }
         if (played.waives(Promise.PROGRESS)) {
             judges.replaceAll(Judges::withoutLiveness);

@@ -19,6 +19,7 @@ import raft.harness.faults.Promise;
 import raft.harness.judge.Evidence;
 import raft.harness.judge.ExcusedNodes;
 import raft.harness.judge.Judgment;
+import raft.harness.judge.MajorityOutage;
 import raft.harness.judge.NodeLogs;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.ReachedGoals;
@@ -40,6 +41,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The second stage of a test: lets the {@link Interpreter} play it, and collects the evidence.
@@ -301,6 +303,9 @@ final class RunRecorder {
         NodeLogs logs = nodeLogs();
         boolean hasBegun = Files.exists(context.folder().historyFile());
         History history = hasBegun ? history() : null;
+        if (history != null) {
+            warnOfOutage(history);
+        }
         return new RecordedRun(
                 run,
                 new Evidence(history, record, judgments, logs, startMillis),
@@ -311,6 +316,21 @@ final class RunRecorder {
                 goals.byLabel(),
                 List.copyOf(warnings),
                 secondsToFirstOperation);
+    }
+
+    /** A stall, or an outage beyond the user's limit, has its own sentence. */
+    private void warnOfOutage(History history) {
+        if (run.settings().asked().maxOutage() == null
+                && record.stuckNanos == 0
+                && !run.waives(Promise.PROGRESS)) {
+            Stream.ofNullable(
+                            MajorityOutage.find(
+                                    history,
+                                    record,
+                                    run.settings().members(),
+                                    MajorityOutage.WARNED))
+                    .forEach(outage -> warnings.add(outage.warning()));
+        }
     }
 
     /** A cluster that cannot be inspected has written its elections into {@link TransitionFile}. */

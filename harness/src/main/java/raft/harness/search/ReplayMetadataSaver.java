@@ -133,6 +133,7 @@ public final class ReplayMetadataSaver {
                                 : null,
                         rate,
                         run.results().waived(),
+                        run.parameters().maxOutageMillis(),
                         isTest ? run.settings(saved.plan()) : null,
                         subject.environment(),
                         replayOf == null

@@ -29,6 +29,7 @@ import raft.harness.virtual.sim.Showed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -409,6 +410,16 @@ public final class SavedFailure {
 
     public @Nullable ReplayMetadata recording() {
         return plan == null ? null : plan.recording();
+    }
+
+    /** Returns the limit of {@code --max-outage} that its run had, or null. */
+    public @Nullable Duration maxOutage() {
+        ReplayMetadata replayMetadata = recording();
+        Long millis =
+                run != null
+                        ? run.parameters().maxOutageMillis()
+                        : replayMetadata == null ? null : replayMetadata.maxOutageMillis();
+        return millis == null ? null : Duration.ofMillis(millis);
     }
 
     public Set<Promise> waived() {

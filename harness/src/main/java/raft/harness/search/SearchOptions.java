@@ -34,6 +34,7 @@ import java.util.function.Predicate;
  * @param time how long the clients of a storm send requests, in the nodes' time
  * @param faults limits the faults; written as in {@code --faults}
  * @param plan the plan of a finding, which is played instead of new storms
+ * @param maxOutage see {@link RequestedSettings#maxOutage}
  * @param namesSeed whether the user has chosen the first seed
  * @param count the number of storms of all shards together
  * @param jobs the most runs at a time
@@ -54,6 +55,7 @@ public record SearchOptions(
         @Nullable String faults,
         @Nullable Path plan,
         Set<Promise> waived,
+        @Nullable Duration maxOutage,
         long firstSeed,
         boolean namesSeed,
         int count,
@@ -89,6 +91,7 @@ public record SearchOptions(
         public @Nullable String faults;
         public @Nullable Path plan;
         public Set<Promise> waived = Set.of();
+        public @Nullable Duration maxOutage;
         public long firstSeed = 1;
         public boolean namesSeed;
         public int count;
@@ -121,6 +124,7 @@ public record SearchOptions(
             isOfTest = true;
             workload = test.workload().equals(Scenario.REGISTER) ? null : test.workload();
             waived = test.waived();
+            maxOutage = test.maxOutage();
             // The seeds of our own node choose their size.
             boolean keepsSize =
                     subject.mode().runsInMemory() ? subject instanceof Programs : isSizeChosen;
@@ -148,6 +152,7 @@ public record SearchOptions(
                     faults,
                     plan,
                     allWaived,
+                    maxOutage,
                     firstSeed,
                     namesSeed,
                     count,

@@ -9,6 +9,7 @@ import raft.harness.plan.RequestedSettings;
 import raft.harness.plan.Seed;
 import raft.shell.command.Candidates;
 import raft.shell.command.DurationOption;
+import raft.shell.subject.MaxOutageOption;
 import raft.shell.subject.WaiveOption;
 
 import java.nio.file.Path;
@@ -83,6 +84,7 @@ final class LoadOptions {
     @Nullable Duration faultLength;
 
     @Mixin WaiveOption waive = new WaiveOption();
+    @Mixin MaxOutageOption maxOutage = new MaxOutageOption();
 
     /** Returns what these options and those of Maelstrom ask for. */
     RequestedSettings asked(MaelstromOptions maelstrom, int nodeCount) {
@@ -104,7 +106,8 @@ final class LoadOptions {
                         null),
                 time,
                 maelstrom.availability,
-                waive.waived());
+                waive.waived(),
+                maxOutage.limit());
     }
 
     /** Returns whether all options are given that the lab always prints to repeat a run. */

@@ -29,6 +29,7 @@ import raft.harness.workload.Workloads;
 import raft.shell.command.Candidates;
 import raft.shell.command.ClusterOption;
 import raft.shell.command.DurationOption;
+import raft.shell.subject.MaxOutageOption;
 import raft.shell.subject.ProgramOptions;
 import raft.shell.subject.SubjectOptions;
 import raft.shell.subject.WaiveOption;
@@ -100,6 +101,7 @@ final class MatrixOptions {
     @Mixin private TimeOptions time = new TimeOptions();
 
     @Mixin private WaiveOption waive = new WaiveOption();
+    @Mixin private MaxOutageOption maxOutage = new MaxOutageOption();
 
     @Mixin private SubjectOptions tested = new SubjectOptions();
 
@@ -158,6 +160,7 @@ final class MatrixOptions {
                 arguments,
                 "--waive",
                 waive.waived().isEmpty() ? null : Promise.labels(waive.waived()));
+        ShellWords.add(arguments, "--max-outage", maxOutage.limit());
         List<String> leftOut =
                 new ArrayList<>(
                         subject.nodes().isEmpty() && !leavesSizeOpen(subject)

@@ -44,7 +44,8 @@ interface OptionGroups extends HelpText.Grouped {
                         "--rate",
                         "--concurrency",
                         "--timeout",
-                        "--waive"));
+                        "--waive",
+                        "--max-outage"));
         groups.put(
                 "Which runs, and how many",
                 List.of(

@@ -64,7 +64,8 @@ final class ProgramTest {
                 requestedSettings.faults(),
                 requestedSettings.time(),
                 requestedSettings.availability(),
-                requestedSettings.waived());
+                requestedSettings.waived(),
+                requestedSettings.maxOutage());
     }
 
     /** Warns if a program in virtual time answers differently in two runs of one seed. */

@@ -11,6 +11,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 import raft.harness.cluster.ClusterKind;
+import raft.harness.faults.Promise;
+import raft.harness.plan.RequestedSettings;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.SearchResult;
@@ -27,6 +29,7 @@ import raft.shell.command.InSession;
 import raft.shell.command.OutputForm;
 import raft.shell.command.SecondsOption;
 import raft.shell.live.Session;
+import raft.shell.subject.MaxOutageOption;
 import raft.shell.subject.ProgramOptions;
 import raft.shell.subject.ProjectFile;
 import raft.shell.subject.SubjectOptions;
@@ -152,6 +155,7 @@ public class SimRunCommand implements Callable<Integer>, OptionGroups, InSession
     @Mixin TimeOptions time = new TimeOptions();
 
     @Mixin WaiveOption waive = new WaiveOption();
+    @Mixin MaxOutageOption maxOutage = new MaxOutageOption();
 
     @Mixin ShardOptions shards = new ShardOptions();
 
@@ -259,6 +263,13 @@ public class SimRunCommand implements Callable<Integer>, OptionGroups, InSession
         require(
                 !subject.mode().runsInMemory() || waive.waived().isEmpty(),
                 "--waive needs nodes in real time; leave it out");
+        require(
+                !subject.mode().runsInMemory() || maxOutage.limit() == null,
+                "--max-outage needs nodes with sockets in a search; leave it out, or use 'raft"
+                        + " test'");
+        require(
+                maxOutage.limit() == null || !waive.waived().contains(Promise.PROGRESS),
+                RequestedSettings.OUTAGE_NEEDS_PROGRESS);
         require(nodes <= 0 || subject.nodes().isEmpty(), Subjects.FIXED_NODES);
         SearchOptions.Builder options = SearchConsole.options(subject, root);
         options.nodes = nodes;
@@ -268,6 +279,7 @@ public class SimRunCommand implements Callable<Integer>, OptionGroups, InSession
         options.plan = plan;
         options.mode = time.mode;
         options.waived = waive.waived();
+        options.maxOutage = maxOutage.limit();
         options.firstSeed = firstSeed;
         options.namesSeed = isGiven("--seed");
         options.count = count == null ? 0 : count;

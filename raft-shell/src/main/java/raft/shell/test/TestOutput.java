@@ -380,6 +380,7 @@ record TestOutput(
                 settings.asked().waived().isEmpty()
                         ? null
                         : Promise.labels(settings.asked().waived()));
+        ShellWords.add(words, "--max-outage", settings.asked().maxOutage());
         return ShellWords.lab(ShellWords.line(words));
     }
 }

@@ -13,6 +13,7 @@ import raft.harness.plan.Settings;
 import raft.harness.support.files.ShellWords;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,7 @@ import java.util.stream.Stream;
  * @param faultIntervalMillis time from the start of a fault to its end, and from there to the next
  *     fault; null for the usual pace
  * @param availability share of the requests that must be served, or null
+ * @param maxOutageMillis the limit of {@code --max-outage}, or null
  * @param source what another process needs to join the run, or null
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -63,6 +65,7 @@ public record RunParameters(
         List<String> versions,
         @Nullable Long faultIntervalMillis,
         @Nullable Double availability,
+        @Nullable Long maxOutageMillis,
         @Nullable Source source) {
     /**
      * What is under test, and who started it.
@@ -154,6 +157,7 @@ public record RunParameters(
     public static RunParameters ofTest(Origin origin, Settings settings) {
         Path planFile = settings.asked().faults().planFile();
         Load load = settings.load();
+        Duration maxOutage = settings.asked().maxOutage();
         return new RunParameters(
                 origin.run,
                 origin.cluster,
@@ -176,6 +180,7 @@ public record RunParameters(
                 origin.versions,
                 settings.faultIntervalMillis(),
                 settings.asked().availability(),
+                maxOutage == null ? null : maxOutage.toMillis(),
                 origin.source);
     }
 
@@ -211,6 +216,7 @@ public record RunParameters(
                 seed,
                 origin.command.with(List.of()),
                 origin.versions,
+                null,
                 null,
                 null,
                 origin.source);

@@ -25,6 +25,8 @@ public record DetectedFailure(
                     "A node crashed",
                     Rules.AVAILABILITY,
                     "Too few requests were served",
+                    Rules.MAX_OUTAGE,
+                    "A healthy majority served no write for too long",
                     Rules.LOG_LINE,
                     "A node logged a failure",
                     Rules.PROGRAM,
@@ -54,6 +56,11 @@ public record DetectedFailure(
 
     boolean isOfHistory() {
         return rule.equals(Rules.NONE);
+    }
+
+    /** An outage that ends with its fault needs no wrong step. */
+    boolean isStall() {
+        return rule.isLiveness() && !rule.equals(Rules.MAX_OUTAGE);
     }
 
     boolean isOfProcess() {

@@ -58,8 +58,7 @@ public final class FailureDiagnoser {
                 facts.project() == null
                         ? null
                         : new SourceLocator(facts.project(), evidence.messages().names());
-        this.stall =
-                failure.rule().isLiveness() ? new StallPeriod(evidence, failure.toNanos()) : null;
+        this.stall = failure.isStall() ? new StallPeriod(evidence, failure.toNanos()) : null;
         this.step = findStep();
         this.contributingFaults = new ContributingFaults(evidence, failure, step);
         this.replays = new ReplayEvidence(evidence, failure, step, contributingFaults.ending());

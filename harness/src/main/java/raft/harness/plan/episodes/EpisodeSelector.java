@@ -12,6 +12,7 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.GoalCounts;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
@@ -45,6 +46,7 @@ public final class EpisodeSelector {
     private static final int TURNS_PER_AIMED_ONE = 6;
 
     private static final int STORMS_BEFORE_AIMING = 3;
+    private static final int TURNS_PER_OUTAGE = 6;
     private static final int TURNS_PER_DAMAGE = 5;
     private static final Episode DAMAGED_FILE = new DamagedFile();
 
@@ -149,6 +151,7 @@ public final class EpisodeSelector {
     private boolean wantsSwarms;
 
     private int stormCount;
+    private int outageChanceCount;
 
     /**
      * @param stormSeeds one for each storm
@@ -302,6 +305,14 @@ public final class EpisodeSelector {
             turn = nextOfSeries(storm, cluster);
         }
         return turn;
+    }
+
+    /** Returns a turn that aims at {@code --max-outage}, if one is due; otherwise null. */
+    public synchronized @Nullable Turn nextOutage(Duration limit, ClusterCapabilities cluster) {
+        int number = outageChanceCount++;
+        return number % TURNS_PER_OUTAGE == 0
+                ? Probes.ofOutage(limit, number / TURNS_PER_OUTAGE, cluster)
+                : null;
     }
 
     /** Returns a simple case that no cluster has played yet, or null. */

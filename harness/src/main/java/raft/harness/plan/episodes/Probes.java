@@ -13,14 +13,15 @@ import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Target;
 import raft.harness.faults.Trigger;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Two questions that can follow any episode. They do no harm of their own, but make visible what
- * the episode has done.
+ * Questions that can follow any episode. They do no harm of their own, but make visible what the
+ * episode has done.
  */
 public final class Probes {
 
@@ -30,7 +31,18 @@ public final class Probes {
     private static final Set<FaultKind> CRASHES =
             Sets.immutableEnumSet(FaultKind.KILL_ONE, FaultKind.DISK_LOST_WRITES);
 
-    private static final int ROLL_CALL_REQUESTS = 4;
+    /** A leader with one of these may stay in office, and serve nobody. */
+    private static final List<FaultKind> LONG_FAULTS =
+            List.of(
+                    FaultKind.DISK_HANG,
+                    FaultKind.PARTITION_LEADER_DEAF,
+                    FaultKind.PAUSE_ONE,
+                    FaultKind.PARTITION_ONE,
+                    FaultKind.PARTITION_LINK,
+                    FaultKind.KILL_ONE);
+
+    private static final double TIMEOUT_ELECTIONS = 4;
+    private static final int REQUESTS_PER_ELECTION = 4;
 
     /** Needs each follower once for a bare majority. */
     private static final class RollCall extends Episode {
@@ -45,6 +57,26 @@ public final class Probes {
         void write(PlanBuilder plan) {
             SharedFaultSequences.demandService(plan, 0);
             SharedFaultSequences.demandService(plan, 0);
+        }
+    }
+
+    /** Keeps the leader from its work for longer than clients may wait. */
+    private static final class LongFault extends Episode {
+
+        private final FaultKind kind;
+        private final Duration limit;
+
+        LongFault(FaultKind kind, Duration limit) {
+            super(CoverageGoal.NEW_LEADER, EpisodeRequirements.LEADER.with(kind));
+            this.kind = kind;
+            this.limit = limit;
+        }
+
+        @Override
+        void write(PlanBuilder plan) {
+            // The writes that show the outage must end while the fault lasts.
+            double elections = 1.2 * limit.toMillis() / plan.millis(1) + TIMEOUT_ELECTIONS;
+            plan.fault(kind, Target.LEADER, elections);
         }
     }
 
@@ -72,7 +104,24 @@ public final class Probes {
         PlannedFault first = plan.faults().getFirst();
         PlannedFault others = plan.faults().getLast().among(first.order().reversed());
         return new EpisodeSelector.Turn(
-                ROLL_CALL, plan.with(List.of(first, others)), ROLL_CALL_REQUESTS, false);
+                ROLL_CALL, plan.with(List.of(first, others)), REQUESTS_PER_ELECTION, false);
+    }
+
+    /**
+     * Returns a fault that outlasts the limit of {@code --max-outage}, or null.
+     *
+     * @param number chooses its kind
+     */
+    public static EpisodeSelector.@Nullable Turn ofOutage(
+            Duration limit, int number, ClusterCapabilities cluster) {
+        List<FaultKind> kinds = LONG_FAULTS.stream().filter(cluster.faults()::contains).toList();
+        if (kinds.isEmpty() || cluster.members().size() < 3) {
+            return null;
+        }
+        Episode episode = new LongFault(kinds.get(number % kinds.size()), limit);
+        PlanBuilder plan = new PlanBuilder(number, cluster);
+        episode.write(plan);
+        return new EpisodeSelector.Turn(episode, plan.build(), 2 * REQUESTS_PER_ELECTION, false);
     }
 
     /**

@@ -243,6 +243,10 @@ final class EpisodeFeeder implements ScenarioRunner.EpisodeSource {
                 (present.restarts() || cutsPower)
                         && (counts(progress) || progress.affordsRestart());
         EpisodeSelector.Turn turn = shape.isExtra() ? null : nextSimpleCase(present, progress);
+        Duration maxOutage = options.maxOutage();
+        if (turn == null && maxOutage != null && !shape.isExtra()) {
+            turn = agenda.nextOutage(maxOutage, cluster);
+        }
         if (turn == null) {
             turn = agenda.next(present, cluster, restarts);
         }

@@ -82,7 +82,11 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
             throws IOException {
         ProcessRunner runner =
                 new ProcessRunner(
-                        subject, options.root(), options.context().inSearch(), listener::tell);
+                        subject,
+                        options.root(),
+                        options.context().inSearch(),
+                        options.maxOutage(),
+                        listener::tell);
         Subject scheduled = TimeModeSelector.scheduled(subject, options, listener);
         runner.buildImages();
         int size = options.nodes() > 0 || subject.takesAnySize() ? options.nodes() : FIXED_SIZE;
@@ -94,6 +98,7 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
                                 scheduled,
                                 options.root(),
                                 options.context().inSearch(),
+                                options.maxOutage(),
                                 listener::tell),
                 size,
                 options,

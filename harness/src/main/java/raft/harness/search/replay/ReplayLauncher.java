@@ -220,6 +220,7 @@ public final class ReplayLauncher {
                         .repeating(scenario)
                         .withFinding(source.finding())
                         .waiving(waived)
+                        .withMaxOutage(source.maxOutage())
                         .withAvailability(run == null ? null : run.parameters().availability());
         var test =
                 new SavedTestPlayer(
@@ -233,11 +234,12 @@ public final class ReplayLauncher {
                         scenarios,
                         options,
                         listener);
-        // A run in memory knows no waivers, and no promise of availability.
+        // A run in memory knows no waivers, and no limits on outages.
         boolean fitsMemory =
                 subject.mode().runsInMemory()
                         && waived.isEmpty()
                         && requestedSettings.availability() == null
+                        && requestedSettings.maxOutage() == null
                         && !source.brokeAvailability();
         return fitsMemory
                 ? new SimulationPlayer(
@@ -249,7 +251,11 @@ public final class ReplayLauncher {
 
     private ProcessRunner runner(Subject subject) {
         return new ProcessRunner(
-                subject, options.root(), options.context().inSearch(), listener::tell);
+                subject,
+                options.root(),
+                options.context().inSearch(),
+                source.maxOutage(),
+                listener::tell);
     }
 
     /** In real time, later clusters need what the first one has measured and built. */
@@ -269,6 +275,7 @@ public final class ReplayLauncher {
         builder.workload =
                 workload.replaceFirst(":.*", "").equals(Scenario.REGISTER) ? null : workload;
         builder.waived = waived;
+        builder.maxOutage = source.maxOutage();
         return builder.build(subject);
     }
 
@@ -290,7 +297,9 @@ public final class ReplayLauncher {
         SavedRun run = source.run();
         String unplanned = run == null ? null : run.unplannedFaults();
         RequestedSettings requestedSettings =
-                (test == null ? options.project() : test.asked()).waiving(waived);
+                (test == null ? options.project() : test.asked())
+                        .waiving(waived)
+                        .withMaxOutage(source.maxOutage());
         requestedSettings.check();
         try {
             requestedSettings =

@@ -50,6 +50,7 @@ public final class ProcessRunner implements VirtualTimeRunner {
     private final Subject subject;
     private final Path root;
     private final SubjectRun.Context context;
+    private final @Nullable Duration maxOutage;
     private final Consumer<String> notices;
     private final ProgramProfile profile;
     private volatile List<String> stalledStart = List.of();
@@ -60,10 +61,16 @@ public final class ProcessRunner implements VirtualTimeRunner {
 
     /**
      * @param root the folder of all runs
+     * @param maxOutage see {@link RequestedSettings#maxOutage}
      * @param notices receives sentences for the user, on any thread
      */
     public ProcessRunner(
-            Subject subject, Path root, SubjectRun.Context context, Consumer<String> notices) {
+            Subject subject,
+            Path root,
+            SubjectRun.Context context,
+            @Nullable Duration maxOutage,
+            Consumer<String> notices) {
+        this.maxOutage = maxOutage;
         this.subject = subject;
         this.root = root;
         this.context = context;
@@ -216,12 +223,12 @@ public final class ProcessRunner implements VirtualTimeRunner {
 
     @Override
     public ScenarioRunner apart() {
-        return new ProcessRunner(subject, root, context, _ -> {});
+        return new ProcessRunner(subject, root, context, maxOutage, _ -> {});
     }
 
     @Override
     public VirtualTimeRunner inEnvironment(SavedNodeEnvironment saved) throws IOException {
-        return new ProcessRunner(subject.inEnvironment(saved), root, context, notices);
+        return new ProcessRunner(subject.inEnvironment(saved), root, context, maxOutage, notices);
     }
 
     @Override
@@ -261,7 +268,7 @@ public final class ProcessRunner implements VirtualTimeRunner {
         subject.cleanUp(ids);
     }
 
-    private static RequestedSettings requestedSettings(
+    private RequestedSettings requestedSettings(
             Scenario scenario, Conditions conditions, boolean fitsLoad) {
         Load load = scenario.load();
         return new RequestedSettings(
@@ -275,7 +282,8 @@ public final class ProcessRunner implements VirtualTimeRunner {
                 RequestedSettings.NOTHING.withPlan(scenario.plan(), null).faults(),
                 Duration.ofNanos(scenario.runNanos()),
                 null,
-                conditions.waived());
+                conditions.waived(),
+                maxOutage);
     }
 
     private SubjectRun.Supervision supervision(

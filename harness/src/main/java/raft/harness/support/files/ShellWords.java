@@ -44,7 +44,10 @@ public final class ShellWords {
     /** Adds an option and its value, unless the value is null. */
     public static void add(List<String> words, String option, @Nullable Object value) {
         if (value != null) {
-            words.addAll(List.of(option, value.toString()));
+            words.addAll(
+                    List.of(
+                            option,
+                            value instanceof Duration time ? seconds(time) : value.toString()));
         }
     }
 

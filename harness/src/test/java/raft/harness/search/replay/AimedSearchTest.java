@@ -89,7 +89,8 @@ final class AimedSearchTest {
         Path plan = Files.copy(run.planFile(), root.resolve("kept.json"));
         PlanFile.keep(
                 new ReplayMetadata(
-                        "old", null, null, null, null, rate, List.of(), null, null, null, origin),
+                        "old", null, null, null, null, rate, List.of(), null, null, null, null,
+                        origin),
                 SAVED,
                 plan);
         return SavedFailure.ofPlan(plan);

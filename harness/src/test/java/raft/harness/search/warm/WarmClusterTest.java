@@ -32,7 +32,7 @@ final class WarmClusterTest {
 
     private ProcessRunner runner(String bug) {
         return new ProcessRunner(
-                TestSubjects.ownNode(bug), root, SubjectRun.Context.NONE, notices::add);
+                TestSubjects.ownNode(bug), root, SubjectRun.Context.NONE, null, notices::add);
     }
 
     /** Plays episodes that cut the leader off, and returns the run. */
