@@ -20,27 +20,31 @@ import sun.jvm.hotspot.runtime.VM;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
- * Frames PID THREAD LIBRARY...: prints the frames of a JVM that stands still, with their objects.
+ * Frames PID THREAD LIBRARY,... CLASS...: prints the frames of a JVM that stands still, with their objects.
  * The node's own JDK runs this file, so it keeps to Java 11.
  *
- * <p>THREAD comes first. Classes whose names begin like a LIBRARY, such as "java.", are left out.
+ * <p>The threads in a CLASS of the user come first, and among equals THREAD. Idle threads outside these classes are only named. Classes whose names begin like a LIBRARY, such as "java.", are left out.
  */
 public final class Frames {
     private static final int DEPTH = 3;
     private static final int ELEMENTS_MAX = 5;
     private static final int TEXT_LENGTH_MAX = 60;
 
-    private final List<String> libraries;
+    private static final Pattern WAITING = Pattern.compile("(?:park|wait|sleep|accept|poll|epollWait|read|socketRead|socketAccept|waitFor).*");
+
+private final List<String> libraries;
+private final Set<String> userClasses;
 
     /** An object is printed once. */
     private final Set<Oop> printed = new HashSet<>();
 
-    private Frames(List<String> libraries) {
-        this.libraries = libraries;
-    }
+    private Frames(List<String> libraries, Set<String> userClasses) { this.libraries = libraries; this.userClasses = userClasses; }
 
     public static void main(String[] words) {
         HotSpotAgent agent = new HotSpotAgent();
@@ -51,9 +55,47 @@ public final class Frames {
             boolean isFirst = thread.getOSThread().threadId() == Integer.parseInt(words[1]);
             threads.add(isFirst ? 0 : threads.size(), thread);
         }
-        threads.forEach(new Frames(List.of(words).subList(2, words.length))::printThread);
-        agent.detach();
-    }
+        Set<String> userClasses = Set.copyOf(List.of(words).subList(3, words.length));
+new Frames(List.of(words[2].split(",")), userClasses).printThreads(threads);
+agent.detach();
+}
+
+private void printThreads(List<JavaThread> threads) {
+threads.stream().filter(this::isInUserCode).forEach(this::printThread);
+Map<String, Integer> idle = new TreeMap<>();
+for (JavaThread thread : threads) {
+if (isInUserCode(thread) || classes(thread).stream().noneMatch(this::isOwn)) {
+continue;
+}
+if (thread != threads.get(0) && isWaiting(thread)) {
+idle.merge(thread.getThreadName().replaceAll("\\d+", "N"), 1, Integer::sum);
+} else {
+printThread(thread);
+}
+}
+if (!idle.isEmpty()) {
+System.out.println("\nIdle threads of libraries:");
+idle.forEach((name, count) -> System.out.println("  " + count + " x \"" + name + "\""));
+}
+}
+
+/** Without any source, all code may be the user's. */
+private boolean isInUserCode(JavaThread thread) {
+return userClasses.isEmpty() || classes(thread).stream().filter(this::isOwn).anyMatch(name -> userClasses.contains(name.replaceAll(".*/|\\$.*", "")));
+}
+
+private static boolean isWaiting(JavaThread thread) {
+Method innermost = thread.getLastJavaVFrameDbg().getMethod();
+return innermost.isNative() && WAITING.matcher(innermost.getName().asString()).matches();
+}
+
+private static List<String> classes(JavaThread thread) {
+List<String> names = new ArrayList<>();
+for (JavaVFrame frame = thread.getLastJavaVFrameDbg(); frame != null; frame = frame.javaSender()) {
+names.add(frame.getMethod().getMethodHolder().getName().asString());
+}
+return names;
+}
 
     private boolean isOwn(String className) {
         return libraries.stream().noneMatch(className.replace('/', '.')::startsWith);

@@ -1,6 +1,7 @@
 package raft.harness.judge;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -89,6 +90,19 @@ final class CoverageClaims {
 
     List<String> off() {
         return names(one -> !isOn(one));
+    }
+
+    boolean areAllOff() {
+        return rules.stream().noneMatch(CoverageClaims::isOn);
+    }
+
+    /** Returns why a rule was off. One that was off in all runs comes first. */
+    String firstReason() {
+        return rules.stream()
+                .filter(one -> !isOn(one))
+                .min(Comparator.comparing(one -> !extentOf(one).isEmpty()))
+                .map(RuleCoverage::whyOff)
+                .orElse("");
     }
 
     /** Returns what was on, but had nothing to judge. */

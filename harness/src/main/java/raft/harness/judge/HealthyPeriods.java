@@ -3,7 +3,7 @@ package raft.harness.judge;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
 
-import raft.checker.history.EtcdTxn.Range;
+import com.google.common.collect.Range;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.Link;
 

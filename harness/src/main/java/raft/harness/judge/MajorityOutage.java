@@ -4,7 +4,7 @@ import com.google.common.collect.Sets;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.checker.history.EtcdTxn.Range;
+import com.google.common.collect.Range;
 import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.TxnStep;

@@ -1,5 +1,7 @@
 package raft.harness.search;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.explain.report.Html;
 import raft.harness.explain.report.HtmlPageFrame;
 import raft.harness.explain.report.MessageAnalysisSection;
@@ -7,6 +9,8 @@ import raft.harness.explain.report.ProvenFaultTotalsSection;
 import raft.harness.explain.report.ReportPage;
 import raft.harness.explain.report.RunSummary;
 import raft.harness.explain.report.SearchSummary;
+import raft.harness.judge.CoverageGaps;
+import raft.harness.judge.Outcome;
 import raft.harness.plan.coverage.CoverageSummary;
 
 import java.io.IOException;
@@ -48,10 +52,21 @@ public final class SearchPage {
             findings.forEach(finding -> body.append(finding(finding, place)));
             body.append("</section>");
         }
+        if (summary.verdict().equals(Outcome.VALID.label())) {
+            body.append(gaps(folder.totals().gaps()));
+        }
         if (hasEnded) {
             body.append(work(summary, folder.totals()));
         }
         return HtmlPageFrame.of("Search " + name, navigation, body.toString(), Map.of());
+    }
+
+    private static String gaps(@Nullable CoverageGaps gaps) {
+        return gaps == null
+                ? ""
+                : gaps.all("The section Coverage says what each needs.").stream()
+                        .map(gap -> "<div class=\"notice\">" + Html.text(gap) + "</div>")
+                        .collect(Collectors.joining());
     }
 
     private static String heading(int findingCount, boolean hasEnded) {

@@ -2,6 +2,7 @@ package raft.harness.search;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.judge.CoverageGaps;
 import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.FaultTotals;
 import raft.harness.judge.Outcome;
@@ -86,6 +87,13 @@ public record SearchTotals(
                 all,
                 messages.plus(other.messages),
                 provenFaults.plus(other.provenFaults));
+    }
+
+    /** Returns null for our own node, whose state the simulation sees, and if no run has ended. */
+    public @Nullable CoverageGaps gaps() {
+        return coverage == null || coverage.isOfOwnNode()
+                ? null
+                : new CoverageGaps(messages, coverage.goals());
     }
 
     /** Returns what was found, as one line. */

@@ -529,6 +529,7 @@ public class NightlyCommand implements Callable<Integer>, OptionGroups, ProjectF
         out.println(summary.line());
         summary.problems().forEach(out::println);
         SimOutput.printWrapped(out, summary.remarks());
+        SimOutput.printWrapped(out, summary.gaps());
         if (!summary.advice().isEmpty()) {
             SimOutput.printWrapped(out, List.of(summary.advice()));
         }

@@ -5,6 +5,7 @@ import raft.harness.explain.report.ShortPath;
 import raft.harness.explain.report.TerminalSummary;
 import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.Promise;
+import raft.harness.judge.CoverageGaps;
 import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.coverage.Coverage;
@@ -78,6 +79,11 @@ final class SearchReport {
         return lines;
     }
 
+    private static List<String> gaps(SearchResult result) {
+        CoverageGaps gaps = result.totals().gaps();
+        return gaps == null || result.outcome() != Outcome.VALID ? List.of() : gaps.ofChecks();
+    }
+
     /** Returns the findings of a search, its coverage, and its verdict. */
     static List<String> conclusion(SearchResult result) throws IOException {
         List<String> lines = new ArrayList<>();
@@ -115,6 +121,7 @@ final class SearchReport {
         if (!verdict.caveat().isEmpty()) {
             lines.add((verdict.isInconclusive() ? "NOT ENOUGH: " : "Warning: ") + verdict.caveat());
         }
+        lines.addAll(gaps(result));
         lines.add(summary(clusters) + suspicions(clusters));
         return lines;
     }
@@ -129,6 +136,7 @@ final class SearchReport {
         if (!result.missing().isEmpty()) {
             lines.add(ShardFolders.words(result.missing()));
         }
+        lines.addAll(gaps(result));
         lines.add(result.totals().words());
         return lines;
     }

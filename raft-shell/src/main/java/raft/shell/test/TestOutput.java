@@ -7,6 +7,7 @@ import picocli.CommandLine;
 import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.explain.report.RepeatCommand;
 import raft.harness.explain.report.Results;
+import raft.harness.explain.report.RunGaps;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.SideBySideRunResults;
 import raft.harness.explain.report.TerminalSummary;
@@ -145,7 +146,13 @@ record TestOutput(
             out.println(json);
 
         } else {
-            printSummary(results);
+            boolean listsGoals =
+                    status == ExitStatus.VALID
+                            && program != null
+                            && searched == null
+                            && test.settings.members().size() > 1
+                            && !results.faults().isEmpty();
+            printSummary(results, !listsGoals && searched == null);
             ProgramAdvice advice =
                     program == null ? null : new ProgramAdvice(program.tested, test.settings);
             Path run = Path.of(results.run());
@@ -165,11 +172,7 @@ record TestOutput(
                                     + " fresh-reads.");
                 }
             }
-            if (status == ExitStatus.VALID
-                    && program != null
-                    && searched == null
-                    && test.settings.members().size() > 1
-                    && !results.faults().isEmpty()) {
+            if (listsGoals) {
                 coverageLines(test, results).forEach(out::println);
             }
             String more =
@@ -200,6 +203,10 @@ record TestOutput(
 
     /** Prints the verdict of a run, with a short explanation of its violation. */
     void printSummary(Results results) {
+        printSummary(results, false);
+    }
+
+    private void printSummary(Results results, boolean namesGoals) {
         DiagnosedRun diagnosedRun = diagnosedRun(results, command.getErr());
         int width = columns();
         int room =
@@ -215,6 +222,10 @@ record TestOutput(
                                         !TerminalSummary.tells(results, diagnosedRun),
                                         width,
                                         room),
+                        RunGaps.of(
+                                results,
+                                new SavedRun(Path.of(results.run())).parameters(),
+                                namesGoals),
                         lines -> TextLines.wrapEach(lines, width))
                 .forEach(line -> say(command.getOut(), line));
         if (diagnosedRun != null && diagnosedRun.trigger() != null) {

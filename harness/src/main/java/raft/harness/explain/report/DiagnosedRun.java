@@ -265,7 +265,8 @@ public record DiagnosedRun(
                                                                 new RecordedFacts.Printed(
                                                                         line.micros() * 1000,
                                                                         lane.id(),
-                                                                        line.text())))
+                                                                        line.text(),
+                                                                        line.isError())))
                         .toList(),
                 lanes.stream().flatMap(lane -> lane.exceptions().stream()).toList(),
                 ThreadDumps.read(run.folder(), roles.keySet()),

@@ -39,6 +39,12 @@ final class NodeOutput {
     private static final Pattern LOG =
             Pattern.compile("^(\\d{4}-\\d\\d-\\d\\dT[0-9:.]+Z)\\s+(\\w+)\\s+(.*)$");
 
+    /** The level of an error near the start of a line, as a field, or in the form of glog. */
+    private static final Pattern ERROR =
+            Pattern.compile(
+                    "^.{0,100}?\\b(?:ERROR|FATAL|SEVERE|CRITICAL|PANIC)\\b|(?i:level\"?[=:]"
+                            + " ?\"?(?:error|fatal|panic))|^[EF]\\d{4} ");
+
     /** Matches the lines of a stack trace after its first. */
     private static final Pattern IN_TRACE =
             Pattern.compile(
@@ -144,7 +150,7 @@ final class NodeOutput {
         LogLine kept =
                 new LogLine(
                         micros,
-                        level,
+                        !matcher.matches() && ERROR.matcher(line).find() ? LogLine.ERROR : level,
                         text.length() <= TEXT_MAX ? text : text.substring(0, TEXT_MAX) + "…",
                         offset);
         if (micros != UNKNOWN && level > 0) {
@@ -188,7 +194,7 @@ final class NodeOutput {
     private static int level(String word) {
         return switch (word.toUpperCase(Locale.ROOT)) {
             case "WARN", "WARNING" -> 1;
-            case "ERROR", "FATAL", "SEVERE" -> 2;
+            case "ERROR", "FATAL", "SEVERE" -> LogLine.ERROR;
             default -> 0;
         };
     }

@@ -51,7 +51,13 @@ record RecordedNodeActivity(
      * @param level 0 for information, 1 for a warning, 2 for an error
      * @param offset where the line begins in its file
      */
-    record LogLine(long micros, int level, String text, long offset) {}
+    record LogLine(long micros, int level, String text, long offset) {
+        static final int ERROR = 2;
+
+        boolean isError() {
+            return level == ERROR;
+        }
+    }
 
     record Offset(long micros, double millis) {}
 

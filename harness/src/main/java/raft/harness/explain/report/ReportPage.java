@@ -325,6 +325,7 @@ public final class ReportPage {
         more.addAll(run.results().stuckNodes());
         more.addAll(run.results().selfTest());
         run.results().warnings().forEach(warning -> more.add("Warning: " + warning));
+        more.addAll(RunGaps.of(run.results(), run.parameters(), true));
         if (diagnosedRun != null && !more.isEmpty()) {
             out.append("<h3 class=\"part\">Other findings</h3>");
         }

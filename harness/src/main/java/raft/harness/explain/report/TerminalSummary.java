@@ -3,6 +3,7 @@ package raft.harness.explain.report;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Gate;
 import raft.harness.judge.Outcome;
+import raft.harness.judge.Rules;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,15 +23,19 @@ public final class TerminalSummary {
      * command to repeat the run.
      */
     public static List<String> lines(Results results) {
-        return lines(results, List.of(), UnaryOperator.identity());
+        return lines(results, List.of(), List.of(), UnaryOperator.identity());
     }
 
     /**
      * @param diagnosis the lines that explain a violation, in place of the judges' own words
+     * @param gaps what a valid verdict does not cover
      * @param wrap fits the lines about the messages between nodes to the terminal
      */
     public static List<String> lines(
-            Results results, List<String> diagnosis, UnaryOperator<List<String>> wrap) {
+            Results results,
+            List<String> diagnosis,
+            List<String> gaps,
+            UnaryOperator<List<String>> wrap) {
         List<String> lines = new ArrayList<>();
         if (results.operations() > 0) {
             addWhatHappened(results, lines);
@@ -61,6 +66,7 @@ public final class TerminalSummary {
         }
         if (diagnosis.isEmpty()) {
             lines.add(verdict(results) + neverTested(results));
+            lines.addAll(wrap.apply(gaps.stream().map("  "::concat).toList()));
             Stream.concat(
                             Stream.ofNullable(results.explanation()),
                             results.reasons().stream().skip(namesReason(results) ? 1 : 0))
@@ -216,9 +222,21 @@ public final class TerminalSummary {
                                 && !results.linearizability().equals("violation")));
     }
 
+    /** The names of some invariants are sentences, which must not seem to hold. */
+    private static boolean beginsWithInvariant(Results results) {
+        return results.brokenRules().stream()
+                .anyMatch(
+                        broken ->
+                                broken.words().equals(results.reasons().getFirst())
+                                        && !Rules.speaksForItself(Rules.named(broken.rule())));
+    }
+
     private static String verdict(Results results) {
         if (namesReason(results)) {
-            return results.verdict().toUpperCase(Locale.ROOT) + ": " + results.reasons().getFirst();
+            return results.verdict().toUpperCase(Locale.ROOT)
+                    + ": "
+                    + (beginsWithInvariant(results) ? "broken: " : "")
+                    + results.reasons().getFirst();
         }
         return switch (Outcome.of(results.verdict())) {
             case VALID ->

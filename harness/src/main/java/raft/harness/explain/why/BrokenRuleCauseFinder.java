@@ -219,7 +219,7 @@ final class BrokenRuleCauseFinder {
     /** Returns the message that has cut the node's log and its answer, or nothing. */
     private List<SentMessage> truncation() {
         SentMessage longest = acknowledged();
-        if (longest == null) {
+        if (longest == null || facts.restarted(node, lastHeld(longest), nanos)) {
             return List.of();
         }
         // The judge may have seen it already. A node can handle two appends in either order.
@@ -241,6 +241,19 @@ final class BrokenRuleCauseFinder {
                 .findFirst()
                 .map(List::of)
                 .orElseGet(() -> new LogTruncationFinder(messages, longest).find(nanos));
+    }
+
+    /** Returns when the node last showed that it had the entries of an append. */
+    private long lastHeld(SentMessage append) {
+        return messages.accepted().stream()
+                .filter(
+                        one ->
+                                one.request().to().equals(node)
+                                        && one.request().term() == append.term()
+                                        && one.request().end() >= append.end())
+                .mapToLong(one -> one.answer().nanos())
+                .filter(answered -> answered <= nanos)
+                .reduce(append.arrivedNanos(), Math::max);
     }
 
     /** Returns the append whose entries the node has lost or disregarded, or null. */
@@ -287,6 +300,7 @@ final class BrokenRuleCauseFinder {
                                 : SourcePattern.TRUNCATE)
                 .proven()
                 .shownBy(Stream.concat(promise, cut.stream()).toList())
+                .claiming(NonOccurrenceClaim.Kind.NO_RESTART.of(node, "", lastHeld(longest), nanos))
                 .about(entry());
     }
 
@@ -347,7 +361,8 @@ final class BrokenRuleCauseFinder {
     private boolean isForgetting(@Nullable FaultSpan ending) {
         Rule rule = failure.rule();
         if (rule.equals(Rules.ACKNOWLEDGED_ARE_KEPT)) {
-            return (ending != null && ending.isPowerLoss()) || !showsShorterAppend();
+            return (ending != null && (ending.isPowerLoss() || !showsLogAfter(ending)))
+                    || !showsShorterAppend();
         }
         if (rule.equals(Rules.UP_TO_DATE)) {
             // The vote is right for a shorter log. Only a report or another finding shows that.
@@ -372,6 +387,20 @@ final class BrokenRuleCauseFinder {
                                                             .equals(Rules.ACKNOWLEDGED_ARE_KEPT));
         }
         return rule.equals(Rules.ONE_VOTE) || (rule.equals(Rules.TERMS) && !hasKeptTerm(ending));
+    }
+
+    /**
+     * Returns whether the first append that the node has accepted after a restart names an entry.
+     */
+    private boolean showsLogAfter(FaultSpan ending) {
+        return messages.accepted().stream()
+                .filter(
+                        one ->
+                                one.request().to().equals(node)
+                                        && one.answer().nanos() > ending.installedNanos())
+                .findFirst()
+                .map(one -> one.request().named() != null)
+                .orElse(false);
     }
 
     /** Returns whether the node still showed the higher term after its restart. */

@@ -51,6 +51,8 @@ record ClaimChecker(RecordedFacts facts, MessageIndex messages, HealthyBaseline 
                                     sent.is(Kind.APPEND)
                                             || sent.is(Kind.SNAPSHOT)
                                             || sent.isUnknown());
+            case NOT_RECEIVED -> lacks(claim, sent -> mayBring(sent, claim));
+            case NO_RESTART -> !facts.restarted(claim.node(), claim.fromNanos(), claim.toNanos());
             case NO_WRITE -> lacksSuccess(claim, false);
             case NO_READ -> lacksSuccess(claim, true);
             case RESTARTED_WITHOUT ->
@@ -60,11 +62,29 @@ record ClaimChecker(RecordedFacts facts, MessageIndex messages, HealthyBaseline 
     }
 
     /**
-     * A message that the lab does not know may be anything, unless the healthy cluster sends it
-     * too.
+     * A message that the lab does not know may be anything, unless the healthy cluster sends its
+     * type too.
      */
     private boolean isStrange(SentMessage sent) {
-        return sent.isUnknown() && (sent.gist() == null || !healthy.hasType(sent.label()));
+        return sent.isUnknown()
+                && (sent.gist() == null || sent.type().isEmpty() || !healthy.hasType(sent.label()));
+    }
+
+    /**
+     * A follower may get a snapshot while the cluster is healthy, so no unknown type is harmless.
+     */
+    private static boolean mayBring(SentMessage sent, NonOccurrenceClaim claim) {
+        return sent.arrivedNanos() <= claim.toNanos()
+                && (sent.isUnknown()
+                        || sent.is(Kind.SNAPSHOT)
+                        || sent.entries().contains(ReconstructedRaftLogs.entry(claim.subject())));
+    }
+
+    /** Returns whether the lab knows the kind of each message that a node has sent in a period. */
+    boolean knowsAllSentBy(String node, long fromNanos, long toNanos) {
+        return lacks(
+                NonOccurrenceClaim.Kind.NO_MESSAGE.of(node, "", fromNanos, toNanos),
+                this::isStrange);
     }
 
     /** Returns whether the facts have all messages that a node has sent in a period. */

@@ -161,7 +161,9 @@ public record Diagnosis(
                             isProven ? "First wrong step" : "Likely cause",
                             node,
                             time(seconds),
-                            namesRule ? ", " + rule : "");
+                            namesRule
+                                    ? (isProven ? " breaks" : " may break") + " \"" + rule + "\""
+                                    : "");
         }
     }
 

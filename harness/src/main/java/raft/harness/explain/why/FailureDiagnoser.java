@@ -183,7 +183,8 @@ public final class FailureDiagnoser {
                         : LogEntryLifecycle.of(evidence, entry, Math.max(nanos, failure.toNanos())),
                 messages(nanos),
                 failure.hasMoment()
-                        ? NodeOutputExcerpts.around(facts, involved(), nanos)
+                        ? NodeOutputExcerpts.around(
+                                facts, involved(), nanos, Math.max(nanos, failure.toNanos()))
                         : List.of(),
                 exceptions.stream().map(NodeExceptionTriage.Found::trace).toList(),
                 account.stacks(),
@@ -205,7 +206,9 @@ public final class FailureDiagnoser {
                 wrongStep != null && Diagnosis.isNamed(kind, wrongStep)
                         ? wrongStep.rule()
                         : kind == Diagnosis.Kind.BROKEN_RULE ? failure.rule().name() : "";
-        return kind.words + (rule.isEmpty() ? "" : ": " + rule);
+        // The names of some invariants are sentences, which must not seem to hold.
+        String separator = kind == Diagnosis.Kind.BROKEN_RULE ? ": " : "; broken: ";
+        return kind.words + (rule.isEmpty() ? "" : separator + rule);
     }
 
     /**

@@ -10,6 +10,7 @@ import raft.harness.faults.FaultEffect;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 
 /**
  * The recorded {@link RecordedFacts} of a run, with the indexes that are derived from them: of its
@@ -49,6 +50,11 @@ record IndexedEvidence(
                             && facts.coverage().hasAllMessages()
                             && later != null
                             && later.isSure()
+                            && checker()
+                                    .knowsAllSentBy(
+                                            write.node(),
+                                            write.invocation().timeNanos(),
+                                            later.nanos())
                     ? "no message ever carried it to another node"
                     : "";
         }
@@ -188,16 +194,31 @@ record IndexedEvidence(
 
     /** Returns whether the cluster took a write between two moments, and this node did its part. */
     boolean wasWell(String node, long fromNanos, long toNanos) {
-        return facts.tookWrite(fromNanos, toNanos) && lastWorkNanos(node, toNanos) > fromNanos;
+        return facts.tookWrite(fromNanos, toNanos)
+                && lastWorkNanos(node, toNanos, this::mayConfirmEntries) > fromNanos;
+    }
+
+    /** A node that fails each append with entries may still answer heartbeats. */
+    private boolean mayConfirmEntries(SentMessage success) {
+        return messages.pairsAnswers()
+                ? messages.confirmsEntries(success)
+                : messages.mayAnswerData(success);
     }
 
     /** Returns when a node last served a client or accepted an append, up to a moment; or 0. */
     long lastWorkNanos(String node, long nanos) {
+        return lastWorkNanos(node, nanos, _ -> true);
+    }
+
+    private long lastWorkNanos(String node, long nanos, Predicate<SentMessage> counts) {
         SentMessage accepted =
                 messages.lastSent(
                         node,
                         nanos,
-                        sent -> sent.is(RaftFields.Kind.APPEND_ANSWER) && sent.isYes());
+                        sent ->
+                                sent.is(RaftFields.Kind.APPEND_ANSWER)
+                                        && sent.isYes()
+                                        && counts.test(sent));
         long servedNanos =
                 facts.successes(0, nanos)
                         .filter(event -> node.equals(event.node()))

@@ -95,6 +95,25 @@ final class MessageIndex {
                 || (sent.is(Kind.APPEND_ANSWER) && (request == null || request.carriesData()));
     }
 
+    /** Returns whether a success is known to be about entries, and no answer to a heartbeat. */
+    boolean confirmsEntries(SentMessage sent) {
+        SentMessage request = requestOf(sent);
+        return sent.is(Kind.APPEND_ANSWER)
+                && sent.isYes()
+                && request != null
+                && request.carriesData();
+    }
+
+    /** Returns whether the request of any success is known. */
+    boolean pairsAnswers() {
+        return !accepted.isEmpty();
+    }
+
+    /** Some followers answer only appends with entries. */
+    boolean areHeartbeatsAnswered() {
+        return accepted.stream().anyMatch(one -> one.request().isHeartbeat());
+    }
+
     /**
      * Returns whether a candidate names an older last entry, or a new leader fills the entry's
      * place.

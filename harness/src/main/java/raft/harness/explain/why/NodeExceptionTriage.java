@@ -76,7 +76,7 @@ public final class NodeExceptionTriage {
      */
     List<Found> all(@Nullable SourceLocator source) {
         List<Thrown> ordered =
-                facts.exceptions().stream()
+                RemoteExceptionFilter.own(facts.exceptions()).stream()
                         .sorted(
                                 Comparator.comparing((Thrown one) -> !one.node().equals(node))
                                         .thenComparing(one -> !isFatal(one))

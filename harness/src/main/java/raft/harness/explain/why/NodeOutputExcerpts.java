@@ -10,15 +10,19 @@ import raft.harness.explain.why.RecordedFacts.Printed;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Chooses the lines of the nodes' output that a diagnosis quotes. */
 final class NodeOutputExcerpts {
     private static final int LINES_MAX = 8;
+    private static final int RARE_COUNT_MAX = 10;
 
     private static final long BEFORE_NANOS = 2_000_000_000L;
 
@@ -72,7 +76,13 @@ final class NodeOutputExcerpts {
                         line ->
                                 !line.text().isBlank()
                                         && !ofTraces.contains(line.node() + line.text()))
-                .map(line -> new Printed(line.nanos(), line.node(), gist(line.text())))
+                .map(
+                        line ->
+                                new Printed(
+                                        line.nanos(),
+                                        line.node(),
+                                        gist(line.text()),
+                                        line.isError()))
                 .toList();
     }
 
@@ -104,10 +114,11 @@ final class NodeOutputExcerpts {
     }
 
     /**
-     * Returns a few different lines around a moment, without those of exceptions. Lines about roles
-     * and errors are preferred.
+     * Returns a few different lines around a moment, without those of exceptions. Rare errors of
+     * any time before the failure are preferred, and then lines about roles and faults.
      */
-    static List<Line> around(RecordedFacts facts, Set<String> nodes, long nanos) {
+    static List<Line> around(
+            RecordedFacts facts, Set<String> nodes, long nanos, long failureNanos) {
         List<Printed> near =
                 plain(
                         facts,
@@ -116,21 +127,52 @@ final class NodeOutputExcerpts {
                                         && line.nanos() >= nanos - BEFORE_NANOS
                                         && line.nanos() <= nanos + AFTER_NANOS);
         Set<String> seen = new HashSet<>();
-        Set<Printed> chosen =
+        Stream<Printed> telling =
                 near.stream()
                         .sorted(
                                 Comparator.comparing(
                                                 (Printed line) ->
                                                         !TELLING.matcher(line.text()).find())
-                                        .thenComparingLong(line -> Math.abs(line.nanos() - nanos)))
+                                        .thenComparingLong(line -> Math.abs(line.nanos() - nanos)));
+        List<Printed> errors = rareErrors(facts, nodes, failureNanos);
+        Set<Printed> chosen =
+                Stream.concat(errors.stream(), telling)
                         .filter(line -> seen.add(line.node() + line.text()))
                         .limit(LINES_MAX)
                         .collect(Collectors.toSet());
-        return near.stream()
+        return Stream.concat(near.stream(), errors.stream())
                 .filter(chosen::contains)
                 .distinct()
                 .sorted(Comparator.comparingLong(Printed::nanos))
                 .map(line -> new Line(line.nanos() / 1e9, line.node(), line.text()))
+                .toList();
+    }
+
+    /**
+     * Returns the last line of each kind that is rare: first those of these nodes, then the rarest,
+     * then the latest.
+     */
+    private static List<Printed> rareErrors(
+            RecordedFacts facts, Set<String> nodes, long untilNanos) {
+        Map<String, List<Printed>> byTemplate =
+                plain(facts, line -> line.isError() && line.nanos() <= untilNanos + AFTER_NANOS)
+                        .stream()
+                        .filter(line -> !isOfNetwork(line.text()))
+                        .collect(
+                                Collectors.groupingBy(
+                                        line -> line.node() + template(line.text()),
+                                        TreeMap::new,
+                                        Collectors.toList()));
+        return byTemplate.values().stream()
+                .filter(same -> same.size() <= RARE_COUNT_MAX)
+                .sorted(
+                        Comparator.comparing(
+                                        (List<Printed> same) ->
+                                                !nodes.contains(same.getLast().node()))
+                                .thenComparingInt(List::size)
+                                .thenComparingLong(same -> -same.getLast().nanos()))
+                .map(List::getLast)
+                .limit(LINES_MAX / 2)
                 .toList();
     }
 

@@ -37,6 +37,10 @@ public record NonOccurrenceClaim(
         NO_VOTE,
         /** It sent nothing that may be a leader's. */
         NO_LEADER,
+        /** The peer got neither a snapshot nor the entry "index/term" in the subject. */
+        NOT_RECEIVED,
+        /** The node's process was not started again. */
+        NO_RESTART,
         /** No write succeeded. */
         NO_WRITE,
         NO_READ,
@@ -59,6 +63,13 @@ public record NonOccurrenceClaim(
             String node, LogEntryId entry, long hadNanos, long lackedNanos) {
         return Kind.RESTARTED_WITHOUT
                 .of(node, "", hadNanos, lackedNanos)
+                .about(entry.index() + "/" + entry.term());
+    }
+
+    static NonOccurrenceClaim notReceived(
+            String node, LogEntryId entry, long fromNanos, long toNanos) {
+        return Kind.NOT_RECEIVED
+                .of("", node, fromNanos, toNanos)
                 .about(entry.index() + "/" + entry.term());
     }
 

@@ -82,8 +82,12 @@ public record RecordedFacts(
             boolean hasAllOutput,
             boolean isFull) {}
 
-    /** A line of a node's output. */
-    public record Printed(long nanos, String node, String text) {}
+    /**
+     * A line of a node's output.
+     *
+     * @param isError whether its level is ERROR or worse
+     */
+    public record Printed(long nanos, String node, String text, boolean isError) {}
 
     /**
      * An exception in a node's output.

@@ -247,27 +247,68 @@ final class ReplicationLoopAnalysis {
 
     private Stream<SuspectNodeAction> ofEntries(MessagesDuringStall flow) {
         SentMessage last = flow.last();
+        String follower = last.to();
         List<SentMessage> answers =
-                stall.all(
-                        sent ->
-                                sent.isOn(last.to(), leader)
-                                        && evidence.messages().mayAnswerData(sent));
+                stall.all(sent -> sent.isOn(follower, leader) && sent.is(Kind.APPEND_ANSWER));
         long count = flow.all().stream().filter(sent -> sent.index() == last.index()).count();
         if (last.index() == SentMessage.NONE
                 || 2 * count < flow.all().size()
                 || answers.size() < StallPeriod.REPEATS_MIN
-                || !answers.stream().allMatch(SentMessage::isYes)) {
+                || !answers.stream()
+                        .filter(evidence.messages()::mayAnswerData)
+                        .allMatch(SentMessage::isYes)) {
+            return Stream.empty();
+        }
+        List<SentMessage> appends =
+                stall.all(
+                        sent ->
+                                sent.isOn(leader, follower)
+                                        && sent.is(Kind.APPEND)
+                                        && sent.hasArrived());
+        long emptyCount = appends.stream().filter(sent -> !sent.carriesData()).count();
+        long unexplainedCount = answers.size() - emptyCount;
+        List<SentMessage> confirming =
+                answers.stream().filter(answer -> confirms(answer, last)).toList();
+        if (Math.max(confirming.size(), unexplainedCount) >= StallPeriod.REPEATS_MIN) {
+            String words =
+                    "%s sent the entries from index %d on to %s %d times, although %3$s keeps answering with a success."
+                            .formatted(leader, last.index() + 1, follower, count);
+            return blame(
+                    leader,
+                    words,
+                    List.of(last, (confirming.isEmpty() ? answers : confirming).getLast()),
+                    SourcePattern.APPEND_ANSWER,
+                    SourcePattern.SEND_APPEND);
+        }
+        long fullCount = appends.size() - emptyCount;
+        if (!confirming.isEmpty()
+                || !evidence.messages().areHeartbeatsAnswered()
+                || fullCount - Math.max(0, unexplainedCount) < StallPeriod.REPEATS_MIN) {
             return Stream.empty();
         }
         String words =
-                "%s sent the entries from index %d on to %s %d times, although %3$s keeps answering with a success."
-                        .formatted(leader, last.index() + 1, last.to(), count);
-        return blame(
-                leader,
-                words,
-                List.of(last, answers.getLast()),
-                SourcePattern.APPEND_ANSWER,
-                SourcePattern.SEND_APPEND);
+                "Since %s, %s has got %d appends with entries from %s, and %d empty ones. It has sent only %d answers, and none is known to confirm entries."
+                        .formatted(
+                                SentenceFormat.time(stall.fromNanos),
+                                follower,
+                                fullCount,
+                                leader,
+                                emptyCount,
+                                answers.size());
+        return Stream.of(
+                stall.step(
+                                follower,
+                                Rules.LIVENESS_OF_REPLICATION,
+                                Behaviour.STOPS,
+                                words,
+                                SourcePattern.TAKE_ENTRIES)
+                        .shownBy(List.of(last)));
+    }
+
+    /** The answer to a heartbeat may name the next index, which is that of the first entry. */
+    private boolean confirms(SentMessage answer, SentMessage append) {
+        return evidence.messages().confirmsEntries(answer)
+                || (answer.isYes() && answer.index() > append.index() + 1);
     }
 
     private Stream<SuspectNodeAction> blame(

@@ -40,6 +40,10 @@ public record SourceProject(
                     "\\..*|node_modules|vendor|target|build|dist|histories|venv|site-packages|__pycache__|tests?|examples?"
                         + "|test_.*|.*(?:[_.](?:test|spec|pb|pb2|pb2_grpc|min|d)|Tests?)\\.\\w+");
 
+    /** The folder of a package on the JVM, such as org.example, may have any name. */
+    private static final Pattern PACKAGE =
+            Pattern.compile("(?:.*/)?(?:main/(?:java|kotlin|scala)|org|com|net|io)/(?:\\w+/)*\\w+");
+
     private static final Pattern OF_RAFT = Pattern.compile("(?i)leader|vote|commit");
 
     /**
@@ -91,6 +95,16 @@ public record SourceProject(
         return hasOnlyNamed
                 ? named
                 : Stream.concat(named.stream(), walk().stream()).distinct().toList();
+    }
+
+    /** Returns the names of its classes on the JVM, without their packages. */
+    public List<String> classNames() {
+        return files().stream()
+                .map(file -> String.valueOf(file.getFileName()))
+                .filter(name -> name.matches("\\w+\\.(?:java|kt|scala)"))
+                .map(name -> name.substring(0, name.indexOf('.')))
+                .distinct()
+                .toList();
     }
 
     /** Names a file of the nodes or the client that is newer than a time, or returns "". */
@@ -148,7 +162,8 @@ public record SourceProject(
     private Set<Path> walk() {
         Set<Path> files = new TreeSet<>();
         try {
-            Files.walkFileTree(root().resolve("."), Set.of(), DEPTH_MAX, new Collector(files));
+            Files.walkFileTree(
+                    root().resolve("."), Set.of(), DEPTH_MAX, new Collector(files, root()));
         } catch (IOException e) {
             // The files that were found so far still count.
         }
@@ -159,13 +174,16 @@ public record SourceProject(
         private final Set<Path> files;
         private int visitCount;
 
-        Collector(Set<Path> files) {
+        private final Path root;
+
+        Collector(Set<Path> files, Path root) {
             this.files = files;
+            this.root = root;
         }
 
         @Override
         public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
-            return visitCount++ > 0 && isOther(folder)
+            return visitCount++ > 0 && isOther(folder) && !isPackage(folder)
                     ? FileVisitResult.SKIP_SUBTREE
                     : FileVisitResult.CONTINUE;
         }
@@ -181,6 +199,10 @@ public record SourceProject(
         @Override
         public FileVisitResult visitFileFailed(Path file, IOException cause) {
             return FileVisitResult.CONTINUE;
+        }
+
+        private boolean isPackage(Path folder) {
+            return PACKAGE.matcher(root.relativize(folder.normalize()).toString()).matches();
         }
 
         private static boolean isOther(Path path) {

@@ -191,11 +191,8 @@ final class StallAnalysis {
                 .toList();
     }
 
-    /** Some followers answer only appends with entries. */
     private boolean needsNoAnswer(String node) {
-        boolean answersHeartbeats =
-                evidence.messages().accepted().stream()
-                        .anyMatch(one -> one.request().isHeartbeat());
+        boolean answersHeartbeats = evidence.messages().areHeartbeatsAnswered();
         List<SentMessage> got =
                 stall.recent.stream().filter(sent -> sent.to().equals(node)).toList();
         return !got.isEmpty()

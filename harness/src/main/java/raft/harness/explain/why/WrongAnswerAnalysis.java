@@ -229,8 +229,9 @@ final class WrongAnswerAnalysis {
                     return unchecked;
                 }
                 List<LogEntryId> entries = writeToEntryMatcher.entriesOf(write.invocation());
-                return acknowledged(write, fate)
-                        .about(entries.isEmpty() ? null : entries.getFirst());
+                LogEntryId entry = entries.isEmpty() ? null : entries.getFirst();
+                SuspectNodeAction forOther = answeredForOtherEntry(write, entry, fate);
+                return (forOther != null ? forOther : acknowledged(write, fate)).about(entry);
             }
         }
         return null;
@@ -278,6 +279,66 @@ final class WrongAnswerAnalysis {
                         SourcePattern.FOLLOWER_COMMIT,
                         SourcePattern.ANSWER_CLIENT)
                 .shownBy(List.of(append));
+    }
+
+    /**
+     * A deposed leader has acknowledged its write just after it learned that its successor's entry
+     * at that index is committed.
+     *
+     * @param entry null if no message has carried the write
+     */
+    private @Nullable SuspectNodeAction answeredForOtherEntry(
+            Call write, @Nullable LogEntryId entry, String fate) {
+        long began = write.invocation().timeNanos();
+        long at = write.end().timeNanos();
+        ObservedRole then = facts.role(write.node(), began);
+        long ledTerm =
+                entry != null ? entry.term() : then != null && then.isLeader() ? then.term() : 0;
+        List<SentMessage> appends =
+                evidence.messages()
+                        .received(write.node(), began, at)
+                        .filter(sent -> sent.is(Kind.APPEND) && sent.term() > ledTerm)
+                        .toList();
+        for (SentMessage append : ledTerm > 0 ? appends : List.<SentMessage>of()) {
+            LogEntryId other =
+                    append.entries().stream()
+                            .filter(
+                                    one ->
+                                            one.term() != ledTerm
+                                                    && (entry == null
+                                                            ? one.term() > ledTerm
+                                                            : one.index() == entry.index()))
+                            .findFirst()
+                            .orElse(null);
+            SentMessage commit =
+                    appends.stream()
+                            .filter(
+                                    sent ->
+                                            other != null
+                                                    && sent.commit() >= other.index()
+                                                    && sent.arrivedNanos() >= append.arrivedNanos())
+                            .findFirst()
+                            .orElse(null);
+            if (commit != null) {
+                String words =
+                        "%s acknowledged %s, but %s. It had led term %d, and answered after it had learned that %s is committed. It seems to confirm a write when any entry commits at its index."
+                                .formatted(
+                                        write.node(),
+                                        WriteToEntryMatcher.words(write),
+                                        fate,
+                                        ledTerm,
+                                        other);
+                return SuspectNodeAction.likely(
+                                write.node(),
+                                at,
+                                Rules.ANSWERS_AFTER_COMMIT,
+                                words,
+                                SourcePattern.ANSWER_CLIENT,
+                                SourcePattern.APPLY)
+                        .shownBy(Stream.of(append, commit).distinct().toList());
+            }
+        }
+        return null;
     }
 
     private SuspectNodeAction acknowledged(Call write, String although) {

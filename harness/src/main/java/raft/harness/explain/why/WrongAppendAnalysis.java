@@ -27,12 +27,14 @@ final class WrongAppendAnalysis {
     private final RecordedFacts facts;
     private final MessageIndex messages;
     private final ReconstructedRaftLogs logs;
+    private final ClaimChecker checker;
     private final long untilNanos;
 
     WrongAppendAnalysis(IndexedEvidence evidence, long untilNanos) {
         this.facts = evidence.facts();
         this.messages = evidence.messages();
         this.logs = evidence.logs();
+        this.checker = evidence.checker();
         this.untilNanos = untilNanos + 1_000_000;
     }
 
@@ -105,7 +107,8 @@ final class WrongAppendAnalysis {
                                 Rules.LOG_MATCHING,
                                 words,
                                 SourcePattern.MATCH_CHECK)
-                        .shownBy(List.of(append));
+                        .shownBy(List.of(append))
+                        .claiming(notReceived(node, unknown, append.arrivedNanos()));
             }
         }
         return null;
@@ -164,7 +167,11 @@ final class WrongAppendAnalysis {
     /** Returns whether the recorded appends show all entries that have reached a node. */
     private boolean isComplete(String node) {
         return facts.coverage().hasAllMessages()
-                && messages.lastReceived(node, untilNanos, sent -> sent.is(Kind.SNAPSHOT)) == null;
+                && messages.lastReceived(
+                                node,
+                                untilNanos,
+                                sent -> sent.is(Kind.SNAPSHOT) || sent.isUnknown())
+                        == null;
     }
 
     /** Returns when each entry first reached a node. */
@@ -202,7 +209,16 @@ final class WrongAppendAnalysis {
                                 .findFirst()
                                 .map(sent -> sent.from().equals(node))
                                 .orElse(true);
-        return mayHaveIt ? null : previous;
+        return previous == null
+                        || mayHaveIt
+                        || !checker.confirms(notReceived(node, previous, nanos))
+                ? null
+                : previous;
+    }
+
+    private NonOccurrenceClaim notReceived(String node, LogEntryId entry, long nanos) {
+        return NonOccurrenceClaim.notReceived(
+                node, entry, logs.of(entry).getFirst().nanos() - 1, nanos);
     }
 
     /** The node accepts an append although it cannot have the previous entry. */
@@ -224,7 +240,8 @@ final class WrongAppendAnalysis {
                         words,
                         SourcePattern.MATCH_CHECK)
                 .shownBy(exchange.both())
-                .about(previous);
+                .about(previous)
+                .claiming(notReceived(node, previous, exchange.answer().nanos()));
     }
 
     /**

@@ -60,8 +60,10 @@ final class JUnitXml {
                         .formatted(
                                 summary.finished() ? verdict.label() : "unfinished",
                                 Html.text(summary.whyUndecided()));
+        String gaps = String.join("\n", summary.gaps());
         return "  <testcase classname=\"nightly\" name=\"whole night\" time=\"0.000\">"
                 + (isDecided ? "" : error)
+                + (gaps.isEmpty() ? "" : "<system-out>" + Html.text(gaps) + "</system-out>")
                 + "</testcase>\n";
     }
 

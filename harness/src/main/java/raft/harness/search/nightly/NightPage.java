@@ -139,6 +139,7 @@ public final class NightPage {
         if (!summary.remarks().isEmpty()) {
             notice(String.join(" ", summary.remarks()));
         }
+        summary.gaps().forEach(this::notice);
         inconclusive();
         earlierFindings();
         if (!summary.advice().isEmpty() && now == null) {

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.explain.report.Durations;
 import raft.harness.faults.GoalCounts;
+import raft.harness.judge.CoverageGaps;
 import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.FaultTotals;
 import raft.harness.judge.Gate;
@@ -265,6 +266,18 @@ public record NightSummary(
                             + " own.");
         }
         return remarks;
+    }
+
+    /** Returns what a valid night does not cover, each with its remedy. */
+    public List<String> gaps() {
+        if (!verdict.equals(Outcome.VALID.label())
+                || (situations.isEmpty() && messageTotals == null)) {
+            return List.of();
+        }
+        return new CoverageGaps(
+                        Objects.requireNonNullElse(messageTotals, CoverageTotals.NONE),
+                        GoalCounts.of(situations))
+                .all("A longer --budget reaches more, and 'raft search' says what each needs.");
     }
 
     /** Returns what the messages between nodes have shown in all tests. */

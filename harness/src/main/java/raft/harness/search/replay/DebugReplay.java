@@ -81,13 +81,15 @@ public record DebugReplay(@Nullable String node, @Nullable Duration at, Terminal
                 readsToSkip = Math.max(0, counter.count() - 1);
             }
         }
+        SourceProject project = SourceProjectFinder.of(saved);
         var target =
                 new DebugSession.Target(
                         breakpoint,
                         readsToSkip,
                         trigger == null ? "" : trigger.words(),
                         date,
-                        ownFolders(saved, then, subject.environment()));
+                        ownFolders(project, then, subject.environment()),
+                        project == null ? List.of() : project.classNames());
         var session = new DebugSession(target, terminal, ProjectFolder.find());
         conclude(session, target, replayLauncher.playExact(subject.debugged(session)), listener);
     }
@@ -124,10 +126,9 @@ public record DebugReplay(@Nullable String node, @Nullable Duration at, Terminal
 
     /** The nodes may see the project at its old path, and their symbols may name either. */
     private static List<String> ownFolders(
-            SavedRun saved,
+            @Nullable SourceProject project,
             @Nullable SavedNodeEnvironment then,
             @Nullable SavedNodeEnvironment today) {
-        SourceProject project = SourceProjectFinder.of(saved);
         return project == null || !project.hasRaft()
                 ? List.of()
                 : Stream.of(then, today)

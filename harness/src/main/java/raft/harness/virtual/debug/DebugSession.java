@@ -27,13 +27,15 @@ public final class DebugSession implements Debugger {
      * @param readsToSkip it stops so many reads after the breakpoint
      * @param words what the node has just done there
      * @param folders those with the node's own code; none if its Raft is a library's
+     * @param classes the simple names of the classes whose source is in the project
      */
     public record Target(
             @Nullable Breakpoint breakpoint,
             int readsToSkip,
             String words,
             Instant originalDate,
-            List<String> folders) {}
+            List<String> folders,
+            List<String> classes) {}
 
     private final Target target;
     private final Terminal terminal;
@@ -180,7 +182,7 @@ public final class DebugSession implements Debugger {
             stop.runToOutput();
             return true;
         } else {
-            java.printFrames(stop, process);
+            java.printFrames(stop, process, target.classes);
         }
         return false;
     }

@@ -39,7 +39,8 @@ record JavaDebuggers(Terminal terminal, Path scripts) {
                     "org.apache.logging.",
                     "ch.qos.");
 
-    void printFrames(Stop stop, NodeProcess process) throws IOException, InterruptedException {
+    void printFrames(Stop stop, NodeProcess process, List<String> classes)
+            throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(tool(process, "java").toString()));
         command.add("--add-modules=jdk.hotspot.agent");
         for (String part : List.of("", ".oops", ".runtime", ".debugger", ".utilities")) {
@@ -48,7 +49,8 @@ record JavaDebuggers(Terminal terminal, Path scripts) {
         command.add(scripts.resolve("Frames.java").toString());
         command.add(Long.toString(process.pid()));
         command.add(Long.toString(process.thread(stop.thread()).own()));
-        command.addAll(LIBRARIES);
+        command.add(String.join(",", LIBRARIES));
+        command.addAll(classes);
         stop.handOver(0);
         var frames = new ProcessBuilder(command).redirectErrorStream(true);
         frames.environment().remove("JAVA_TOOL_OPTIONS");

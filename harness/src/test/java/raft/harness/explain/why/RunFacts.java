@@ -118,7 +118,7 @@ final class RunFacts {
     }
 
     void print(String node, String text) {
-        output.add(new RecordedFacts.Printed(tick(), node, text));
+        output.add(new RecordedFacts.Printed(tick(), node, text, text.startsWith("ERROR")));
     }
 
     void cutPower(String node) {
