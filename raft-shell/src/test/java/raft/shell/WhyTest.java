@@ -112,7 +112,7 @@ final class WhyTest {
         assertThat(why())
                 .startsWith("Lost write of key 1: n1 acknowledged 5")
                 .contains(
-                        "Likely cause: n1 at 1.102 s, answers (§5.3)",
+                        "Likely cause: n1 at 1.102 s; probably broken: answers (§5.3)",
                         "could not reach a majority");
     }
 
@@ -136,7 +136,7 @@ final class WhyTest {
 
         assertThat(why())
                 .startsWith("Stale read")
-                .contains("Likely cause: n1 at 1.702 s, reads are linearizable");
+                .contains("Likely cause: n1 at 1.702 s; probably broken: reads are linearizable");
     }
 
     @Test
@@ -200,7 +200,10 @@ TypeError: expected str\
         operation(1_100, "n1", "write", "5");
         operation(1_600, "n2", "read", "null");
 
-        assertThat(why()).contains("n1 at 1.102 s, answers", "just after it got a snapshot of n2");
+        assertThat(why())
+                .contains(
+                        "n1 at 1.102 s; probably broken: answers",
+                        "just after it got a snapshot of n2");
     }
 
     @Test

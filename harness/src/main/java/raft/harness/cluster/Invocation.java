@@ -21,6 +21,13 @@ public record Invocation(
         Value value,
         long timeoutNanos,
         Retry retry) {
+    /** The requests that probe a starting cluster use the next hundred keys. No workload does. */
+    public static final long FIRST_PROBE_KEY = 1_000_000_000;
+
+    public static boolean isProbeKey(long key) {
+        return key >= FIRST_PROBE_KEY && key < FIRST_PROBE_KEY + 100;
+    }
+
     /** How often a request with retries is sent at most. */
     public static final int ATTEMPTS = Retry.IN_SESSION.attempts;
 

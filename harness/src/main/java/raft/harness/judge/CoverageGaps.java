@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  */
 public record CoverageGaps(CoverageTotals messages, GoalCounts goals) {
     private static final String NOT_COVERED = "Not covered: ";
-    private static final int GOALS_NAMED_MAX = 3;
+    private static final int BRIEF_GOALS_MAX = 3;
 
     /**
      * Returns a paragraph for each gap.
@@ -22,7 +22,12 @@ public record CoverageGaps(CoverageTotals messages, GoalCounts goals) {
      * @param moreRuns the sentence that says how to reach more goals
      */
     public List<String> all(String moreRuns) {
-        return Stream.concat(ofChecks().stream(), ofGoals(moreRuns)).toList();
+        return Stream.concat(ofChecks().stream(), ofGoals(moreRuns, Integer.MAX_VALUE)).toList();
+    }
+
+    /** Names only a few goals, because a single test misses most of them. */
+    public List<String> brief(String moreRuns) {
+        return Stream.concat(ofChecks().stream(), ofGoals(moreRuns, BRIEF_GOALS_MAX)).toList();
     }
 
     /** Leaves out the coverage goals, for a screen that lists them anyway. */
@@ -58,7 +63,7 @@ public record CoverageGaps(CoverageTotals messages, GoalCounts goals) {
                                 + " the status (docs/clients.md).");
     }
 
-    private Stream<String> ofGoals(String moreRuns) {
+    private Stream<String> ofGoals(String moreRuns, int namedMax) {
         List<String> missed =
                 Stream.of(CoverageGoal.values())
                         .filter(goal -> goals.isWatched(goal) && goals.count(goal) == 0)
@@ -67,8 +72,7 @@ public record CoverageGaps(CoverageTotals messages, GoalCounts goals) {
         if (missed.isEmpty()) {
             return Stream.empty();
         }
-        String named =
-                String.join(", ", missed.subList(0, Math.min(GOALS_NAMED_MAX, missed.size())));
+        String named = String.join(", ", missed.subList(0, Math.min(namedMax, missed.size())));
         return Stream.of(
                 "%s%d coverage goal%s (%s%s). %s"
                         .formatted(
@@ -76,7 +80,7 @@ public record CoverageGaps(CoverageTotals messages, GoalCounts goals) {
                                 missed.size(),
                                 missed.size() == 1 ? "" : "s",
                                 named,
-                                missed.size() > GOALS_NAMED_MAX ? ", …" : "",
+                                missed.size() > namedMax ? ", …" : "",
                                 moreRuns));
     }
 }

@@ -35,11 +35,13 @@ public final class ExcusedNodes {
         Set<String> leaving = new HashSet<>();
         Set<String> unsynced = new HashSet<>();
         Set<String> removed = new HashSet<>();
+        boolean isChanging = false;
         for (RunRecord.FaultRecord fault : record.faults()) {
             FaultAction action = fault.resolved.action();
             removed.addAll(action.nodesThatLeave());
             if (fault.mayLast()) {
                 leaving.addAll(action.nodesThatLeave());
+                isChanging |= action.mayChangeMembers();
             }
             if (action instanceof FaultAction.LogDamage damage && !fault.wasSkipped()) {
                 leaving.addAll(damage.nodes());
@@ -52,9 +54,11 @@ public final class ExcusedNodes {
                 unsynced.removeAll(kill.nodes());
             }
         }
-        // A node may end whenever it reads its own removal in the log.
+        boolean lacksMember = isChanging;
+        // A node may end whenever it reads its own removal in the log. While one is removed, the
+        // others may need any node that is down.
         record.lastStatus().stream()
-                .filter(node -> !node.reachable() && removed.contains(node.node()))
+                .filter(node -> !node.reachable() && (lacksMember || removed.contains(node.node())))
                 .forEach(node -> leaving.add(node.node()));
         return Sets.union(leaving, unsynced);
     }

@@ -1,9 +1,9 @@
 package raft.harness.judge;
 
+import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
 
-import com.google.common.collect.Range;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.Link;
 

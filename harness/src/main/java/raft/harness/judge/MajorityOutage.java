@@ -1,10 +1,10 @@
 package raft.harness.judge;
 
+import com.google.common.collect.Range;
 import com.google.common.collect.Sets;
 
 import org.jspecify.annotations.Nullable;
 
-import com.google.common.collect.Range;
 import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.TxnStep;

@@ -216,6 +216,7 @@ final class SearchReport {
                     case VALID -> "No violation";
                     default -> "NOT ENOUGH EVIDENCE: nothing was found";
                 };
+        long changes = totals.statistics().leaderCount();
         return String.format(
                 Locale.ROOT,
                 "%s in %d fault schedule%s and %.0f s%s.%s",
@@ -224,7 +225,10 @@ final class SearchReport {
                 totals.statistics().stormCount() == 1 ? "" : "s",
                 totals.seconds(),
                 totals.statistics().sawLeader()
-                        ? ", with " + totals.statistics().leaderCount() + " changes of leader"
+                        ? ", with "
+                                + changes
+                                + (changes == 1 ? " change" : " changes")
+                                + " of leader"
                         : totals.statistics().stormCount() > 0 && count == 0
                                 ? ", but the search never saw a leader, so it proves little"
                                 : "",

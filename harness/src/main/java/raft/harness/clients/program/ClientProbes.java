@@ -62,8 +62,8 @@ final class ClientProbes {
     /** Added to a node's key for a write that must leave that key without a value. */
     private static final long SPARE_KEY_OFFSET = 50;
 
-    /** Each node's probes use this key plus the node's index. No workload uses these keys. */
-    private static final long FIRST_KEY = 1_000_000_000;
+    /** Each node's probes use this key plus the node's index. */
+    private static final long FIRST_KEY = Invocation.FIRST_PROBE_KEY;
 
     private final ClientPool pool;
     private final Timeline timeline;

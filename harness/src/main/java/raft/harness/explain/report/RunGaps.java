@@ -31,6 +31,8 @@ public final class RunGaps {
                     results.leaders().size() - 1); // Older runs have no goals.
         }
         var gaps = new CoverageGaps(CoverageTotals.of(results.messages()), goals);
-        return namesGoals ? gaps.all("A search aims at them; see 'raft search'.") : gaps.ofChecks();
+        return namesGoals
+                ? gaps.brief("A search aims at them; see 'raft search'.")
+                : gaps.ofChecks();
     }
 }

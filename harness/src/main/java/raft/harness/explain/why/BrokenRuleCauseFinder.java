@@ -651,6 +651,7 @@ final class BrokenRuleCauseFinder {
                     .filter(event -> event.nanos() <= nanos + MILLI)
                     .map(ReconstructedRaftLogs.Event::entry)
                     .reduce((_, last) -> last)
+                    .filter(last -> !isCommittedBeyond(last))
                     .orElse(null);
         }
         if (rule.equals(Rules.UP_TO_DATE) || rule.equals(Rules.ACKNOWLEDGED_ARE_KEPT)) {
@@ -661,5 +662,12 @@ final class BrokenRuleCauseFinder {
                     .orElse(null);
         }
         return mayBeConsequence(failure) ? logs.firstContradicted() : null;
+    }
+
+    /** A leader may commit an entry that it has never sent. The one before it is innocent then. */
+    private boolean isCommittedBeyond(LogEntryId entry) {
+        return !shown.isEmpty()
+                && shown.getLast().is(Kind.APPEND)
+                && shown.getLast().commit() > entry.index();
     }
 }

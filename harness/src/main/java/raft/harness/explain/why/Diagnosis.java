@@ -162,7 +162,7 @@ public record Diagnosis(
                             node,
                             time(seconds),
                             namesRule
-                                    ? (isProven ? " breaks" : " may break") + " \"" + rule + "\""
+                                    ? (isProven ? "; broken: " : "; probably broken: ") + rule
                                     : "");
         }
     }

@@ -29,8 +29,8 @@ import java.util.regex.Pattern;
 public enum FileFormat {
     TEST(1),
     RESULTS(1),
-    PLAN(11),
-    SCENARIO(6),
+    PLAN(12),
+    SCENARIO(7),
     SESSION(2),
     SCRIPT(1),
     OPTIONS(1),

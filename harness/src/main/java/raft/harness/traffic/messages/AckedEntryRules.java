@@ -329,6 +329,10 @@ final class AckedEntryRules {
         String cause = "";
         if (shorter != null) {
             proof.add(shorter);
+        }
+        // After a restart, the shorter append may have filled an empty log.
+        if (shorter != null
+                && !NodesAllowedToLoseState.restartedBetween(known.answer, shown.getLast())) {
             cause = ", after it accepted an older append that ends at index " + shorter.end();
         }
         dialectConfidence.found(

@@ -1,10 +1,14 @@
 package raft.harness.traffic.messages;
 
+import com.google.common.primitives.Longs;
+
+import raft.harness.cluster.Invocation;
 import raft.harness.traffic.messages.FieldFlattener.Field;
 
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
@@ -62,6 +66,12 @@ final class ForwardedRequestDetector {
         return NUMBER_OR_WORD
                 .matcher(text.replaceFirst("/v[0-9]+/", "/"))
                 .results()
-                .anyMatch(word -> keys.contains(word.group()));
+                .map(MatchResult::group)
+                .anyMatch(word -> keys.contains(word) || isProbeKey(word));
+    }
+
+    private static boolean isProbeKey(String word) {
+        Long number = Longs.tryParse(word);
+        return number != null && Invocation.isProbeKey(number);
     }
 }

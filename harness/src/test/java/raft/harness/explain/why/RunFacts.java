@@ -30,6 +30,7 @@ final class RunFacts {
     SourceProject project;
     long now;
 
+    final List<RecordedFacts.Thrown> exceptions = new ArrayList<>();
     private final List<HistoryEvent> events = new ArrayList<>();
     private final List<FaultSpan> faults = new ArrayList<>();
     private final List<RecordedFacts.Printed> output = new ArrayList<>();
@@ -121,6 +122,10 @@ final class RunFacts {
         output.add(new RecordedFacts.Printed(tick(), node, text, text.startsWith("ERROR")));
     }
 
+    void logException(String node, String words) {
+        exceptions.add(new RecordedFacts.Thrown(tick(), node, words, false, words));
+    }
+
     void cutPower(String node) {
         fault(
                 "disk-lost-writes #1",
@@ -158,7 +163,7 @@ final class RunFacts {
                 Map.of(),
                 Map.of(),
                 output,
-                List.of(),
+                exceptions,
                 Map.of(),
                 links,
                 fileChanges,

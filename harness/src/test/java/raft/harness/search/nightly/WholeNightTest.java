@@ -186,4 +186,17 @@ final class WholeNightTest {
                 .content()
                 .contains("Search: virtual time", "Search: real time, because it is slow");
     }
+
+    @Test
+    void validNightSaysWhatItDoesNotCover() throws Exception {
+        String withoutLeader = VALID.replace("}}}", "}},\"situations\":{\"restart\":0}}");
+
+        assertThat(night(withoutLeader, withoutLeader).exitStatus()).isZero();
+
+        for (String file : List.of("index.html", "junit.xml")) {
+            assertThat(folder.resolve(file))
+                    .content()
+                    .contains("the lab saw no leader", "1 coverage goal (restart)");
+        }
+    }
 }

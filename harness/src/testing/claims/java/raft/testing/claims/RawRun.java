@@ -9,6 +9,7 @@ import raft.harness.explain.why.NonOccurrenceClaim.Kind;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.NullNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
@@ -21,6 +22,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -35,17 +38,26 @@ public final class RawRun {
 
     /** A sentence with these words needs a claim of that kind. */
     private static final Map<String, Kind> CLAIMED =
-            Map.of(
-                    "is silent|Also silent|sent no byte", Kind.SILENT,
-                    "sent no entries|no entries followed|has sent none", Kind.NO_ENTRIES,
-                    "neither answered|has answered none", Kind.NO_ACKNOWLEDGEMENT,
-                    "asks for votes\\.|or asked for votes|asked for none", Kind.NO_CANDIDACY,
-                    "answered none of the last", Kind.NO_VOTE,
-                    "sent no append|has sent an append or|obody leads", Kind.NO_LEADER,
-                    " 0 of \\d+ writes succeeded|no write succeeded", Kind.NO_WRITE,
-                    " 0 of \\d+ reads succeeded|no read succeed", Kind.NO_READ,
-                    "restarted without it", Kind.RESTARTED_WITHOUT);
+            Map.ofEntries(
+                    Map.entry("is silent|Also silent|sent no byte", Kind.SILENT),
+                    Map.entry("sent no entries|no entries followed|has sent none", Kind.NO_ENTRIES),
+                    Map.entry("neither answered|has answered none", Kind.NO_ACKNOWLEDGEMENT),
+                    Map.entry(
+                            "asks for votes\\.|or asked for votes|asked for none",
+                            Kind.NO_CANDIDACY),
+                    Map.entry("answered none of the last", Kind.NO_VOTE),
+                    Map.entry("sent no append|has sent an append or|obody leads", Kind.NO_LEADER),
+                    Map.entry(" 0 of \\d+ writes succeeded|no write succeeded", Kind.NO_WRITE),
+                    Map.entry(" 0 of \\d+ reads succeeded|no read succeed", Kind.NO_READ),
+                    Map.entry("restarted without it", Kind.RESTARTED_WITHOUT),
+                    Map.entry("had (never|not) reached it", Kind.NOT_RECEIVED),
+                    Map.entry("until it handled this", Kind.NO_RESTART));
 
+    private static final int LAST_MESSAGES = 200;
+
+    private static final Pattern SUCCESSES =
+            Pattern.compile(
+                    "(\\S+) sent the entries .* to (\\S+) \\d+ times, although .* a success");
     private static final Pattern STUCK =
             Pattern.compile("In (\\d+) s .*(accepted no write|served no read)");
     private static final Pattern LAST_ANSWER = Pattern.compile("(\\S+) .* after ([\\d.]+) s\\.$");
@@ -78,6 +90,14 @@ public final class RawRun {
         diagnosis
                 .claims()
                 .forEach(claim -> assertThat(holds(claim)).as("%s in: %s", claim, text).isTrue());
+        SUCCESSES
+                .matcher(text)
+                .results()
+                .forEach(
+                        loop ->
+                                assertThat(confirmsEntries(loop.group(1), loop.group(2)))
+                                        .as("a success for entries in: %s", text)
+                                        .isTrue());
         STUCK.matcher(diagnosis.words())
                 .results()
                 .forEach(
@@ -112,6 +132,8 @@ public final class RawRun {
                                             is(event, "type", "ok")
                                                     && overlaps(claim, time(event), time(event)));
             case RESTARTED_WITHOUT -> showsLoss(claim);
+            case NO_RESTART ->
+                    starts(claim.node()).noneMatch(start -> overlaps(claim, start, start));
             default ->
                     traffic(claim).allMatch(line -> line.path("isDecoded").asBoolean())
                             && gists(claim).noneMatch(refutation(claim));
@@ -119,6 +141,7 @@ public final class RawRun {
     }
 
     private Predicate<JsonNode> refutation(NonOccurrenceClaim claim) {
+        double beginOfMessages = beginOfMessages();
         Predicate<JsonNode> hasEntries = gist -> !gist.path("terms").isEmpty();
         Set<JsonNode> heartbeats =
                 lines("messages.jsonl")
@@ -142,6 +165,12 @@ public final class RawRun {
                             is(gist, "kind", "VOTE_ANSWER")
                                     || (is(gist, "kind", "PRE_VOTE") && gist.has("yes"));
             case NO_LEADER -> gist -> is(gist, "kind", "APPEND|SNAPSHOT|OTHER|");
+            case NOT_RECEIVED ->
+                    gist ->
+                            gist.path("arrives").asDouble(Double.MAX_VALUE) / 1e3 - beginOfMessages
+                                            < claim.toSeconds() - SLACK
+                                    && (is(gist, "kind", "SNAPSHOT|OTHER|")
+                                            || carries(gist, claim.subject()));
             default ->
                     switch (claim.subject()) {
                         case "append with entries" -> hasEntries;
@@ -152,6 +181,87 @@ public final class RawRun {
                         default -> gist -> is(gist, "type", Pattern.quote(claim.subject()));
                     };
         };
+    }
+
+    /**
+     * @param entry its index and term, as "7/2"
+     */
+    private static boolean carries(JsonNode append, String entry) {
+        JsonNode terms = append.path("terms");
+        return IntStream.range(0, terms.size())
+                .anyMatch(
+                        i ->
+                                entry.equals(
+                                        (append.path("index").asLong(0) + 1 + i)
+                                                + "/"
+                                                + terms.get(i)));
+    }
+
+    private DoubleStream starts(String node) {
+        double begin = begin();
+        return lines("raft.jsonl")
+                .filter(line -> is(line, "node", node) && is(line, "words", "starts"))
+                .mapToDouble(line -> line.path("millis").asDouble() / 1e3 - begin);
+    }
+
+    /**
+     * Returns whether a follower's last successes include more than the answers to its last
+     * heartbeats.
+     */
+    public boolean confirmsEntries(String leader, String follower) {
+        List<JsonNode> last =
+                lines("messages.jsonl")
+                        .filter(
+                                line ->
+                                        Set.of(leader, follower)
+                                                .containsAll(
+                                                        List.of(
+                                                                line.at("/message/src")
+                                                                        .asString(""),
+                                                                line.at("/message/dest")
+                                                                        .asString(""))))
+                        .flatMap(RawRun::gists)
+                        .toList()
+                        .reversed()
+                        .stream()
+                        .limit(LAST_MESSAGES)
+                        .toList();
+        List<JsonNode> appends =
+                last.stream()
+                        .filter(
+                                gist ->
+                                        is(gist, "kind", "APPEND")
+                                                && gist.path("arrives").isNumber())
+                        .toList();
+        List<JsonNode> full =
+                appends.stream().filter(gist -> !gist.path("terms").isEmpty()).toList();
+        List<JsonNode> successes =
+                last.stream()
+                        .filter(
+                                gist ->
+                                        is(gist, "kind", "APPEND_ANSWER")
+                                                && gist.path("yes").asBoolean(false))
+                        .toList();
+        // The oldest answer may belong to a heartbeat before these messages.
+        return successes.size() > appends.size() - full.size() + 1
+                || successes.stream()
+                        .anyMatch(
+                                success ->
+                                        full.stream()
+                                                .anyMatch(
+                                                        append ->
+                                                                append.path("number")
+                                                                                .equals(
+                                                                                        success
+                                                                                                .path(
+                                                                                                        "answers"))
+                                                                        || success.path("index")
+                                                                                        .asLong(0)
+                                                                                > append.path(
+                                                                                                        "index")
+                                                                                                .asLong(
+                                                                                                        0)
+                                                                                        + 1));
     }
 
     /**
@@ -270,7 +380,12 @@ public final class RawRun {
                                 (gist instanceof ObjectNode fields
                                                 ? fields
                                                 : JsonMapper.shared().createObjectNode())
-                                        .put("type", type));
+                                        .put("type", type)
+                                        .set(
+                                                "arrives",
+                                                line.path("arrives").isEmpty()
+                                                        ? NullNode.getInstance()
+                                                        : line.path("arrives").get(0)));
     }
 
     private boolean isOn(NonOccurrenceClaim claim, JsonNode from, JsonNode to) {
