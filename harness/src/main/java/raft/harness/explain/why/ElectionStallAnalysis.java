@@ -37,7 +37,8 @@ final class ElectionStallAnalysis {
                 stall.loops(SentMessage::isOfElection).flatMap(this::unanswered),
                 stall.present.stream().flatMap(this::passiveVoter),
                 splitVotes(),
-                noCandidate());
+                noCandidate(),
+                stall.leaving.stream().flatMap(this::passiveVoter));
     }
 
     private Stream<SentMessage> lastVotes(Predicate<SentMessage> fits) {
@@ -195,10 +196,19 @@ final class ElectionStallAnalysis {
                                                 && LogEntryId.BY_AGE.compare(ours, theirs) > 0);
     }
 
-    /** A node refuses all votes or pre-votes, and never stands itself. */
+    /**
+     * A node refuses all votes or pre-votes, and never stands itself. One that is being removed
+     * must still stand until its removal is committed.
+     */
     private Stream<SuspectNodeAction> passiveVoter(String voter) {
         List<SentMessage> answers =
-                stall.all(sent -> sent.isOfElection() && sent.from().equals(voter));
+                stall.recent.stream()
+                        .filter(
+                                sent ->
+                                        sent.isOfElection()
+                                                && sent.from().equals(voter)
+                                                && stall.present.contains(sent.to()))
+                        .toList();
         if (answers.size() < StallPeriod.REPEATS_MIN
                 || !answers.stream().allMatch(SentMessage::isNo)) {
             return Stream.empty();

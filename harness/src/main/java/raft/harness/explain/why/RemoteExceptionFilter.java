@@ -56,11 +56,11 @@ final class RemoteExceptionFilter {
                         && origin.nanos() - LEAD_NANOS > logged.nanos())) {
             return false;
         }
-        return logged.words().endsWith(origin.words())
+        boolean wraps =
+                logged.words().endsWith(origin.words())
                         && logged.words().length() > origin.words().length()
-                        && !logged.words().startsWith("Caused by: ")
-                ? !names(message, logged.node())
-                : beginsWith(message, origin.node());
+                        && !logged.words().startsWith("Caused by: ");
+        return wraps ? !names(message, logged.node()) : beginsWith(message, origin.node());
     }
 
     private static boolean names(String message, String node) {

@@ -100,7 +100,8 @@ final class StallAnalysis {
                                 node ->
                                         lastSentNanos(node) > Long.MIN_VALUE
                                                 && lastSentNanos(node) < stall.fromNanos
-                                                && !needsNoAnswer(node))
+                                                && !needsNoAnswer(node)
+                                                && !mayBeLearner(node))
                         .sorted(
                                 Comparator.comparingInt(
                                                 (String node) ->
@@ -189,6 +190,15 @@ final class StallAnalysis {
                                         && sent.arrivedNanos() > sinceNanos
                                         && sent.arrivedNanos() <= stall.endNanos)
                 .toList();
+    }
+
+    /** A removed node may have returned without a vote. Then no candidate asks it. */
+    private boolean mayBeLearner(String node) {
+        List<SentMessage> requests =
+                stall.recent.stream().filter(evidence.messages()::mayAskForVote).toList();
+        return !requests.isEmpty()
+                && requests.stream().noneMatch(sent -> sent.to().equals(node))
+                && new MembershipChanges(evidence, 0, stall.endNanos).leaving().contains(node);
     }
 
     private boolean needsNoAnswer(String node) {

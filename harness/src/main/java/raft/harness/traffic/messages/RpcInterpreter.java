@@ -131,6 +131,18 @@ final class RpcInterpreter {
                 && (answersComeAlone || (rpc.body.isObject() && rpc.body.isEmpty()));
     }
 
+    /**
+     * A call and its answer have one type, so the call would look like a refusal without a flag.
+     */
+    private static boolean isPreVoteCall(
+            Rpc rpc, ConsumableMessageFields values, MessageTypeMeaning type) {
+        return !rpc.isAnswer
+                && !type.isAnswer()
+                && values.has(RaftFieldName.LAST_LOG_INDEX)
+                && !values.has(RaftFieldName.VOTE_GRANTED)
+                && !values.has(RaftFieldName.SUCCESS);
+    }
+
     private void fill(Rpc rpc, ConsumableMessageFields values, MessageTypeMeaning type) {
         rpc.term = number(rpc, RaftFieldName.TERM, values);
         switch (rpc.kind) {
@@ -146,7 +158,9 @@ final class RpcInterpreter {
                 omittedZero |= !seen.contains(RaftFieldName.LAST_LOG_TERM);
             }
             case PRE_VOTE -> {
-                successFlagReader.read(rpc, values, type);
+                if (!isPreVoteCall(rpc, values, type)) {
+                    successFlagReader.read(rpc, values, type);
+                }
                 if (rpc.asksPreVote()) {
                     rpc.lastIndex = number(rpc, RaftFieldName.LAST_LOG_INDEX, values);
                     rpc.lastTerm = number(rpc, RaftFieldName.LAST_LOG_TERM, values);

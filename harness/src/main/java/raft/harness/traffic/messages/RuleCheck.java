@@ -166,7 +166,7 @@ final class RuleCheck {
             rpc.kind = RpcKind.OTHER;
             rpc.term = Rpc.NONE;
         }
-        if (forwardedRequests.isForwarded(rpc, fields, leads(rpc.from))) {
+        if (forwardedRequests.isForwarded(rpc, fields, leads(rpc.from), leads(rpc.to))) {
             rpc.isForwarded = true;
             rpc.isForClients = true;
             rpc.kind = RpcKind.OTHER;

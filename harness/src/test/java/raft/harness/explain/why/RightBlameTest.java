@@ -73,6 +73,31 @@ final class RightBlameTest {
         assertThat(stall(2).step().words()).startsWith("n1 sent the entries from index 11 on");
     }
 
+    private void remove(String node, boolean returns) {
+        var removal = new FaultEffect.Removal("n1", node);
+        run.fault(
+                "membership-ask-remove #1",
+                new FaultEffect(
+                        "", FaultEffect.Sort.OTHER, List.of(), List.of(), List.of(), removal, null),
+                returns);
+    }
+
+    @Test
+    void aLearnerThatNobodyAsksMayBeSilent() {
+        beHealthy();
+        remove("n2", true);
+        remove("n1", false);
+        for (int second = 1; second <= 30; second++) {
+            run.now = second * RunFacts.SECOND;
+            run.send("n3", "n1", Kind.PRE_VOTE, "'term': 2");
+            run.answer(Kind.PRE_VOTE, false);
+            run.end("write", "timeout");
+        }
+
+        assertThat(run.explain(Rules.LIVENESS, "").step().words())
+                .startsWith("n1 refused the last");
+    }
+
     @Test
     void twoNodesMayThrowTheSameException() {
         run.logException("n1", "IllegalStateException: no entry from n1 at index 7");

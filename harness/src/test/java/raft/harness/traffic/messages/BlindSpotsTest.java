@@ -48,6 +48,19 @@ final class BlindSpotsTest {
     }
 
     @Test
+    void aCallForAPreVoteIsNoRefusalWithoutAFlag() {
+        Said poll = scene.say(2, 3, PRE_VOTE, 2, 3, 1);
+        scene.deliver(scene.answer(poll, "{'type':'pre_vote','term':1,'voteGranted':true}"));
+        scene.elect(2, 2, 3, 1, 3, 4);
+        scene.accept(scene.append(2, 3, 2, 3, 1, 1, 3));
+        scene.restart(3);
+
+        scene.say(3, 4, PRE_VOTE, 1, 4, 2);
+
+        assertThat(scene.broken()).singleElement().asString().contains("n3", "asks for pre-votes");
+    }
+
+    @Test
     void aPreVoteIsNotJudgedBeforeACandidacyHasShownItsMeaning() {
         scene.restart(3);
         scene.say(3, 4, PRE_VOTE, 0, 0, 0);
@@ -68,6 +81,17 @@ final class BlindSpotsTest {
         }
         assertThat(plain.say(2, 1, "{'key':'/v7/status'}").isForwarded()).isFalse();
         assertThat(plain.say(1, 2, "{'key':'/kv/7'}").isForwarded()).isFalse();
+    }
+
+    @Test
+    void aTypeThatHasCarriedAProbeIsForwardedDespiteItsTerm() {
+        String relay = "{'type':'relay','term':1,'line':'get %d'}";
+        assertThat(scene.say(2, 1, relay, 7).isForwarded()).isFalse();
+
+        scene.say(2, 1, relay, Invocation.FIRST_PROBE_KEY);
+
+        assertThat(scene.say(3, 1, relay, 7).isForwarded()).isTrue();
+        assertThat(scene.say(3, 1, "{'type':'got','term':1,'line':'7'}").isForwarded()).isFalse();
     }
 
     @Test
