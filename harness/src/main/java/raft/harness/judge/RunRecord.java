@@ -654,11 +654,11 @@ public final class RunRecord {
         if (!finalReads.isComplete()) {
             return "served " + finalReads.done + " of " + finalReads.wanted + " final reads";
         }
-        return "served reads, but only "
+        return "served the final reads, but then wrote and read back only "
                 + finalWrites.done
                 + " of "
                 + finalWrites.wanted
-                + " final writes; "
+                + " keys; "
                 + lastWrite();
     }
 }
