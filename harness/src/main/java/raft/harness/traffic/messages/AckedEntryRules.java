@@ -209,12 +209,27 @@ final class AckedEntryRules {
     }
 
     /**
-     * Checks the node's own request for votes or pre-votes.
-     *
-     * @param term the last one whose leader can have reached it
+     * Checks the node's own request for votes. Only the leader of the term before can have reached
+     * it since.
      */
-    void stands(Rpc request, long term) {
-        keepsCommitted(request, request, term);
+    void stands(Rpc request) {
+        keepsCommitted(request, request, request.term - 1);
+        keepsAcknowledged(request, request.term - 1);
+    }
+
+    /**
+     * Checks its request for pre-votes. A node may write that, accept entries in the same term, and
+     * only then send it. So it proves nothing without a restart in between.
+     *
+     * @param term the highest one in which the node can be
+     */
+    void asksPreVote(Rpc request, long term) {
+        if (held != null && NodesAllowedToLoseState.restartedBetween(held.answer, request)) {
+            keepsAcknowledged(request, term);
+        }
+    }
+
+    private void keepsAcknowledged(Rpc request, long term) {
         Held known = held;
         long index = known == null ? Rpc.NONE : kept(known, request, term);
         if (known == null || index == Rpc.NONE || request.lastIndex == Rpc.NONE) {

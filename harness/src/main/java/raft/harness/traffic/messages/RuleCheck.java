@@ -289,8 +289,7 @@ final class RuleCheck {
             ambitions.merge(request.from, request.term, Math::max);
             voterEvidence.stands(request);
             elections.asks(request);
-            // Only the leader of the term before can have reached it since.
-            at(request.from).acknowledged.stands(request, request.term - 1);
+            at(request.from).acknowledged.stands(request);
         }
     }
 
@@ -305,7 +304,7 @@ final class RuleCheck {
             voterEvidence.stands(request);
             elections.asksPreVote(request, term);
             if (preVotes.namesLogEnd(request)) {
-                at(request.from).acknowledged.stands(request, term);
+                at(request.from).acknowledged.asksPreVote(request, term);
             }
         }
     }

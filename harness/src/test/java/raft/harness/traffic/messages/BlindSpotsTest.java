@@ -48,6 +48,15 @@ final class BlindSpotsTest {
     }
 
     @Test
+    void aPreVoteMayBeOlderThanTheLastAcknowledgement() {
+        electAfterPreVote();
+
+        scene.say(3, 4, PRE_VOTE, 3, 3, 1);
+
+        assertThat(scene.broken()).isEmpty();
+    }
+
+    @Test
     void aCallForAPreVoteIsNoRefusalWithoutAFlag() {
         Said poll = scene.say(2, 3, PRE_VOTE, 2, 3, 1);
         scene.deliver(scene.answer(poll, "{'type':'pre_vote','term':1,'voteGranted':true}"));
