@@ -96,9 +96,9 @@ final class VoterEvidence {
         }
     }
 
-    /** Takes a request for a vote or a pre-vote. */
+    /** Takes a request for a vote or a pre-vote. One without the change in its log may be old. */
     void stands(Rpc request) {
-        if (settled.contains(request.from)) {
+        if (settled.contains(request.from) && request.lastIndex > changeIndex) {
             voters.add(request.from);
             resumeIfKnown();
         }

@@ -151,6 +151,12 @@ final class BlindSpotsTest {
         for (int follower = 2; follower <= 5; follower++) {
             scene.accept(scene.append(1, follower, 1, 4, 1, 0, 4));
         }
+        for (int candidate = 2; candidate <= 5; candidate++) {
+            scene.say(
+                    candidate,
+                    1,
+                    "{'type':'request_vote','term':1,'lastLogIndex':3,'lastLogTerm':1}");
+        }
         assertThat(scene.reading()).contains("because a fault changed the members");
 
         for (int candidate = 2; candidate <= 5; candidate++) {
