@@ -409,9 +409,10 @@ public final class EpisodeSelector {
 
     /**
      * Some harm needs a node that hears the others at once, so half of the plans stay as they are.
+     * A young Raft without pre-votes needs the time for its elections.
      */
-    private static FaultPlan probed(PlanBuilder plan, Episode episode) {
-        return plan.onceIn(2)
+    private FaultPlan probed(PlanBuilder plan, Episode episode) {
+        return (playsSwarms() || plan.cluster.hasPreVote()) && plan.onceIn(2)
                 ? Probes.withDeafRestarts(plan.build(), episode, plan.cluster)
                 : plan.build();
     }

@@ -2,7 +2,11 @@ package raft.harness.plan.episodes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Sets;
+
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
@@ -12,7 +16,11 @@ import raft.harness.faults.Trigger;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 final class ProbesTest {
     private static final ClusterCapabilities THREE =
@@ -72,5 +80,27 @@ final class ProbesTest {
                                                         .getFirst()
                                                         .kind()))
                 .contains(FaultKind.DISK_HANG, FaultKind.PARTITION_LEADER_DEAF);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aYoungRaftGetsDeafRestartsOnlyIfItHasPreVotes(boolean hasPreVote) {
+        var faults = Sets.filter(THREE.faults(), kind -> kind != FaultKind.RAFT_ASK_TRANSFER);
+        var cluster = new ClusterCapabilities(THREE.members(), faults, 500, true, true, hasPreVote);
+        var selector =
+                new EpisodeSelector(
+                        1,
+                        LongStream.range(0, 200).iterator(),
+                        new OutlinePosition(1, 1, 1, Map.of()),
+                        false);
+
+        boolean hasDeafRestart =
+                Stream.generate(() -> selector.nextStorm(cluster))
+                        .limit(100)
+                        .map(storm -> selector.next(storm, cluster, true))
+                        .filter(Objects::nonNull)
+                        .anyMatch(turn -> turn.plan().kinds().contains(FaultKind.PACKETS_DEAF));
+
+        assertThat(hasDeafRestart).isEqualTo(hasPreVote);
     }
 }
