@@ -202,12 +202,13 @@ record FaultTargets(List<String> order, int voterCount, String leader) {
         return between(1);
     }
 
-    /** Holds back what a short time brings on these links. */
+    /** Holds back all messages to the first node. */
     FaultAction deaf() {
         return new FaultAction.PacketHold(
                 links(rest(), first()), FaultAction.PacketHold.ALL_BUT_HANDSHAKES);
     }
 
+    /** Holds back what a short time brings on these links. */
     FaultAction late(List<String> from, List<String> to, long catchMillis) {
         return new FaultAction.PacketHold(links(from, to), 0, Math.toIntExact(catchMillis));
     }

@@ -35,13 +35,12 @@ public final class ExcusedNodes {
         Set<String> leaving = new HashSet<>();
         Set<String> unsynced = new HashSet<>();
         Set<String> removed = new HashSet<>();
-        boolean isChanging = false;
+
         for (RunRecord.FaultRecord fault : record.faults()) {
             FaultAction action = fault.resolved.action();
             removed.addAll(action.nodesThatLeave());
             if (fault.mayLast()) {
                 leaving.addAll(action.nodesThatLeave());
-                isChanging |= action.mayChangeMembers();
             }
             if (action instanceof FaultAction.LogDamage damage && !fault.wasSkipped()) {
                 leaving.addAll(damage.nodes());
@@ -54,7 +53,12 @@ public final class ExcusedNodes {
                 unsynced.removeAll(kill.nodes());
             }
         }
-        boolean lacksMember = isChanging;
+        boolean lacksMember =
+                record.faults().stream()
+                        .anyMatch(
+                                fault ->
+                                        fault.mayLast()
+                                                && fault.resolved.action().mayChangeMembers());
         // A node may end whenever it reads its own removal in the log. While one is removed, the
         // others may need any node that is down.
         record.lastStatus().stream()
