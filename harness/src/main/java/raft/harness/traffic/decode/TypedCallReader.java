@@ -1,5 +1,7 @@
 package raft.harness.traffic.decode;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.traffic.decode.Connection.Side;
@@ -8,6 +10,7 @@ import raft.harness.traffic.decode.Decoded.Part;
 import tools.jackson.databind.JsonNode;
 
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * Reads the NetworkTransport of hashicorp/raft. A request is a type byte and a MessagePack struct.
@@ -30,6 +33,13 @@ final class TypedCallReader extends Reader {
     /** The type of request that is followed by as many raw bytes as its field Size says. */
     private static final int TYPE_WITH_DATA = 2;
 
+    /** Less than a packet holds. */
+    private static final int HEAD_BYTES = 1_000;
+
+    /** The field Entries, the header of its list, and the first field of a struct Log. */
+    private static final Pattern ENTRIES =
+            Pattern.compile("(?s)\\xa7Entries.{2,6}(\\xa4Data|\\xaaAppendedAt)");
+
     private final Side side;
     private final Link link;
     private Format.@Nullable Scanner scanner;
@@ -37,6 +47,9 @@ final class TypedCallReader extends Reader {
     private @Nullable String error;
     private @Nullable Decoded request;
     private long rawBytes;
+
+    /** Other readers would find short messages in a large first request before it ends. */
+    private boolean beginsWithEntries;
 
     TypedCallReader(Input in, Side side, Link link) {
         super(in);
@@ -75,6 +88,7 @@ final class TypedCallReader extends Reader {
         Unreadable.unless(isCall, "a request of hashicorp/raft is malformed");
         JsonNode body = value(start);
         if (body == null) {
+            beginsWithEntries |= exchange == 0 && in.size() >= HEAD_BYTES && hasEntries();
             return null;
         }
         // Two bytes in front of another struct are more likely its length.
@@ -87,6 +101,10 @@ final class TypedCallReader extends Reader {
         rawBytes = type == TYPE_WITH_DATA ? body.path("Size").longValue() : 0;
         Unreadable.unless(rawBytes >= 0, "a size is negative");
         return message;
+    }
+
+    private boolean hasEntries() {
+        return ENTRIES.matcher(new String(in.copy(0, HEAD_BYTES), ISO_8859_1)).find();
     }
 
     private @Nullable Decoded nextAnswer() {
@@ -125,7 +143,7 @@ final class TypedCallReader extends Reader {
 
     @Override
     boolean isCertain() {
-        return side == Side.LISTENER || exchange > 0;
+        return side == Side.LISTENER || exchange > 0 || beginsWithEntries;
     }
 
     @Override

@@ -281,4 +281,22 @@ final class FramingTest {
             assertThat(wire.problems).hasSize(1);
         }
     }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1_400, 4_096, 65_536})
+    void aLargeFirstAppendOfHashicorpRaftIsOneMessage(int packetBytes) {
+        String value = "\0\2{}".repeat(25_000);
+        String append =
+                "\1\0\203\247Entries\221\202\244Data\333"
+                        + Wire.bigEndian(value.length(), 4)
+                        + value
+                        + "\244Term\2\257ProtocolVersion\3\244Term\2";
+        Wire wire = new Wire();
+        for (int at = 0; at < append.length(); at += packetBytes) {
+            wire.call(append.substring(at, Math.min(at + packetBytes, append.length())));
+        }
+
+        assertThat(wire.problems).isEmpty();
+        assertThat(wire.from(CALLER)).extracting(Decoded::label).containsExactly("AppendEntries");
+    }
 }
