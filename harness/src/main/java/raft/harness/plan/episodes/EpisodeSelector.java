@@ -409,10 +409,10 @@ public final class EpisodeSelector {
 
     /**
      * Some harm needs a node that hears the others at once, so half of the plans stay as they are.
-     * A young Raft without pre-votes needs the time for its elections.
+     * A young Raft without pre-votes needs the time for its elections, so it gets fewer probes.
      */
     private FaultPlan probed(PlanBuilder plan, Episode episode) {
-        return (playsSwarms() || plan.cluster.hasPreVote()) && plan.onceIn(2)
+        return plan.onceIn(playsSwarms() || plan.cluster.hasPreVote() ? 2 : 6)
                 ? Probes.withDeafRestarts(plan.build(), episode, plan.cluster)
                 : plan.build();
     }

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Sets;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
@@ -82,9 +80,12 @@ final class ProbesTest {
                 .contains(FaultKind.DISK_HANG, FaultKind.PARTITION_LEADER_DEAF);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aYoungRaftGetsDeafRestartsOnlyIfItHasPreVotes(boolean hasPreVote) {
+    @Test
+    void aYoungRaftGetsFewerDeafRestartsWithoutPreVotes() {
+        assertThat(countOfDeafRestarts(false)).isPositive().isLessThan(countOfDeafRestarts(true));
+    }
+
+    private static long countOfDeafRestarts(boolean hasPreVote) {
         var faults = Sets.filter(THREE.faults(), kind -> kind != FaultKind.RAFT_ASK_TRANSFER);
         var cluster = new ClusterCapabilities(THREE.members(), faults, 500, true, true, hasPreVote);
         var selector =
@@ -94,13 +95,11 @@ final class ProbesTest {
                         new OutlinePosition(1, 1, 1, Map.of()),
                         false);
 
-        boolean hasDeafRestart =
-                Stream.generate(() -> selector.nextStorm(cluster))
-                        .limit(100)
-                        .map(storm -> selector.next(storm, cluster, true))
-                        .filter(Objects::nonNull)
-                        .anyMatch(turn -> turn.plan().kinds().contains(FaultKind.PACKETS_DEAF));
-
-        assertThat(hasDeafRestart).isEqualTo(hasPreVote);
+        return Stream.generate(() -> selector.nextStorm(cluster))
+                .limit(100)
+                .map(storm -> selector.next(storm, cluster, true))
+                .filter(Objects::nonNull)
+                .filter(turn -> turn.plan().kinds().contains(FaultKind.PACKETS_DEAF))
+                .count();
     }
 }
