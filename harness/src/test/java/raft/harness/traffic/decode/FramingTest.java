@@ -285,12 +285,20 @@ final class FramingTest {
     @ParameterizedTest
     @ValueSource(ints = {1_400, 4_096, 65_536})
     void aLargeFirstAppendOfHashicorpRaftIsOneMessage(int packetBytes) {
-        String value = "\0\2{}".repeat(25_000);
+        // Each entry holds a command of Consul, which looks like a message after a header.
+        String command = "\2\202\252Datacenter\243dc1\242Op\243set";
+        String entry =
+                "\202\244Data\332" + Wire.bigEndian(command.length(), 2) + command + "\244Term\2";
+        String large =
+                "\202\244Data\333"
+                        + Wire.bigEndian(100_000, 4)
+                        + "0".repeat(100_000)
+                        + "\244Term\2";
         String append =
-                "\1\0\203\247Entries\221\202\244Data\333"
-                        + Wire.bigEndian(value.length(), 4)
-                        + value
-                        + "\244Term\2\257ProtocolVersion\3\244Term\2";
+                "\1\0\203\247Entries\235"
+                        + entry.repeat(12)
+                        + large
+                        + "\257ProtocolVersion\3\244Term\2";
         Wire wire = new Wire();
         for (int at = 0; at < append.length(); at += packetBytes) {
             wire.call(append.substring(at, Math.min(at + packetBytes, append.length())));
