@@ -206,7 +206,7 @@ public record FaultChoice(List<Request> requests) {
      */
     public static FaultChoice parse(String text) {
         Map<String, Request> requests = new LinkedHashMap<>();
-        for (String part : text.split(",", -1)) {
+        for (String part : text.split("[,+]", -1)) {
             String word = part.strip();
             for (Request request : requested(word)) {
                 requests.merge(request.label(), request, (a, b) -> a.insisted() ? a : b);
