@@ -31,6 +31,7 @@ import raft.shell.machine.CleanCommand;
 import raft.shell.machine.DoctorCommand;
 import raft.shell.subject.InitCommand;
 import raft.shell.subject.ProjectFile;
+import raft.shell.test.FindingsCommand;
 import raft.shell.test.NightlyCommand;
 import raft.shell.test.ReplayCommand;
 import raft.shell.test.SearchCommand;
@@ -76,6 +77,7 @@ public final class Main implements Runnable {
                     CheckCommand.class,
                     WhyCommand.class,
                     ReplayCommand.class,
+                    FindingsCommand.class,
                     HistoryCommand.class,
                     ServeCommand.class,
                     ShellCommand.class,

@@ -65,6 +65,22 @@ public record FaultTotals(@JsonValue Map<String, Total> byFamily) {
         return new FaultTotals(sums);
     }
 
+    /** Leaves out a part of these faults. */
+    public FaultTotals minus(FaultTotals part) {
+        Map<String, Total> rest = new TreeMap<>(byFamily);
+        part.byFamily.forEach(
+                (family, total) ->
+                        rest.computeIfPresent(
+                                family,
+                                (_, all) ->
+                                        all.count > total.count
+                                                ? new Total(
+                                                        all.count - total.count,
+                                                        all.millis - total.millis)
+                                                : null));
+        return new FaultTotals(rest);
+    }
+
     public boolean has(FaultKind.Family family) {
         return byFamily.containsKey(family.label());
     }

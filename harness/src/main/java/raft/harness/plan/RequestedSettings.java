@@ -163,6 +163,10 @@ public record RequestedSettings(
         return new RequestedSettings(clients, faults, time, share, waived, maxOutage);
     }
 
+    public RequestedSettings withTime(Duration limit) {
+        return new RequestedSettings(clients, faults, limit, availability, waived, maxOutage);
+    }
+
     public RequestedSettings withMaxOutage(@Nullable Duration limit) {
         return new RequestedSettings(clients, faults, time, availability, waived, limit);
     }

@@ -17,6 +17,7 @@ import raft.harness.plan.Scenario;
 import raft.harness.plan.Seed;
 import raft.harness.plan.coverage.Coverage;
 import raft.harness.plan.episodes.PlayedEpisodeTally;
+import raft.harness.search.kept.AcceptedFinding;
 import raft.harness.search.shards.Shard;
 import raft.harness.search.shards.ShardFolders;
 import raft.harness.support.files.FileFormat;
@@ -48,9 +49,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -272,8 +275,13 @@ public final class CampaignFolder {
         CampaignFolder merged = create(root, parameters.fromSeed(), Instant.now());
         List<Failure> failures = new ArrayList<>();
         List<SearchTotals> each = new ArrayList<>();
+        Set<AcceptedFinding> accepted = new LinkedHashSet<>();
         for (CampaignFolder folder : largest.values()) {
             each.add(folder.totals());
+            for (JsonNode one :
+                    folder.document("campaign.json", FileFormat.SEARCH).path("accepted")) {
+                accepted.add(JSON.treeToValue(one, AcceptedFinding.class));
+            }
             for (Failure failure : folder.failures()) {
                 failures.add(failure);
                 for (Path file :
@@ -305,7 +313,9 @@ public final class CampaignFolder {
                         failures,
                         missing,
                         null,
-                        new PlayedEpisodeTally());
+                        new PlayedEpisodeTally(),
+                        List.copyOf(accepted),
+                        List.of());
         String cluster =
                 first.document("campaign.json", FileFormat.SEARCH).path("cluster").asString("");
         merged.ended(result, Map.of("cluster", cluster));
@@ -511,6 +521,9 @@ public final class CampaignFolder {
         JSON.valueToTree(result.parameters()).forEachEntry(document::put);
         document.put("verdict", result.outcome().label());
         document.put("findings", findings().read().stream().map(SavedFinding::title).toList());
+        if (!result.accepted().isEmpty()) {
+            document.put("accepted", result.accepted());
+        }
         document.put("provenFaults", totals.provenFaults());
         document.put("seeds", totals.seedCount());
         document.put("failures", totals.failureCount());

@@ -155,8 +155,12 @@ public record Finding(
      * members have code of their own, and so bugs of their own.
      */
     public boolean explains(Finding other) {
-        return isSame(other)
-                && other.preconditions.containsAll(preconditions)
+        return isSame(other) && needsNoMoreThan(other);
+    }
+
+    /** Returns whether the other one has shown under all its circumstances. */
+    public boolean needsNoMoreThan(Finding other) {
+        return other.preconditions.containsAll(preconditions)
                 && changesMembers() == other.changesMembers();
     }
 

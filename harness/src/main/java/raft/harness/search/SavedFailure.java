@@ -156,6 +156,11 @@ public final class SavedFailure {
         if (PlanFile.content(file).finding() == null || !storm.plan().isPaced()) {
             throw refusal(file);
         }
+        return ofStorm(file, storm, options);
+    }
+
+    private static SavedFailure ofStorm(Path file, Scenario storm, SearchOptions options)
+            throws IOException {
         SavedFailure saved = ofPlan(file);
         saved.seed = Seed.here(options.firstSeed());
         saved.scenarios = List.of(storm);
@@ -180,6 +185,32 @@ public final class SavedFailure {
                             + " --faults and --waive, or use 'raft test --plan'");
         }
         return saved;
+    }
+
+    /**
+     * Reads the plan or the scenario of a kept finding. Only its faults and requests are used.
+     *
+     * @return null if this search cannot play it
+     */
+    public static @Nullable SavedFailure ofKept(Path file, Subject subject, SearchOptions options)
+            throws IOException {
+        boolean isScenario = ScenarioFile.isOne(file);
+        if (isScenario != subject.mode().runsInMemory() || !(isScenario || isOfSearch(file))) {
+            return null;
+        }
+        SavedFailure saved =
+                isScenario
+                        ? ofScenario(file)
+                        : ofStorm(file, stormOfPlan(file, options.firstSeed(), options), options);
+        saved.seed = Seed.here(saved.scenario().options().seed());
+        return saved.finding() != null && fits(saved.scenario(), subject, options) ? saved : null;
+    }
+
+    /** A plan without faults is not paced, but virtual time has recorded its episodes. */
+    private static boolean isOfSearch(Path plan) throws IOException {
+        return size(plan) >= 1
+                && size(plan) <= SearchOptions.NODES_MAX
+                && (PlanFile.content(plan).plan().isPaced() || EpisodeScript.read(plan) != null);
     }
 
     private static IOException refusal(Path file) {

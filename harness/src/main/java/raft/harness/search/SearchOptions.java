@@ -14,6 +14,7 @@ import raft.harness.plan.ScenarioGenerator;
 import raft.harness.plan.SimOptions;
 import raft.harness.plan.SimulatedFaults;
 import raft.harness.plan.episodes.EpisodeCatalogue;
+import raft.harness.search.kept.KeptFindings;
 import raft.harness.search.shards.Shard;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
@@ -56,6 +57,7 @@ public record SearchOptions(
         @Nullable Path plan,
         Set<Promise> waived,
         @Nullable Duration maxOutage,
+        KeptFindings kept,
         long firstSeed,
         boolean namesSeed,
         int count,
@@ -92,6 +94,7 @@ public record SearchOptions(
         public @Nullable Path plan;
         public Set<Promise> waived = Set.of();
         public @Nullable Duration maxOutage;
+        public KeptFindings kept = KeptFindings.NONE;
         public long firstSeed = 1;
         public boolean namesSeed;
         public int count;
@@ -153,6 +156,7 @@ public record SearchOptions(
                     plan,
                     allWaived,
                     maxOutage,
+                    kept,
                     firstSeed,
                     namesSeed,
                     count,

@@ -7,6 +7,7 @@ import raft.harness.judge.Outcome;
 import raft.harness.plan.coverage.Coverage;
 import raft.harness.plan.coverage.Sometimes;
 import raft.harness.plan.episodes.PlayedEpisodeTally;
+import raft.harness.search.kept.AcceptedFinding;
 import raft.harness.search.shards.Shard;
 
 import java.util.List;
@@ -18,6 +19,8 @@ import java.util.List;
  * @param missing the shards without results
  * @param clusters the details of a search in real time on this machine, or null
  * @param episodes of the search on this machine
+ * @param accepted the findings that do not count as failures
+ * @param unusedAcceptances the accepted findings that have not shown
  */
 public record SearchResult(
         CampaignFolder folder,
@@ -26,7 +29,9 @@ public record SearchResult(
         List<CampaignFolder.Failure> failures,
         List<Shard> missing,
         @Nullable WarmSearchResults clusters,
-        PlayedEpisodeTally episodes) {
+        PlayedEpisodeTally episodes,
+        List<AcceptedFinding> accepted,
+        List<AcceptedFinding> unusedAcceptances) {
     /** With this many one-minute runs, our node should often meet every rare situation. */
     private static final int ENOUGH_SEEDS = 2_000;
 

@@ -38,6 +38,7 @@ public final class SearchStatistics {
     private CoverageTotals messages = CoverageTotals.NONE;
     private RunResult.Cost cost = RunResult.Cost.NONE;
     private FaultTotals provenFaults = FaultTotals.NONE;
+    private FaultTotals virtualFaults = FaultTotals.NONE;
     private ExecutionMode mode = ExecutionMode.REAL;
     private long clusterCount;
     private long stormCount;
@@ -67,7 +68,7 @@ public final class SearchStatistics {
         Results results = run.results();
         mode = run.mode().usesScheduler() ? run.mode() : mode;
         cost = cost.plus(run.cost());
-        provenFaults = provenFaults.plus(results.provenFaults());
+        addFaults(run);
         messages =
                 messages.plus(
                         results.faults().isEmpty() || isAuxiliary
@@ -109,8 +110,14 @@ public final class SearchStatistics {
         for (RunResult run : runs) {
             nodeSeconds += run.results().seconds();
             messages = messages.plus(CoverageTotals.of(run.results().messages()));
-            provenFaults = provenFaults.plus(run.results().provenFaults());
+            addFaults(run);
         }
+    }
+
+    private void addFaults(RunResult run) {
+        FaultTotals own = run.results().provenFaults();
+        provenFaults = provenFaults.plus(own);
+        virtualFaults = run.mode().usesScheduler() ? virtualFaults.plus(own) : virtualFaults;
     }
 
     /** Returns the true time since the search began. */
@@ -124,6 +131,11 @@ public final class SearchStatistics {
 
     FaultTotals provenFaults() {
         return provenFaults;
+    }
+
+    /** Returns those proven faults that only a simulation has had. */
+    public FaultTotals virtualFaults() {
+        return virtualFaults;
     }
 
     /** Returns the mode that reaches more situations, if the search has used both. */

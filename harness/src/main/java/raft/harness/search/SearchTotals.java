@@ -55,6 +55,20 @@ public record SearchTotals(
                 run.provenFaults());
     }
 
+    /** An accepted finding is no failure. */
+    public SearchTotals withoutFailures() {
+        return new SearchTotals(
+                seedCount,
+                0,
+                unknownSeeds,
+                simulatedSeconds,
+                seconds,
+                heapBytes,
+                coverage,
+                messages,
+                provenFaults);
+    }
+
     public SearchTotals withHeap() {
         return plus(
                 new SearchTotals(

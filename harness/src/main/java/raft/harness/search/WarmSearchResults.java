@@ -5,8 +5,10 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.faults.Promise;
 import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.Outcome;
+import raft.harness.search.kept.AcceptedFinding;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -15,6 +17,7 @@ import java.util.stream.Stream;
  * runs in it are kept.
  *
  * @param findings the most serious first
+ * @param accepted those that do not count, each with its first run
  * @param unconfirmed what happened with fast clocks, and not at true speed; one of each kind
  * @param failures the first few runs that ended with an error
  * @param sample a run without a violation, if there is one and no finding
@@ -23,6 +26,7 @@ import java.util.stream.Stream;
 public record WarmSearchResults(
         SearchOptions options,
         List<Finding> findings,
+        Map<AcceptedFinding, Finding> accepted,
         List<Unconfirmed> unconfirmed,
         List<RunResult> failures,
         @Nullable RunResult sample,
@@ -36,19 +40,26 @@ public record WarmSearchResults(
     public record Unconfirmed(Finding suspicion, boolean wasTried) {}
 
     public SearchVerdict verdict() {
-        return findings.isEmpty()
-                ? SearchVerdict.of(
+        if (!findings.isEmpty()) {
+            return new SearchVerdict(Outcome.VIOLATION, "");
+        }
+        SearchVerdict plain =
+                SearchVerdict.of(
                         options,
                         statistics.hasCompleteStorm(),
                         statistics.sawLeader(),
-                        statistics.leaderCount())
-                : new SearchVerdict(Outcome.VIOLATION, "");
+                        statistics.leaderCount());
+        // An accepted bug may end each cluster early, but a search without a storm proves nothing.
+        return accepted.isEmpty() || statistics.stormCount() == 0
+                ? plain
+                : new SearchVerdict(Outcome.VALID, plain.caveat());
     }
 
     /** Returns the kept runs. The first one shows the search best. */
     public List<RunResult> runs() {
         return Stream.of(
                         findings.stream().map(Finding::run),
+                        accepted.values().stream().map(Finding::run),
                         Stream.ofNullable(sample),
                         unconfirmed.stream().map(one -> one.suspicion.run()),
                         failures.stream())

@@ -38,6 +38,7 @@ import java.util.stream.Stream;
 public final class ProjectFiles {
 
     public static final String OPTIONS_FILE = "raft.options";
+    public static final String FINDINGS_FOLDER = "raft-findings";
 
     private static final int VISITS_MAX = 100_000;
 
@@ -58,7 +59,10 @@ public final class ProjectFiles {
 
     /** The lab's runs and nights may hold copies of the program's files. */
     private static final Pattern SKIPPED_FOLDER =
-            Pattern.compile("(?!\\.venv$)\\..*|histories|node_modules|__pycache__|\\d{8}T\\d{6}.*");
+            Pattern.compile(
+                    "(?!\\.venv$)\\..*|histories|"
+                            + FINDINGS_FOLDER
+                            + "|node_modules|__pycache__|\\d{8}T\\d{6}.*");
 
     /** How a saved plan, scenario or session begins. */
     private static final Pattern LAB_FILE =

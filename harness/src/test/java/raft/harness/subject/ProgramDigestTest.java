@@ -75,6 +75,7 @@ final class ProgramDigestTest {
         String before = digest("a");
 
         write("a/README.md", "1");
+        write("a/raft-findings/lost-write.json", "{}");
         write("a/cluster-bug.json", "{\n  \"schema\" : 10,\n  \"storm\" : true, \"faults\": []}");
         Git.ask(top, "add", ".");
         assertThat(digest("a")).isEqualTo(before);

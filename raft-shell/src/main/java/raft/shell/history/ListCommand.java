@@ -9,6 +9,7 @@ import picocli.CommandLine.Option;
 import raft.harness.explain.report.RunList;
 import raft.harness.explain.report.RunSummary;
 import raft.harness.judge.Outcome;
+import raft.harness.search.nightly.SavedNight;
 import raft.shell.command.Candidates;
 import raft.shell.command.ClusterOption;
 
@@ -102,7 +103,11 @@ public final class ListCommand implements Callable<Integer> {
                         && search == null;
         RunList.Newest newest =
                 histories.runs().newest(everyone && count > 0 ? count : Integer.MAX_VALUE);
-        List<RunSummary> fitting = newest.runs().stream().filter(this::fits).toList();
+        List<RunSummary> fitting =
+                (verdict == null
+                                ? newest.runs()
+                                : SavedNight.withoutCanaries(histories.root(), newest.runs()))
+                        .stream().filter(this::fits).toList();
         int fittingCount = everyone ? newest.allCount() : fitting.size();
         List<RunSummary> shown =
                 count > 0 ? fitting.subList(0, Math.min(count, fitting.size())) : fitting;
@@ -116,6 +121,7 @@ public final class ListCommand implements Callable<Integer> {
             return 0;
         }
         int width = histories.width();
+        List<RunSummary> ofTests = SavedNight.withoutCanaries(histories.root(), shown);
         int nameWidth = shown.stream().mapToInt(run -> run.name().length()).max().orElse(10);
         nameWidth = Math.clamp(nameWidth, 10, Math.max(20, width - 55));
         String form = "%-" + nameWidth + "s %-12s %-7s %5s %8s %6s %s";
@@ -128,7 +134,7 @@ public final class ListCommand implements Callable<Integer> {
                             Locale.ROOT,
                             form,
                             lastPart(run.name(), nameWidth),
-                            shortVerdict(run.verdict()),
+                            ofTests.contains(run) ? shortVerdict(run.verdict()) : "canary",
                             run.cluster(),
                             run.nodes() > 0 ? Integer.toString(run.nodes()) : "",
                             run.operations() < 0 ? "-" : Long.toString(run.operations()),

@@ -2,6 +2,7 @@ package raft.shell.test;
 
 import com.google.common.base.Splitter;
 
+import raft.harness.search.kept.KeptFindings;
 import raft.harness.search.shards.Shard;
 import raft.harness.support.files.SecretVariables;
 import raft.harness.support.files.ShellWords;
@@ -73,6 +74,7 @@ final class GitHubWorkflow {
                 .with("SECRETS", lines(secrets().stream().map(GitHubWorkflow::mapping)))
                 .with("VARIABLE_CHECKS", lines(variables().stream().map(GitHubWorkflow::check)))
                 .with("SHARD_COMMAND", shardCommand())
+                .with("REPLAY_COMMAND", lab(folder()) + " replay " + KeptFindings.FOLDER)
                 .with("MERGE_COMMAND", lab(layout.root()) + " " + job.command())
                 .text();
     }

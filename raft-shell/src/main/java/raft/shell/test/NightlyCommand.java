@@ -30,6 +30,7 @@ import raft.shell.command.DurationOption;
 import raft.shell.command.Home;
 import raft.shell.command.OwnProcess;
 import raft.shell.command.ProgressLine;
+import raft.shell.command.ProjectFindings;
 import raft.shell.command.ShutdownHook;
 import raft.shell.history.Histories;
 import raft.shell.history.ListCommand;
@@ -187,6 +188,11 @@ public class NightlyCommand implements Callable<Integer>, OptionGroups, ProjectF
         var _ = options(subject);
         combinations.askClient(subject, histories.root(), this::tell);
         NightOptions options = options(subject);
+        if (combinations.isGiven("--faults")) {
+            tell(
+                    "With --faults, a night only tests, and does not search. For searches, leave"
+                            + " --faults out, or run 'raft search --faults'.");
+        }
         if (!options.subject().unserved().isEmpty()) {
             tell(options.subject().unservedWords());
         }
@@ -199,7 +205,8 @@ public class NightlyCommand implements Callable<Integer>, OptionGroups, ProjectF
                             fresh,
                             !combinations.isGiven("--time-limit"),
                             Duration.ofNanos(System.nanoTime() - begunNanos),
-                            () -> version(subject));
+                            () -> version(subject),
+                            ProjectFindings.read(histories.root()).acceptances());
             NightSummary summary = run(subject, options, start, new Screen(line));
             line.clear();
             status = summary.exitStatus();
@@ -315,7 +322,7 @@ public class NightlyCommand implements Callable<Integer>, OptionGroups, ProjectF
         public void ends(NightRun run) {
             line.clear();
             print(run);
-            failed |= shards.failFast && run.isViolation() && !run.isCanary();
+            failed |= shards.failFast && run.isViolation() && !run.passed();
         }
 
         @Override
@@ -481,7 +488,9 @@ public class NightlyCommand implements Callable<Integer>, OptionGroups, ProjectF
             String result =
                     run.isCanary()
                             ? run.passed() ? "found" : "missed"
-                            : ListCommand.shortVerdict(run.verdict());
+                            : run.accepted() != null
+                                    ? "accepted"
+                                    : ListCommand.shortVerdict(run.verdict());
             String test =
                     run.label()
                             + (run.isCanary()
@@ -498,7 +507,8 @@ public class NightlyCommand implements Callable<Integer>, OptionGroups, ProjectF
                             test + (run.repetition() > 0 ? ", repeated" : ""));
             out.println(ListCommand.cut(line, histories.width()));
             if (!run.passed()) {
-                String known = run.known() ? "Known failure: " : "";
+                String known =
+                        run.known() ? "Known failure: " : run.hasComeBack() ? "Came back: " : "";
                 out.println(ListCommand.cut("  " + known + run.why(), histories.width()));
                 if (run.diagnosis() != null) {
                     run.details().stream()

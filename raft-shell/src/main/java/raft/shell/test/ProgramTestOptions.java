@@ -43,6 +43,10 @@ final class ProgramTestOptions {
     @Option(names = "--in-night", hidden = true)
     boolean isOfNight;
 
+    /** With this, a night shortens the test if its search has taken too long. */
+    @Option(names = "--test-ends-in", hidden = true, converter = DurationOption.class)
+    @Nullable Duration endsIn;
+
     /** Returns what is wrong with the options, or "". */
     String problem(boolean hasProgram, boolean runsInMemory) {
         if (search != null && (search.isZero() || replay != null || chapter != null)) {

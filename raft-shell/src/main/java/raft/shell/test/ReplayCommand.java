@@ -1,5 +1,7 @@
 package raft.shell.test;
 
+import com.google.common.collect.Comparators;
+
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
@@ -12,15 +14,21 @@ import picocli.CommandLine.Spec;
 import raft.harness.explain.report.RepeatCommand;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.ShortPath;
+import raft.harness.judge.Outcome;
 import raft.harness.plan.NodeImplementation;
 import raft.harness.search.CampaignFolder;
+import raft.harness.search.RunResult;
 import raft.harness.search.SavedFailure;
 import raft.harness.search.SavedFinding;
+import raft.harness.search.kept.AcceptedFinding;
+import raft.harness.search.kept.KeptFindings;
 import raft.harness.search.nightly.SavedNight;
 import raft.harness.search.replay.ReplayLauncher;
 import raft.harness.search.replay.ReplayOptions;
 import raft.harness.search.replay.ReplayResult;
+import raft.harness.search.replay.ReplayRun;
 import raft.harness.subject.Subject;
+import raft.harness.support.files.ShellWords;
 import raft.harness.virtual.sim.NodeCode;
 import raft.harness.virtual.sim.ScenarioFile;
 import raft.harness.virtual.sim.travel.Journey;
@@ -30,6 +38,7 @@ import raft.shell.command.DurationOption;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.InSession;
 import raft.shell.command.OutputForm;
+import raft.shell.command.ProjectFindings;
 import raft.shell.history.Histories;
 import raft.shell.live.Session;
 import raft.shell.live.UsageException;
@@ -39,10 +48,13 @@ import raft.shell.subject.SavedSubject;
 import raft.shell.subject.SubjectOptions;
 
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 /**
  * {@code ./raft replay}: finds a saved run or file and its nodes, and hands them to {@link
@@ -71,8 +83,8 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
             paramLabel = "RUN",
             defaultValue = LATEST,
             description =
-                    "a recorded run or search, or a copy of a run's plan.json or scenario.json"
-                            + " (default: latest)")
+                    "a recorded run or search, a kept finding or their folder, or a copy of a run's"
+                            + " plan.json or scenario.json (default: latest)")
     private String run = LATEST;
 
     @Option(
@@ -92,6 +104,8 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
 
     private @Nullable Session session;
     private volatile int status = ExitStatus.FAILURE;
+    private @Nullable ReplayResult lastResult;
+    private boolean wasStopped;
 
     /** The options of the project's file that a copy of a plan may need. */
     private static final class ProjectOptions {
@@ -114,6 +128,10 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
         debug.check(session != null && session.isInteractive(), histories.json(), budget != null);
         SavedFailure source;
         try {
+            KeptFindings kept = kept();
+            if (kept != null) {
+                return replayKept(kept);
+            }
             Path found = find();
             Path journey = Files.isDirectory(found) ? found.resolve(RepeatCommand.JOURNEY) : found;
             if (ScenarioFile.hasField(journey, "decisions") && JourneyFile.isOne(journey)) {
@@ -134,6 +152,81 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Returns the kept findings that the user has named, or null. */
+    private @Nullable KeptFindings kept() throws IOException {
+        Path named = Path.of(run);
+        if (Files.isDirectory(named)
+                && named.toAbsolutePath().normalize().endsWith(KeptFindings.FOLDER)) {
+            return KeptFindings.read(named, histories.root());
+        }
+        Path file =
+                Files.exists(named)
+                        ? named
+                        : ProjectFindings.project()
+                                .resolve(KeptFindings.FOLDER)
+                                .resolve(run + ".json");
+        return Files.isRegularFile(file) && KeptFindings.isOne(file)
+                ? KeptFindings.ofFile(file, histories.root())
+                : null;
+    }
+
+    /** In a whole folder, an accepted finding may show, and a regression test need only pass. */
+    private int replayKept(KeptFindings kept) throws IOException, InterruptedException {
+        boolean isFolder = Files.isDirectory(Path.of(run));
+        if (kept.byName().isEmpty() || (isFolder && debug.isWanted())) {
+            throw new UsageException(
+                    kept.byName().isEmpty()
+                            ? run + " has no finding; add one with 'raft findings keep'"
+                            : "--debug needs one finding; name its file");
+        }
+        PrintWriter out = histories.json() ? histories.err() : histories.out();
+        Outcome worst = Outcome.VALID;
+        for (String name : kept.byName().keySet()) {
+            SimOutput.print(out, "Kept finding " + name + ": " + kept.named(name).title());
+            int own = replay(source(kept.playable(name)));
+            ReplayResult result = lastResult;
+            if (result == null) {
+                return own;
+            }
+            boolean isAccepted = kept.named(name).accepted() != null;
+            if (isAccepted && result.kind() == ReplayResult.Kind.FIXED) {
+                kept.noteFix(name);
+                SimOutput.print(
+                        out,
+                        "To end its acceptance: "
+                                + ShellWords.lab("findings keep " + ShellWords.quoted(name)));
+            }
+            AcceptedFinding accepted = isFolder ? covering(kept, result) : null;
+            if (accepted != null) {
+                SimOutput.print(out, accepted.line());
+            }
+            // Nobody claims that an open finding is fixed, so its replay owes no evidence.
+            boolean isOpen = isFolder && isAccepted && result.outcome().isInconclusive();
+            worst =
+                    Comparators.max(
+                            worst, accepted != null || isOpen ? Outcome.VALID : result.outcome());
+            if (wasStopped) {
+                return Comparators.max(worst, Outcome.UNKNOWN).exitStatus();
+            }
+        }
+        return worst.exitStatus();
+    }
+
+    /** Returns null unless acceptances cover all that the replay has shown. */
+    private static @Nullable AcceptedFinding covering(KeptFindings kept, ReplayResult result)
+            throws IOException {
+        AcceptedFinding accepted = null;
+        for (ReplayRun failed :
+                Stream.of(result.other(), result.shown()).filter(Objects::nonNull).toList()) {
+            RunResult saved = failed.saved();
+            accepted = saved == null ? null : kept.covering(saved.folder());
+            if (accepted == null) {
+                return null;
+            }
+        }
+        return accepted;
     }
 
     private int replay(SavedFailure source) throws IOException, InterruptedException {
@@ -164,8 +257,9 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
                 result = ReplayLauncher.run(subject, source, options, console);
             }
             status = result.outcome().exitStatus();
-            new ReplayOutput(new TestOutput(spec.commandLine(), session, form, null), result)
-                    .print();
+            lastResult = result;
+            wasStopped = stop.isRequested();
+            new ReplayOutput(new TestOutput(spec.commandLine(), session, form), result).print();
         }
         return status;
     }

@@ -14,6 +14,7 @@ import raft.harness.subject.Subject;
 import raft.shell.command.Home;
 import raft.shell.command.OutputForm;
 import raft.shell.command.ProgressLine;
+import raft.shell.command.ProjectFindings;
 import raft.shell.command.Trust;
 
 import java.nio.file.Path;
@@ -44,6 +45,7 @@ final class SearchConsole implements SearchListener, AutoCloseable {
         var options = new SearchOptions.Builder(root);
         options.context = OneTest.context(subject);
         options.labCommit = COMMIT.get();
+        options.kept = ProjectFindings.read(root);
         return options;
     }
 

@@ -91,6 +91,8 @@ final class SearchReport {
             String seeds = finding.count() > 1 ? ", in " + finding.count() + " seeds" : "";
             lines.add("Finding %d: %s%s".formatted(lines.size() + 1, finding.title(), seeds));
         }
+        result.accepted().forEach(finding -> lines.add(finding.line()));
+        result.unusedAcceptances().forEach(finding -> lines.add(finding.absence()));
         lines.addAll(
                 result.clusters() == null
                         ? endOfSeeds(result)
@@ -137,7 +139,9 @@ final class SearchReport {
             lines.add(ShardFolders.words(result.missing()));
         }
         lines.addAll(gaps(result));
-        lines.add(result.totals().words());
+        lines.add(
+                result.totals().words()
+                        + (result.accepted().isEmpty() ? "" : ", besides the accepted findings"));
         return lines;
     }
 
@@ -188,6 +192,7 @@ final class SearchReport {
                         .put("verdict", result.outcome().label())
                         .put("search", result.folder().path().toString())
                         .put("findings", findings.size())
+                        .putPOJO("accepted", result.accepted())
                         .put("seeds", totals.seedCount())
                         .put("seconds", totals.seconds())
                         .putPOJO("provenFaults", totals.provenFaults())
@@ -213,7 +218,8 @@ final class SearchReport {
                 switch (totals.verdict().outcome()) {
                     case VIOLATION ->
                             "VIOLATION: " + count + (count == 1 ? " finding" : " findings");
-                    case VALID -> "No violation";
+                    case VALID ->
+                            totals.accepted().isEmpty() ? "No violation" : "Only accepted findings";
                     default -> "NOT ENOUGH EVIDENCE: nothing was found";
                 };
         long changes = totals.statistics().leaderCount();

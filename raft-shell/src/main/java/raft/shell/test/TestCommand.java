@@ -30,6 +30,8 @@ import raft.harness.search.SearchTotals;
 import raft.harness.search.course.Course;
 import raft.harness.search.engine.Search;
 import raft.harness.search.engine.TimeModesUsed;
+import raft.harness.search.kept.AcceptedFinding;
+import raft.harness.search.kept.KeptFindings;
 import raft.harness.search.replay.OlderSimulationReplay;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Programs;
@@ -46,6 +48,7 @@ import raft.shell.command.HelpTopics;
 import raft.shell.command.Home;
 import raft.shell.command.InSession;
 import raft.shell.command.OutputForm;
+import raft.shell.command.ProjectFindings;
 import raft.shell.command.SeedOption;
 import raft.shell.live.Session;
 import raft.shell.live.UsageException;
@@ -63,6 +66,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /** {@code ./raft test}: one run, from parameters to verdict. */
 @Command(
@@ -84,6 +88,7 @@ import java.util.function.BooleanSupplier;
         })
 public final class TestCommand
         implements Callable<Integer>, InSession, OptionGroups, ProjectFile.User {
+    private static final int SHORTENED_SECONDS_MIN = 10;
     private static final MaelstromOptions.Nodes USUAL_NODES =
             new MaelstromOptions.Nodes(5, List.of());
 
@@ -149,6 +154,7 @@ public final class TestCommand
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
+    private final long begunNanos = System.nanoTime();
     private @Nullable Session session;
     private String fromFile = "";
 
@@ -157,6 +163,8 @@ public final class TestCommand
 
     private @Nullable TimeModesUsed searchTime;
     private List<Gate> searchGates = List.of();
+    private List<AcceptedFinding> searchAccepted = List.of();
+    private KeptFindings kept = KeptFindings.NONE;
     private volatile int status = ExitStatus.FAILURE;
 
     @Override
@@ -176,6 +184,7 @@ public final class TestCommand
         }
         try {
             TestRequest request = request();
+            kept = ProjectFindings.read(root());
             if (request.program() != null && programs.checksChapter()) {
                 Course.Failure failure = request.program().checkChapter(this::tell);
                 if (failure == null || failure.scenario() == null) {
@@ -321,7 +330,7 @@ public final class TestCommand
             }
             isLastTest = done + 1 == testCount;
             status = ExitStatus.FAILURE;
-            OneTest test = plan(request, firstSeed + done);
+            OneTest test = plan(inTime(request), firstSeed + done);
             Results results = run(test, stop);
             ReplayMetadataSaver.keepOfTest(
                     test.request.subject(),
@@ -372,6 +381,7 @@ public final class TestCommand
         searched = result.totals();
         List<SavedFinding> findings =
                 result.folder().findings().read().stream().filter(SavedFinding::hasRun).toList();
+        searchAccepted = result.accepted();
         if (findings.isEmpty()) {
             printer().tellWrapped(SearchReport.conclusion(result));
             searchGates = result.failedGates();
@@ -389,6 +399,18 @@ public final class TestCommand
             SimOutput.printWrapped(spec.commandLine().getOut(), SearchReport.conclusion(result));
         }
         return true;
+    }
+
+    /** A search may overrun its budget, for example to shrink a plan. */
+    private TestRequest inTime(TestRequest request) {
+        if (programs.endsIn == null) {
+            return request;
+        }
+        long leftSeconds = programs.endsIn.minusNanos(System.nanoTime() - begunNanos).toSeconds();
+        Duration fitting = Duration.ofSeconds(Math.max(SHORTENED_SECONDS_MIN, leftSeconds));
+        return fitting.compareTo(settings(request, 1).time()) < 0
+                ? request.withTime(fitting)
+                : request;
     }
 
     private Path root() {
@@ -474,12 +496,34 @@ public final class TestCommand
                         : runBesideOthers(test, root, stop);
         // With --chapter, the chapter's check has already failed. This run only shows the failure.
         status = programs.checksChapter() ? ExitStatus.VIOLATION : ExitStatus.of(results.verdict());
-        printer().print(test, results, status, isLastTest, searched);
+        AcceptedFinding accepted =
+                status == ExitStatus.VIOLATION && !programs.checksChapter() && !isReplay(test)
+                        ? kept.covering(Path.of(results.run()))
+                        : null;
+        printer().print(test, results, status, isLastTest, searched, accepted);
+        if (status == ExitStatus.VIOLATION) {
+            printer()
+                    .printCaveats(
+                            Stream.of(
+                                            accepted == null
+                                                    ? kept.remark(Path.of(results.run()))
+                                                    : accepted.line())
+                                    .filter(line -> !line.isEmpty())
+                                    .toList());
+        }
         printer().printAboutPlan(test.settings.asked().faults(), results);
         if (status == ExitStatus.VALID && test.request.subject().mode().runsInMemory()) {
             compareWithSaved(test, Path.of(results.run()));
         }
+        if (accepted != null) {
+            status = searchGates.isEmpty() ? ExitStatus.VALID : ExitStatus.UNKNOWN;
+        }
         return results;
+    }
+
+    /** Whoever plays the plan of a finding asks whether it still shows. */
+    private static boolean isReplay(OneTest test) {
+        return test.settings.asked().faults().finding() != null;
     }
 
     /**
@@ -551,7 +595,7 @@ public final class TestCommand
     }
 
     private TestOutput printer() {
-        return new TestOutput(spec.commandLine(), session, output, searchTime);
+        return new TestOutput(spec.commandLine(), session, output, searchTime, searchAccepted);
     }
 
     /** Adds the names of all faults to a command's help. */

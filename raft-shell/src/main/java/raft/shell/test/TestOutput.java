@@ -26,6 +26,7 @@ import raft.harness.search.SavedFinding;
 import raft.harness.search.SearchTotals;
 import raft.harness.search.engine.MissedGoalExplainer;
 import raft.harness.search.engine.TimeModesUsed;
+import raft.harness.search.kept.AcceptedFinding;
 import raft.harness.subject.Subject;
 import raft.harness.support.files.FileFormat;
 import raft.harness.support.files.ShellWords;
@@ -57,7 +58,12 @@ record TestOutput(
         CommandLine command,
         @Nullable Session session,
         OutputForm form,
-        @Nullable TimeModesUsed searchTime) {
+        @Nullable TimeModesUsed searchTime,
+        List<AcceptedFinding> searchAccepted) {
+    TestOutput(CommandLine command, @Nullable Session session, OutputForm form) {
+        this(command, session, form, null, List.of());
+    }
+
     /** What follows the explanation: the report, the next commands, and the prompt. */
     private static final int COMMAND_LINES = 8;
 
@@ -135,7 +141,8 @@ record TestOutput(
             Results results,
             int status,
             boolean isLastTest,
-            @Nullable SearchTotals searched) {
+            @Nullable SearchTotals searched,
+            @Nullable AcceptedFinding accepted) {
         PrintWriter out = command.getOut();
         ProgramTest program = test.request.program();
         if (form == OutputForm.JSON) {
@@ -143,8 +150,10 @@ record TestOutput(
             if (searched != null && !results.signatures().isEmpty()) {
                 json.put("finding", results.signatures().getFirst().words());
             }
+            if (accepted != null) {
+                json.putPOJO("accepted", accepted);
+            }
             out.println(json);
-
         } else {
             boolean listsGoals =
                     status == ExitStatus.VALID
@@ -308,6 +317,7 @@ record TestOutput(
             ObjectNode json, @Nullable SearchTotals searched, CoverageTotals ofTest) {
         if (searched != null) {
             json.putPOJO("searchedTime", searchTime);
+            json.putPOJO("searchedAccepted", searchAccepted);
             json.put("searchedFailures", searched.failureCount());
         }
         if (searched != null && searched.coverage() != null) {

@@ -8,6 +8,7 @@ import raft.harness.subject.Subject;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -37,6 +38,11 @@ record TestRequest(
 
     TestRequest with(Subject other) {
         return new TestRequest(other, program, members, asked, repeated, replayed);
+    }
+
+    TestRequest withTime(Duration limit) {
+        return new TestRequest(
+                subject, program, members, asked.withTime(limit), repeated, replayed);
     }
 
     TestRequest withPlanFile(Path file) {

@@ -1,29 +1,18 @@
 package raft.harness.search.engine;
 
-import org.jspecify.annotations.Nullable;
-
-import raft.harness.explain.report.Results;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Rules;
-import raft.harness.plan.FailureRate;
 import raft.harness.plan.NodeImplementation;
-import raft.harness.plan.RequestedSettings;
 import raft.harness.plan.Scenario;
-import raft.harness.plan.Settings;
-import raft.harness.plan.episodes.FindingOrigin;
 import raft.harness.run.RunFolder;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.Finding;
-import raft.harness.search.ReplayMetadataSaver;
-import raft.harness.search.RunResult;
 import raft.harness.search.SavedFinding;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.Shrinker;
 import raft.harness.search.ShrunkScenario;
-import raft.harness.search.SubjectRun;
 import raft.harness.subject.Subject;
-import raft.harness.support.files.FileTools;
 import raft.harness.virtual.sim.NodeCode;
 import raft.harness.virtual.sim.ScenarioFile;
 import raft.harness.virtual.sim.Showed;
@@ -37,7 +26,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
 
@@ -47,7 +35,7 @@ import java.util.function.BooleanSupplier;
  * report like any other.
  */
 final class FailingSeedGroups {
-    private static final int SHRINK_SECONDS = 20;
+    static final int SHRINK_SECONDS = 20;
     private static final int SHRUNK_MAX = 3;
 
     /** The seed that stands for a group. */
@@ -63,7 +51,7 @@ final class FailingSeedGroups {
         }
     }
 
-    private final Subject subject;
+    private final SeedRecorder recorder;
     private final NodeCode code;
     private final NodeImplementation nodes;
     private final SearchOptions options;
@@ -77,8 +65,9 @@ final class FailingSeedGroups {
             NodeCode code,
             SearchOptions options,
             CampaignFolder folder,
+            SeedRecorder recorder,
             SearchListener listener) {
-        this.subject = subject;
+        this.recorder = recorder;
         this.code = code;
         this.nodes = subject.choice().simulatedNodes();
         this.options = options;
@@ -130,7 +119,7 @@ final class FailingSeedGroups {
                     shrinks
                             ? shrink(example, seconds, stopped)
                             : folder.wholeScenario(example.seed);
-            Finding recorded = isOfNodes ? record(file, example.signature()) : null;
+            Finding recorded = isOfNodes ? recorder.record(file, example.signature()) : null;
             long count = Objects.requireNonNull(counts.get(example.signature()));
             Path evidence = recorded == null ? file : recorded.run().folder();
             var saved =
@@ -170,43 +159,5 @@ final class FailingSeedGroups {
             listener.print(small.secondRun());
         }
         return folder.scenario(seed);
-    }
-
-    /** Runs a scenario as a test does. Returns null if that run does not show the finding. */
-    private @Nullable Finding record(Path file, FindingSignature signature)
-            throws IOException, InterruptedException {
-        Scenario scenario = ScenarioFile.read(file);
-        List<String> members = Scenario.members(scenario.options());
-        Settings settings =
-                Settings.of(
-                        RequestedSettings.NOTHING.repeating(scenario),
-                        subject.policy(),
-                        members,
-                        scenario.options().seed());
-        var run =
-                SubjectRun.planned(
-                        subject,
-                        settings,
-                        scenario.options(),
-                        file,
-                        options.isOfTest() ? options.context() : options.context().inSearch());
-        Results results =
-                run.run(
-                        subject.policy(),
-                        subject::start,
-                        new SubjectRun.Supervision(options.root()));
-        RunResult result = RunResult.ofTest(scenario, Set.of(), results, subject.mode());
-        if (signature.isAmong(results.signatures())) {
-            ReplayMetadataSaver.keep(
-                    subject,
-                    result.folder(),
-                    signature,
-                    FailureRate.UNKNOWN,
-                    FindingOrigin.UNKNOWN,
-                    null);
-            return Finding.withoutPreconditions(result);
-        }
-        FileTools.deleteTree(result.folder());
-        return null;
     }
 }

@@ -1,13 +1,18 @@
 package raft.harness.search.engine;
 
+import com.google.common.collect.Maps;
+
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.explain.report.RepeatCommand;
 import raft.harness.explain.report.ShortPath;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.Deadline;
 import raft.harness.search.SavedFailure;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
+import raft.harness.search.kept.AcceptedFinding;
+import raft.harness.search.kept.KeptFindings;
 import raft.harness.search.replay.ReplayResult;
 import raft.harness.search.replay.ReplayResultWording;
 import raft.harness.subject.Subject;
@@ -16,7 +21,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +38,12 @@ final class SavedFailureRechecks {
     private static final int COUNT_MAX = 10;
 
     private final List<SavedFailure> failures;
+
+    /** The names of those that the project keeps. */
+    private final Map<SavedFailure, String> names = new HashMap<>();
+
+    private final Map<SavedFailure, AcceptedFinding> accepted = new HashMap<>();
+    private final List<AcceptedFinding> stillShowing = new ArrayList<>();
     private final SearchListener listener;
 
     private SavedFailureRechecks(Collection<SavedFailure> failures, SearchListener listener) {
@@ -53,9 +67,39 @@ final class SavedFailureRechecks {
             return new SavedFailureRechecks(
                     List.of(SavedFailure.ofPlanOption(options.plan(), subject, options)), listener);
         }
-        return new SavedFailureRechecks(
-                options.retries() ? newest(subject, options, wanted, listener) : List.of(),
-                listener);
+        Map<SavedFailure, String> kept = kept(subject, options, listener);
+        List<SavedFailure> all = new ArrayList<>(kept.keySet());
+        all.addAll(options.retries() ? newest(subject, options, wanted, listener) : List.of());
+        var rechecks = new SavedFailureRechecks(all, listener);
+        rechecks.names.putAll(kept);
+        for (AcceptedFinding open : options.kept().acceptances()) {
+            Maps.filterValues(kept, open.name()::equals)
+                    .keySet()
+                    .forEach(saved -> rechecks.accepted.put(saved, open));
+        }
+        return rechecks;
+    }
+
+    /** The shards share them. Regression tests come before the accepted findings. */
+    private static Map<SavedFailure, String> kept(
+            Subject subject, SearchOptions options, SearchListener listener) throws IOException {
+        KeptFindings kept = options.kept();
+        Map<SavedFailure, String> all = new LinkedHashMap<>();
+        List<String> names =
+                kept.byName().keySet().stream()
+                        .sorted(Comparator.comparing(name -> kept.named(name).accepted() != null))
+                        .toList();
+        for (String name : options.shard().part(names)) {
+            SavedFailure saved = SavedFailure.ofKept(kept.playable(name), subject, options);
+            if (saved == null) {
+                listener.tell(
+                        "this search cannot play the kept finding %s; use: %s"
+                                .formatted(name, RepeatCommand.of(kept.file(name))));
+            } else {
+                all.put(saved, name);
+            }
+        }
+        return all;
     }
 
     private static Collection<SavedFailure> newest(
@@ -101,7 +145,15 @@ final class SavedFailureRechecks {
             ReplayResult result =
                     end.hasPassed() || listener.isStopped() ? null : loop.retry(saved, share, end);
             print(saved, result, result != null && result.mode().usesScheduler());
+            if (result != null && result.shown() != null && accepted.containsKey(saved)) {
+                stillShowing.add(accepted.get(saved));
+            }
         }
+    }
+
+    /** Returns the accepted findings whose own plans have failed again. */
+    List<AcceptedFinding> stillShowing() {
+        return stillShowing;
     }
 
     /**
@@ -118,13 +170,18 @@ final class SavedFailureRechecks {
         String evidence =
                 result != null && hasEvidence ? new ReplayResultWording(result).evidence() : "";
         listener.print(
-                "Saved failure %d (%s) %s%s"
+                "%s (%s) %s%s"
                         .formatted(
-                                Objects.requireNonNull(saved.seed()).number(),
+                                names.containsKey(saved)
+                                        ? "Kept finding " + names.get(saved)
+                                        : "Saved failure "
+                                                + Objects.requireNonNull(saved.seed()).number(),
                                 Objects.requireNonNull(saved.finding()).words(),
                                 result == null
                                         ? "got no time; raise --budget"
-                                        : new ReplayResultWording(result).inSearch(),
+                                        : accepted.containsKey(saved) && result.shown() != null
+                                                ? "still shows"
+                                                : new ReplayResultWording(result).inSearch(),
                                 evidence.isEmpty() ? "" : ". " + evidence));
     }
 }

@@ -16,6 +16,7 @@ import raft.harness.search.SearchOptions;
 import raft.harness.search.SearchResult;
 import raft.harness.search.SearchTotals;
 import raft.harness.search.WarmSearchResults;
+import raft.harness.search.kept.AcceptedFinding;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Subject;
 import raft.harness.workload.Workloads;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Searches a subject for bugs (docs/search.md), in four phases:
@@ -136,7 +138,16 @@ public final class Search {
                             failures,
                             List.of(),
                             clusters,
-                            loop.episodes());
+                            loop.episodes(),
+                            loop.accepted(),
+                            options.plan() != null || options.isOfTest()
+                                    ? List.of()
+                                    : AcceptedFinding.unused(
+                                            options.kept().acceptances(),
+                                            Stream.concat(
+                                                            loop.accepted().stream(),
+                                                            earlier.stillShowing().stream())
+                                                    .toList()));
 
             Map<String, Object> figures = new TreeMap<>(Map.of("cluster", subject.kind().label()));
             figures.put("outlines", loop.episodes().playedOutlines());

@@ -7,9 +7,11 @@ import raft.harness.search.Deadline;
 import raft.harness.search.SavedFailure;
 import raft.harness.search.SearchTotals;
 import raft.harness.search.WarmSearchResults;
+import raft.harness.search.kept.AcceptedFinding;
 import raft.harness.search.replay.ReplayResult;
 
 import java.io.IOException;
+import java.util.List;
 
 /**
  * The part of a {@link Search} that depends on the kind of time. It saves each finding in the
@@ -33,6 +35,9 @@ interface SearchLoop extends AutoCloseable {
     default void saveFindings() throws IOException, InterruptedException {}
 
     PlayedEpisodeTally episodes();
+
+    /** Returns the accepted findings that have shown. */
+    List<AcceptedFinding> accepted();
 
     default @Nullable WarmSearchResults clusters() {
         return null;

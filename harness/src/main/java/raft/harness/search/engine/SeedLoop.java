@@ -22,6 +22,7 @@ import raft.harness.search.SavedFailure;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.SearchTotals;
+import raft.harness.search.kept.AcceptedFinding;
 import raft.harness.search.replay.FixConfirmationQuota;
 import raft.harness.search.replay.PlanPlayer;
 import raft.harness.search.replay.Replay;
@@ -71,6 +72,7 @@ final class SeedLoop implements SearchLoop {
     private final NodeCode code;
     private final ScenarioGenerator storms;
     private final FailingSeedGroups findings;
+    private final AcceptedSeeds acceptedSeeds;
     private final PlayedEpisodeTally episodes = new PlayedEpisodeTally();
     private final long startNanos;
     private final AtomicLong startedCount = new AtomicLong();
@@ -107,7 +109,9 @@ final class SeedLoop implements SearchLoop {
                                 parameters.workSeconds() * 1_000L,
                                 Objects.requireNonNullElse(options.workload(), Scenario.REGISTER));
         episodes.addPossible(EpisodeCatalogue.possibleOn(storms.largest()));
-        this.findings = new FailingSeedGroups(subject, code, options, folder, listener);
+        var recorder = new SeedRecorder(subject, options);
+        this.findings = new FailingSeedGroups(subject, code, options, folder, recorder, listener);
+        this.acceptedSeeds = new AcceptedSeeds(subject, code, options, folder, recorder, listener);
         String difference =
                 subject instanceof Programs bin
                         ? bin.runs().difference(scenario(options.firstSeed()))
@@ -243,9 +247,11 @@ final class SeedLoop implements SearchLoop {
     }
 
     private synchronized void note(long seed, Scenario scenario, SimRun.Result result) {
-        totals = totals.plus(SearchTotals.of(seed, result, seconds()));
+        SearchTotals own = SearchTotals.of(seed, result, seconds());
+        boolean isAccepted = isAccepted(scenario, result);
+        totals = totals.plus(isAccepted ? own.withoutFailures() : own);
         try {
-            if (result.failed()) {
+            if (result.failed() && !isAccepted) {
                 save(seed, scenario, result);
             } else if (result.judgment().outcome() == Outcome.ERROR) {
                 error = new IOException(result.judgment().words());
@@ -258,6 +264,22 @@ final class SeedLoop implements SearchLoop {
         if (error != null || totals.failureCount() >= enough) {
             isOver = true;
         }
+    }
+
+    private boolean isAccepted(Scenario scenario, SimRun.Result result) {
+        try {
+            return result.failed() && acceptedSeeds.covers(scenario, result);
+        } catch (IOException e) {
+            error = e;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return false;
+    }
+
+    @Override
+    public List<AcceptedFinding> accepted() {
+        return acceptedSeeds.shown();
     }
 
     private void save(long seed, Scenario scenario, SimRun.Result result) throws IOException {

@@ -1,5 +1,10 @@
 package raft.harness.search.engine;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.judge.FaultTotals;
 import raft.harness.search.SearchResult;
 import raft.harness.search.WarmSearchResults;
 
@@ -9,8 +14,15 @@ import raft.harness.search.WarmSearchResults;
  * @param whyReal why it has left virtual time or never used it, as a clause after "because"; "" if
  *     there was no choice
  * @param nodeSeconds how long its clusters have run, on their own clocks
+ * @param virtualFaults those that it has proven in virtual time. Null if real time was no choice,
+ *     and in older nights
  */
-public record TimeModesUsed(boolean virtual, boolean real, String whyReal, double nodeSeconds) {
+public record TimeModesUsed(
+        boolean virtual,
+        boolean real,
+        String whyReal,
+        double nodeSeconds,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable FaultTotals virtualFaults) {
     public static TimeModesUsed of(SearchResult result, String whyReal) {
         WarmSearchResults clusters = result.clusters();
         // A search without clusters runs in memory, which is virtual time.
@@ -19,7 +31,10 @@ public record TimeModesUsed(boolean virtual, boolean real, String whyReal, doubl
                 clusters == null || clusters.statistics().hasVirtualEpisode(),
                 clusters != null && clusters.statistics().hasRealEpisode(),
                 clusters == null ? "" : whyReal,
-                result.totals().simulatedSeconds());
+                result.totals().simulatedSeconds(),
+                clusters == null || clusters.options().demandsVirtualTime()
+                        ? null
+                        : clusters.statistics().virtualFaults());
     }
 
     public String words() {

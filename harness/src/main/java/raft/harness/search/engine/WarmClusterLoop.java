@@ -19,6 +19,7 @@ import raft.harness.search.SearchOptions;
 import raft.harness.search.SearchStatistics;
 import raft.harness.search.SearchTotals;
 import raft.harness.search.WarmSearchResults;
+import raft.harness.search.kept.AcceptedFinding;
 import raft.harness.search.replay.ReplayResult;
 import raft.harness.search.triage.Triage;
 import raft.harness.search.warm.ProcessRunPool;
@@ -438,11 +439,17 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
     }
 
     @Override
+    public List<AcceptedFinding> accepted() {
+        return List.copyOf(triage.accepted().keySet());
+    }
+
+    @Override
     public WarmSearchResults clusters() {
         List<Finding> findings = triage.findings();
         return new WarmSearchResults(
                 options,
                 findings,
+                triage.accepted(),
                 triage.unconfirmed(),
                 List.copyOf(failures),
                 findings.isEmpty() ? sample : null,

@@ -19,6 +19,28 @@ public record Cell(String workload, String faults, String cluster, int nodes) {
         return workload + ", " + faults + ", " + cluster + ", " + nodes + " nodes";
     }
 
+    /** Names it for people, as in "register with all faults, on 5 containers". */
+    public String words() {
+        String shown =
+                switch (faults) {
+                    case "all" -> "all faults";
+                    case "none" -> "no faults";
+                    default -> faults.replace("+", " and ");
+                };
+        return "%s with %s, on %s".formatted(workload, shown, clusterWords());
+    }
+
+    /** Returns for example "5 containers". */
+    String clusterWords() {
+        String place =
+                switch (ClusterKind.ofLabel(cluster)) {
+                    case DOCKER -> "container";
+                    case SIM -> "simulated node";
+                    default -> "node";
+                };
+        return nodes + " " + place + (nodes == 1 ? "" : "s");
+    }
+
     boolean isSimulated() {
         return ClusterKind.ofLabel(cluster).isSimulation();
     }

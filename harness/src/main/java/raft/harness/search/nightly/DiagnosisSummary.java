@@ -1,9 +1,12 @@
 package raft.harness.search.nightly;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.explain.why.Diagnosis;
+import raft.harness.search.kept.Cause;
 
 import tools.jackson.databind.JsonNode;
 
@@ -16,8 +19,13 @@ import java.util.stream.Stream;
  *
  * @param step the first wrong step, or ""
  * @param place the most likely one in the user's source, or ""
+ * @param cause null unless messages prove it, and in older nights
  */
-public record DiagnosisSummary(String words, String step, String place) {
+public record DiagnosisSummary(
+        String words,
+        String step,
+        String place,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Cause cause) {
     /** Returns null if the run is gone or cannot be explained. */
     static @Nullable DiagnosisSummary of(Path run) {
         try {
@@ -48,7 +56,13 @@ public record DiagnosisSummary(String words, String step, String place) {
                 step,
                 pointer.isObject()
                         ? NightFolder.JSON.treeToValue(pointer, Diagnosis.Pointer.class).place()
-                        : "");
+                        : "",
+                null);
+    }
+
+    DiagnosisSummary withCauseOf(Path run) {
+        Cause found = Cause.of(run);
+        return new DiagnosisSummary(words, step, place, found.explainsHarm() ? found : null);
     }
 
     /** Returns what follows the first sentence. */

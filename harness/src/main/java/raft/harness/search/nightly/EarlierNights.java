@@ -2,11 +2,17 @@ package raft.harness.search.nightly;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.judge.Outcome;
+import raft.harness.support.files.NewerFormatException;
+
+import tools.jackson.core.JacksonException;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +24,9 @@ import java.util.Set;
  */
 final class EarlierNights {
     private final Map<FailureKey, FailureSighting.Span> failures = new LinkedHashMap<>();
+
+    /** The failures since the last valid night. */
+    private final Set<FailureKey> open = new HashSet<>();
 
     // The name of the last night that has done this for each cell.
     private final Map<String, String> lastTest = new HashMap<>();
@@ -31,11 +40,33 @@ final class EarlierNights {
             String name = earlier.getFileName().toString();
             if (name.compareTo(night) < 0 && NightFolder.at(earlier).hasSubject(subject)) {
                 add(name, NightFolder.at(earlier).done());
+                if (wasValid(NightFolder.at(earlier))) {
+                    open.clear();
+                }
             }
         }
     }
 
+    private static boolean wasValid(NightFolder night) {
+        try {
+            return night.isFinished() && Outcome.of(night.summary().verdict()) == Outcome.VALID;
+        } catch (IOException | JacksonException | NewerFormatException e) {
+            return false;
+        }
+    }
+
+    /** Returns whether an earlier night had the failure of this test, and none was valid since. */
+    boolean isStillOpen(NightRun run) {
+        FailureKey failure = run.failure();
+        return failure != null && open.stream().anyMatch(earlier -> isSame(failure, earlier));
+    }
+
+    private static boolean isSame(FailureKey failure, FailureKey earlier) {
+        return earlier.equals(OlderNight.named(failure)) || failure.repeats(earlier);
+    }
+
     private void add(String night, List<NightRun> runs) {
+        open.addAll(FailureKey.byFailure(runs).keySet());
         FailureKey.byFailure(runs)
                 .forEach(
                         (failure, same) ->
@@ -61,9 +92,9 @@ final class EarlierNights {
         if (failure == null) {
             return null;
         }
-        FailureKey older = OlderNight.named(failure);
+
         return failures.entrySet().stream()
-                .filter(one -> one.getKey().equals(older) || failure.repeats(one.getKey()))
+                .filter(one -> isSame(failure, one.getKey()))
                 .map(one -> one.getValue().firstSeen())
                 .findFirst()
                 .orElse(null);

@@ -1,6 +1,9 @@
 package raft.harness.search.nightly;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.judge.FindingSignature;
+import raft.harness.search.kept.Cause;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -20,12 +23,19 @@ sealed interface FailureKey {
         return equals(earlier);
     }
 
+    /** Returns whether it is another case of a failure of the same night. */
+    default boolean joins(FailureKey other) {
+        return equals(other);
+    }
+
     /**
      * A violation, which is the same in every {@link Cell}.
      *
      * @param preconditions the rare circumstances under which a search has found it
+     * @param cause null unless messages prove it
      */
-    record Violation(FindingSignature signature, List<String> preconditions) implements FailureKey {
+    record Violation(FindingSignature signature, List<String> preconditions, @Nullable Cause cause)
+            implements FailureKey {
         @Override
         public String title() {
             return signature.words(preconditions);
@@ -34,9 +44,32 @@ sealed interface FailureKey {
         /** Replays may have shown by now that a precondition was not needed. */
         @Override
         public boolean repeats(FailureKey earlier) {
-            return earlier instanceof Violation(FindingSignature then, List<String> needed)
-                    && signature.equals(then)
-                    && needed.containsAll(preconditions);
+            return earlier instanceof Violation then
+                    && isAlike(then)
+                    && then.preconditions.containsAll(preconditions);
+        }
+
+        @Override
+        public boolean joins(FailureKey other) {
+            return other instanceof Violation first
+                    && isAlike(first)
+                    && (preconditions.equals(first.preconditions)
+                            || (hasStepOf(first)
+                                    && preconditions.containsAll(first.preconditions)));
+        }
+
+        /** Two proven steps decide. One step may have several symptoms, and two steps one. */
+        private boolean isAlike(Violation other) {
+            return hasStepOf(other)
+                    || (signature.equals(other.signature)
+                            && (cause == null || other.cause == null || cause.equals(other.cause)));
+        }
+
+        private boolean hasStepOf(Violation other) {
+            return cause != null
+                    && cause.equals(other.cause)
+                    && Cause.mayLeadTo(signature)
+                    && Cause.mayLeadTo(other.signature);
         }
     }
 
@@ -54,7 +87,12 @@ sealed interface FailureKey {
             for (NightRun run : runs) {
                 FailureKey failure = run.failure();
                 if (failure != null && run.known() == known) {
-                    found.computeIfAbsent(failure, _ -> new ArrayList<>()).add(run);
+                    FailureKey first =
+                            found.keySet().stream()
+                                    .filter(failure::joins)
+                                    .findFirst()
+                                    .orElse(failure);
+                    found.computeIfAbsent(first, _ -> new ArrayList<>()).add(run);
                 }
             }
         }

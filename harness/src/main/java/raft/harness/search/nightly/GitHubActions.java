@@ -1,5 +1,7 @@
 package raft.harness.search.nightly;
 
+import raft.harness.explain.report.Markdown;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -58,7 +60,10 @@ public final class GitHubActions {
     }
 
     private static String title(List<NightRun> runs) {
-        return (runs.getFirst().known() ? "Known" : "New") + " failure: " + runs.getFirst().label();
+        return (runs.getFirst().hasComeBack()
+                        ? "Came back: "
+                        : runs.getFirst().state() + " failure: ")
+                + runs.getFirst().label();
     }
 
     private static void annotate(PrintWriter out, String title, String message) {
@@ -72,29 +77,24 @@ public final class GitHubActions {
 
     private static String markdown(NightSummary summary, Map<FailureKey, List<NightRun>> failures) {
         StringBuilder text = new StringBuilder();
-        text.append("### ").append(plain(summary.line())).append("\n\n");
+        text.append("### ").append(Markdown.plain(summary.line())).append("\n\n");
         if (!summary.advice().isEmpty()) {
-            text.append(plain(summary.advice())).append("\n\n");
+            text.append(Markdown.plain(summary.advice())).append("\n\n");
         }
         Stream.concat(summary.problems().stream(), summary.remarks().stream())
-                .forEach(problem -> text.append("* ").append(plain(problem)).append('\n'));
+                .forEach(problem -> text.append("* ").append(Markdown.plain(problem)).append('\n'));
         failures.forEach(
                 (_, runs) -> {
-                    text.append("\n**").append(plain(title(runs))).append("**\\\n");
-                    text.append(plain(runs.getFirst().why())).append("\n\n");
+                    text.append("\n**").append(Markdown.plain(title(runs))).append("**\\\n");
+                    text.append(Markdown.plain(runs.getFirst().why())).append("\n\n");
                     runs.getFirst()
                             .details()
-                            .forEach(line -> text.append(plain(line)).append("\n\n"));
+                            .forEach(line -> text.append(Markdown.plain(line)).append("\n\n"));
                     runs.stream()
                             .map(NightRun::explain)
                             .distinct()
                             .forEach(command -> text.append("    ").append(command).append('\n'));
                 });
         return text.append('\n').toString();
-    }
-
-    /** Escapes the characters that Markdown would interpret. */
-    private static String plain(String text) {
-        return text.replaceAll("([\\\\`*_\\[\\]<>#|~&])", "\\\\$1").replaceAll("\\s+", " ");
     }
 }

@@ -25,14 +25,19 @@ public record InconclusiveTestReason(List<String> unproven, boolean isAll, boole
     /** Returns null unless the test has too little evidence, or the checker has given up. */
     static @Nullable InconclusiveTestReason of(Results results, PrintedSearchTotals search) {
         Outcome verdict = Outcome.of(results.verdict());
-        if (!verdict.isInconclusive()) {
-            return null;
-        }
         List<String> failed =
                 results.gates().stream()
                         .filter(gate -> !gate.passed())
                         .map(Results.GateResult::name)
                         .toList();
+        // An accepted finding ends a test early, but its search owes the usual evidence.
+        if (search.accepted() != null && failed.contains(Gate.SEARCH)) {
+            return new InconclusiveTestReason(
+                    List.of(Gate.SEARCH), /* isAll= */ true, search.searchedFailures() > 0);
+        }
+        if (!verdict.isInconclusive()) {
+            return null;
+        }
         List<String> unproven =
                 Stream.concat(
                                 results.untestedFaults().stream()

@@ -2,6 +2,7 @@ package raft.harness.search.nightly;
 
 import raft.harness.explain.report.Html;
 import raft.harness.judge.Outcome;
+import raft.harness.search.kept.AcceptedFinding;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,6 +36,7 @@ final class JUnitXml {
                         options.cells().stream().map(Cell::id))
                 .distinct()
                 .forEach(name -> cases.add(testCase(name, runs, evidence, summary.night())));
+        summary.accepted().forEach(finding -> cases.add(accepted(finding)));
         cases.add(wholeNight(summary));
 
         return "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"
@@ -49,6 +51,11 @@ final class JUnitXml {
                         summary.wallSeconds())
                 + String.join("", cases)
                 + "</testsuite>\n";
+    }
+
+    private static String accepted(AcceptedFinding finding) {
+        return "  <testcase classname=\"accepted\" name=\"%s\" time=\"0.000\"><skipped message=\"%s\"/></testcase>\n"
+                .formatted(Html.text(finding.name()), Html.text(finding.line().replace('\n', ' ')));
     }
 
     private static String wholeNight(NightSummary summary) {
@@ -124,7 +131,7 @@ final class JUnitXml {
                         ? "canary"
                         : failure == null
                                 ? worst.verdict()
-                                : (worst.known() ? "known: " : "new: ") + failure.title();
+                                : worst.state().toLowerCase(Locale.ROOT) + ": " + failure.title();
 
         return String.format(
                 "<%s type=\"%s\" message=\"%s\">%s</%s>",

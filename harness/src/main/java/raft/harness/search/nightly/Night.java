@@ -3,6 +3,7 @@ package raft.harness.search.nightly;
 import raft.harness.explain.report.Durations;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.judge.Gate;
+import raft.harness.search.kept.AcceptedFinding;
 import raft.harness.support.files.ShellWords;
 
 import tools.jackson.core.JacksonException;
@@ -109,9 +110,14 @@ public final class Night {
      * @param mayShorten false if the user has named the length of the tests
      * @param spent the part of the budget that preparations have taken
      * @param program reads the present state of what is tested
+     * @param acceptances those that are in force in the project
      */
     public record Start(
-            boolean fresh, boolean mayShorten, Duration spent, Supplier<ProgramVersion> program) {}
+            boolean fresh,
+            boolean mayShorten,
+            Duration spent,
+            Supplier<ProgramVersion> program,
+            List<AcceptedFinding> acceptances) {}
 
     private final NightOptions options;
     private final NightFolder folder;
@@ -139,6 +145,7 @@ public final class Night {
         this.earlier =
                 new EarlierNights(root, folder.path().getFileName().toString(), options.subject());
         this.results = new NightResults(root, options, folder, earlier);
+        results.acceptances.addAll(start.acceptances);
         this.planner = new TimePlanner(options, start.mayShorten);
 
         this.endNanos =
@@ -336,12 +343,14 @@ public final class Night {
      */
     private List<NightRun> runAndKeep(PlannedTest planned, long allowedMillis)
             throws IOException, InterruptedException {
-        starts(planned.name(), planned.lengths().expectedMillis() / 1e3);
+        starts(planned.words(), planned.lengths().expectedMillis() / 1e3);
         List<NightRun> runs = launch(planned, allowedMillis);
         for (NightRun run : runs) {
             NightRun kept =
                     Retention.afterTest(
-                            folder, run.seenBefore(earlier.firstSighting(run)), results.runs());
+                            folder,
+                            run.seenBefore(earlier.firstSighting(run), earlier.isStillOpen(run)),
+                            results.runs());
             results.add(kept);
             observer.ends(kept);
         }
@@ -353,6 +362,12 @@ public final class Night {
         List<String> arguments = planned.arguments(options);
         List<String> all = new ArrayList<>(arguments);
         all.addAll(List.of("--store", folder.runs().toString(), "--output", "json"));
+        if (planned.lengths().searchMillis() > 0 && !planned.cell().isSimulated()) {
+            all.addAll(
+                    List.of(
+                            "--test-ends-in",
+                            planner.endOfTest(planned.cell(), leftMillis()) + "ms"));
+        }
         String repeat = ShellWords.lab(ShellWords.line(arguments));
         Path log = folder.log(planned.name(), planned.round(), planned.repetition());
         long hangsMillis =
@@ -383,7 +398,9 @@ public final class Night {
         double wallSeconds = (System.nanoTime() - begun) / 1e9;
         List<NightRun> runs = new ArrayList<>();
         for (JsonNode one : printed) {
-            runs.add(planned.judged(one, log, runs.isEmpty() ? wallSeconds : 0, repeat));
+            runs.add(
+                    planned.judged(
+                            one, log, runs.isEmpty() ? wallSeconds : 0, repeat, wasOverBudget));
         }
         if (runs.isEmpty()) {
             runs.add(planned.failed(problem + ": " + lastLine(log), log, wallSeconds, repeat));
@@ -393,10 +410,17 @@ public final class Night {
         List<NightRun> undecided =
                 runs.stream()
                         .filter(run -> wasCut && !run.isViolation() && !run.isValid())
+                        // What it has finished still counts.
+                        .filter(
+                                run ->
+                                        !(run.wasCut()
+                                                && run.isInconclusive()
+                                                && (run.searchedSeeds() > 0
+                                                        || run.operations() > 0)))
                         .toList();
         runs.removeAll(undecided);
         if (wasOverBudget && runs.isEmpty()) {
-            results.stoppedTest = planned.name();
+            results.stoppedTest = planned.words();
             for (NightRun run : undecided) {
                 Retention.discard(folder, run);
             }

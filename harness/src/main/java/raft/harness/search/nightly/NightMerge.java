@@ -1,6 +1,7 @@
 package raft.harness.search.nightly;
 
 import raft.harness.judge.Outcome;
+import raft.harness.search.kept.AcceptedFinding;
 import raft.harness.search.shards.Shard;
 import raft.harness.search.shards.ShardFolders;
 import raft.harness.support.files.FileTools;
@@ -48,6 +49,7 @@ public final class NightMerge {
         Set<Shard> missing = new TreeSet<>(Shard.split(first.options().shard().of()));
         Map<List<Object>, Source> worst = new LinkedHashMap<>();
         int[] score = {0, 0};
+        List<AcceptedFinding> acceptances = new ArrayList<>();
         for (NightFolder folder : folders) {
             ShardFolders.checkSame(
                     first.path(), first.sharedOptions(), folder.path(), folder.sharedOptions());
@@ -64,6 +66,7 @@ public final class NightMerge {
             if (folder.isFinished()) {
                 missing.remove(folder.options().shard());
                 NightSummary summary = folder.summary();
+                acceptances.addAll(summary.unusedAcceptances());
                 boolean better = score[1] == 0 || summary.score() > score[0];
                 score = better ? summary.scores() : score;
             }
@@ -88,6 +91,7 @@ public final class NightMerge {
         }
         results.missing.addAll(missing);
         results.score = score;
+        results.acceptances.addAll(acceptances);
         if (whole.scoreMillis() > 0 && score[1] == 0) {
             results.problems.add("The score of planted bugs is missing: no shard has measured it.");
         }
@@ -135,7 +139,9 @@ public final class NightMerge {
         if (from != null) {
             FileTools.copyTree(from, Objects.requireNonNull(night.folderOf(run)));
         }
-        return night.located(run, copied).explained().seenBefore(earlier.firstSighting(run));
+        return night.located(run, copied)
+                .explained()
+                .seenBefore(earlier.firstSighting(run), earlier.isStillOpen(run));
     }
 
     private static NightOptions whole(List<NightFolder> shards) throws IOException {

@@ -7,7 +7,9 @@ import raft.harness.explain.report.Html;
 import raft.harness.explain.report.HtmlPageFrame;
 import raft.harness.explain.report.MessageAnalysisSection;
 import raft.harness.explain.report.ProvenFaultTotalsSection;
+import raft.harness.explain.report.ShortPath;
 import raft.harness.judge.Outcome;
+import raft.harness.support.files.ShellWords;
 
 import tools.jackson.core.JacksonException;
 
@@ -135,11 +137,10 @@ public final class NightPage {
                             now, now.since().toString().substring(11, 16)));
         }
         summary.problems().forEach(this::notice);
+        body.append(ChangesSection.of(summary, runs));
         failures();
-        if (!summary.remarks().isEmpty()) {
-            notice(String.join(" ", summary.remarks()));
-        }
-        summary.gaps().forEach(this::notice);
+        summary.remarks().forEach(this::notice);
+
         inconclusive();
         earlierFindings();
         if (!summary.advice().isEmpty() && now == null) {
@@ -173,7 +174,9 @@ public final class NightPage {
     private String heading() {
         int count = summary.newFailures();
         if (count + summary.knownFailures() == 0) {
-            return summary.finished() ? "No failure found" : "No failure found so far";
+            return !summary.accepted().isEmpty()
+                    ? "Only accepted findings"
+                    : summary.finished() ? "No failure found" : "No failure found so far";
         }
         return "%d new failure%s, %d known"
                 .formatted(count, count == 1 ? "" : "s", summary.knownFailures());
@@ -219,7 +222,7 @@ public final class NightPage {
         failures.forEach(
                 (failure, same) -> {
                     if (same.getFirst().known() == known) {
-                        finding((known ? "Known: " : "New: ") + failure.title(), same);
+                        finding(same.getFirst().state() + ": " + failure.title(), same);
                     }
                 });
     }
@@ -247,7 +250,7 @@ public final class NightPage {
                                 (undecided.contains(cell)
                                                 ? "Undecided: "
                                                 : "Decided by other tests: ")
-                                        + cell,
+                                        + same.getFirst().label(),
                                 same));
         body.append("</details></section>");
     }
@@ -307,8 +310,19 @@ public final class NightPage {
         Path named =
                 first.run().isEmpty() ? NightFolder.at(night).log(first) : Path.of(first.run());
         body.append(Html.command(first.explain(), named, pageFolder))
-                .append(Html.command(first.repeat(), named, pageFolder))
-                .append("</div>");
+                .append(Html.command(first.repeat(), named, pageFolder));
+        if (first.isViolation() && !first.run().isEmpty()) {
+            paragraph("If this bug stays open for now, accept it:");
+            body.append(
+                    Html.command(
+                            ShellWords.lab(
+                                    "findings accept "
+                                            + ShortPath.argument(named)
+                                            + " --reason open"),
+                            named,
+                            pageFolder));
+        }
+        body.append("</div>");
     }
 
     private String frequency(List<NightRun> same) {
@@ -352,8 +366,7 @@ public final class NightPage {
                 .forEach(
                         cell ->
                                 tables.computeIfAbsent(
-                                                cell.cluster() + ", " + cell.nodes() + " nodes",
-                                                table -> new ArrayList<>())
+                                                cell.clusterWords(), table -> new ArrayList<>())
                                         .add(cell));
         body.append("<section id=\"matrix\"><h2>Combinations</h2><div class=\"matrices\">");
         tables.forEach(
@@ -392,7 +405,7 @@ public final class NightPage {
         Outcome verdict = evidence.verdict(cell.id());
         NightRun shown =
                 tests.stream()
-                        .filter(test -> test.verdict().equals(verdict.label()))
+                        .filter(test -> test.outcome() == verdict)
                         .findFirst()
                         .orElse(tests.getFirst());
         String sign =
@@ -402,11 +415,11 @@ public final class NightPage {
                     case ERROR -> "!";
                     case UNKNOWN, INSUFFICIENT_EVIDENCE -> "?";
                 };
-        long valid = tests.stream().filter(NightRun::isValid).count();
+        long valid = tests.stream().filter(NightRun::passed).count();
         String href = page(shown);
         body.append(href.isEmpty() ? "<span" : "<a href=\"" + href + "\"");
         body.append(" class=\"cell ").append(verdict.label()).append("\" title=\"");
-        body.append(Html.text(cell.id())).append(": ").append(valid).append(" of ");
+        body.append(Html.text(cell.words())).append(": ").append(valid).append(" of ");
         body.append(tests.size()).append(" valid\">").append(sign);
         body.append(href.isEmpty() ? "</span>" : "</a>");
     }
@@ -490,6 +503,9 @@ public final class NightPage {
      * whether the bug was found.
      */
     private static String verdict(NightRun run) {
+        if (run.accepted() != null) {
+            return "<span class=\"verdict unknown s\">Accepted</span>";
+        }
         if (!run.isCanary()) {
             return Html.verdict(run.verdict(), true);
         }

@@ -2,6 +2,7 @@ package raft.harness.search.nightly;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.search.kept.AcceptedFinding;
 import raft.harness.search.shards.Shard;
 import raft.harness.support.files.FileFormat;
 
@@ -35,6 +36,9 @@ final class NightResults {
 
     /** The test that had no verdict yet at the end of the budget, or "". */
     String stoppedTest = "";
+
+    /** Those that are in force in the project. */
+    final List<AcceptedFinding> acceptances = new ArrayList<>();
 
     /** How many planted bugs the simulation found, and how many there were. */
     int[] score = {0, 0};
@@ -191,6 +195,7 @@ final class NightResults {
                 missing,
                 all,
                 stoppedTest,
-                earlier.notSeenIn(runs));
+                earlier.notSeenIn(runs),
+                acceptances);
     }
 }

@@ -12,6 +12,7 @@ import raft.harness.judge.FaultTotals;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.search.engine.TimeModesUsed;
+import raft.harness.search.kept.AcceptedFinding;
 
 import java.nio.file.Path;
 import java.util.Collections;
@@ -19,6 +20,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * One test of a nightly run, as printed and as saved in progress.jsonl.
@@ -56,6 +58,9 @@ import java.util.Objects;
  * @param diagnosis null without a violation
  * @param program as it was when the test began
  * @param firstSeen null unless an earlier night had the same failure
+ * @param accepted covers the test's own violation, or null
+ * @param simulatedFaults those that its search has proven in virtual time, or null
+ * @param wasCut whether the end of the budget has stopped it
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record NightRun(
@@ -92,7 +97,11 @@ public record NightRun(
         @Nullable TimeModesUsed searchedTime,
         @Nullable DiagnosisSummary diagnosis,
         ProgramVersion program,
-        @Nullable FailureSighting firstSeen) {
+        @Nullable FailureSighting firstSeen,
+        @Nullable AcceptedFinding accepted,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<AcceptedFinding> searchedAccepted,
+        @Nullable FaultTotals simulatedFaults,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean wasCut) {
     private static final int FAMILIES_NAMED_MAX = 3;
 
     public NightRun {
@@ -102,6 +111,7 @@ public record NightRun(
         situations = Objects.requireNonNullElse(situations, Map.of());
         program = Objects.requireNonNullElse(program, ProgramVersion.UNKNOWN);
         reasons = List.copyOf(reasons);
+        searchedAccepted = Objects.requireNonNullElse(searchedAccepted, List.of());
     }
 
     /** Returns whether this test must find a planted bug. Otherwise, it tests the system itself. */
@@ -124,7 +134,27 @@ public record NightRun(
 
     /** Returns whether the test ended as it should: valid, or with the planted bug found. */
     public boolean passed() {
-        return isCanary() ? isViolation() : isValid();
+        return isCanary() ? isViolation() : outcome() == Outcome.VALID;
+    }
+
+    /** Returns what it counts as. */
+    Outcome outcome() {
+        return accepted != null ? Outcome.VALID : Outcome.of(verdict);
+    }
+
+    /** Returns the accepted findings that the test or its search has shown. */
+    public Stream<AcceptedFinding> acceptedFindings() {
+        return Stream.concat(searchedAccepted.stream(), Stream.ofNullable(accepted)).distinct();
+    }
+
+    /** Returns whether a valid night lies between an earlier sighting and this one. */
+    public boolean hasComeBack() {
+        return firstSeen != null && !known;
+    }
+
+    /** Returns "New", "Came back" or "Known". */
+    public String state() {
+        return known ? "Known" : hasComeBack() ? "Came back" : "New";
     }
 
     /**
@@ -132,7 +162,7 @@ public record NightRun(
      * meant to find it.
      */
     static NightRun worst(List<NightRun> runs) {
-        return Collections.max(runs, Comparator.comparing(run -> Outcome.of(run.verdict())));
+        return Collections.max(runs, Comparator.comparing(NightRun::outcome));
     }
 
     /**
@@ -148,8 +178,8 @@ public record NightRun(
     /**
      * @param first in an earlier night, or null
      */
-    NightRun seenBefore(@Nullable FailureSighting first) {
-        return first == null ? this : with(run, repeat, explain, first, diagnosis);
+    NightRun seenBefore(@Nullable FailureSighting first, boolean isStillOpen) {
+        return first == null ? this : with(run, repeat, explain, first, diagnosis, isStillOpen);
     }
 
     /** Adds the diagnosis, which the records of older nights lack. */
@@ -182,6 +212,16 @@ public record NightRun(
             String newExplain,
             @Nullable FailureSighting first,
             @Nullable DiagnosisSummary newDiagnosis) {
+        return with(folder, newRepeat, newExplain, first, newDiagnosis, known);
+    }
+
+    private NightRun with(
+            String folder,
+            String newRepeat,
+            String newExplain,
+            @Nullable FailureSighting first,
+            @Nullable DiagnosisSummary newDiagnosis,
+            boolean isKnown) {
         return new NightRun(
                 verdict,
                 operations,
@@ -200,7 +240,7 @@ public record NightRun(
                 longestUnavailableMillis,
                 explanation,
                 reasons,
-                known || first != null,
+                isKnown,
                 newRepeat,
                 newExplain,
                 searchedSeeds,
@@ -216,7 +256,11 @@ public record NightRun(
                 searchedTime,
                 newDiagnosis,
                 program,
-                first);
+                first,
+                accepted,
+                searchedAccepted,
+                simulatedFaults,
+                wasCut);
     }
 
     /** Describes the run that was saved, as {@link Cell#id} describes the one that was planned. */
@@ -226,19 +270,22 @@ public record NightRun(
                 signature != null && familyCount > FAMILIES_NAMED_MAX
                         ? familyCount + " families of faults"
                         : faults;
-        return isCanary() ? cell : new Cell(workload, shown, cluster, nodes).id();
+        return isCanary() ? cell : new Cell(workload, shown, cluster, nodes).words();
     }
 
     /** Returns the failure that this test found, or null. For a canary, it is always null. */
     @Nullable FailureKey failure() {
-        if (isCanary() || !(isViolation() || verdict.equals(Outcome.ERROR.label()))) {
+        if (isCanary()
+                || accepted != null
+                || !(isViolation() || verdict.equals(Outcome.ERROR.label()))) {
             return null;
         }
         if (!isViolation()) {
             return new FailureKey.Named(cell, "test could not run");
         }
         if (signature != null) {
-            return new FailureKey.Violation(signature, preconditions);
+            return new FailureKey.Violation(
+                    signature, preconditions, diagnosis == null ? null : diagnosis.cause());
         }
         return finding != null
                 ? new FailureKey.Named("", finding)
@@ -276,5 +323,10 @@ public record NightRun(
         return failure != null
                 ? failure.equals(other.failure())
                 : cell.equals(other.cell) && verdict.equals(other.verdict);
+    }
+
+    /** Returns whether it lacks evidence because the budget has ended. */
+    boolean isOnlyPartial() {
+        return wasCut && isInconclusive() && (gap == null || !gap.sawViolation());
     }
 }

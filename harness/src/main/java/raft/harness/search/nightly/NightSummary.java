@@ -11,6 +11,7 @@ import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.FaultTotals;
 import raft.harness.judge.Gate;
 import raft.harness.judge.Outcome;
+import raft.harness.search.kept.AcceptedFinding;
 import raft.harness.search.shards.Shard;
 import raft.harness.search.shards.ShardFolders;
 
@@ -64,7 +65,10 @@ import java.util.stream.Collectors;
  * @param programs the states of the program that were tested; several if it changed during the
  *     night or between shards
  * @param undecided the combinations that stayed inconclusive
+ * @param undecidedWords the same, for people
  * @param neverProven see {@link NightVerdict#neverProven}
+ * @param cameBack how many of the new failures an earlier night had, before a valid one
+ * @param unusedAcceptances the accepted findings that have not shown
  * @param findings the failures of this night
  * @param earlierFindings the violations of earlier nights that this one has not shown
  */
@@ -97,10 +101,16 @@ public record NightSummary(
         @JsonInclude(JsonInclude.Include.NON_EMPTY) String stoppedTest,
         List<ProgramVersion> programs,
         List<String> undecided,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> undecidedWords,
         Map<String, Set<String>> neverProven,
         List<FailureSighting.Span> findings,
-        List<FailureSighting.Span> earlierFindings) {
+        List<FailureSighting.Span> earlierFindings,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int cameBack,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<AcceptedFinding> accepted,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<AcceptedFinding> unusedAcceptances) {
     public NightSummary {
+        accepted = Objects.requireNonNullElse(accepted, List.of());
+        unusedAcceptances = Objects.requireNonNullElse(unusedAcceptances, List.of());
         // Summaries of older versions do not have these fields.
         situations = Objects.requireNonNullElse(situations, Map.of());
         missing = Objects.requireNonNullElse(missing, List.of());
@@ -108,6 +118,7 @@ public record NightSummary(
         stoppedTest = Objects.requireNonNullElse(stoppedTest, "");
         programs = Objects.requireNonNullElse(programs, List.of());
         undecided = Objects.requireNonNullElse(undecided, List.of());
+        undecidedWords = Objects.requireNonNullElse(undecidedWords, undecided);
         neverProven = Objects.requireNonNullElse(neverProven, Map.of());
         findings = Objects.requireNonNullElse(findings, List.of());
         earlierFindings = Objects.requireNonNullElse(earlierFindings, List.of());
@@ -124,7 +135,10 @@ public record NightSummary(
             List<Shard> missing,
             List<String> problems,
             String stoppedTest,
-            List<FailureSighting.Span> earlierFindings) {
+            List<FailureSighting.Span> earlierFindings,
+            List<AcceptedFinding> acceptances) {
+        List<AcceptedFinding> accepted =
+                all.stream().flatMap(NightRun::acceptedFindings).distinct().toList();
         NightVerdict evidence = new NightVerdict(all);
         List<NightRun> tests = all.stream().filter(run -> !run.isCanary()).toList();
         var failures = FailureKey.byFailure(tests).values();
@@ -135,7 +149,21 @@ public record NightSummary(
         tests.forEach(run -> goals.addAll(GoalCounts.of(run.situations())));
         Map<String, FaultTotals> faults = new TreeMap<>();
         tests.forEach(run -> faults.merge(run.cluster(), run.provenFaults(), FaultTotals::plus));
-        int tested = (int) tests.stream().map(NightRun::cell).distinct().count();
+        tests.stream()
+                .filter(run -> run.simulatedFaults() != null)
+                .forEach(
+                        run ->
+                                faults.merge(
+                                        run.cluster() + " in virtual time",
+                                        run.simulatedFaults(),
+                                        FaultTotals::plus));
+        int tested =
+                (int)
+                        tests.stream()
+                                .filter(run -> !run.isOnlyPartial())
+                                .map(NightRun::cell)
+                                .distinct()
+                                .count();
         Outcome atLeast =
                 !problems.isEmpty()
                         ? Outcome.ERROR
@@ -177,11 +205,15 @@ public record NightSummary(
                         .distinct()
                         .toList(),
                 evidence.undecided(),
+                evidence.undecidedWords(),
                 evidence.neverProven(),
                 FailureKey.byFailure(tests).entrySet().stream()
                         .map(one -> FailureSighting.span(night, one.getKey(), one.getValue()))
                         .toList(),
-                earlierFindings);
+                earlierFindings,
+                (int) failures.stream().filter(same -> same.getFirst().hasComeBack()).count(),
+                accepted,
+                finished ? AcceptedFinding.unused(acceptances, accepted) : List.of());
     }
 
     private static CoverageTotals messageTotals(List<NightRun> tests) {
@@ -204,12 +236,14 @@ public record NightSummary(
     public String line() {
         return String.format(
                 Locale.ROOT,
-                "%d of %d combinations tested; %d new failure%s, %d known%s",
+                "%d of %d combinations tested; %d new failure%s, %d known%s%s%s",
                 tested,
                 combinations,
                 newFailures,
                 newFailures == 1 ? "" : "s",
                 knownFailures,
+                cameBack == 0 ? "" : "; " + cameBack + " came back after a valid night",
+                accepted.isEmpty() ? "" : "; " + accepted.size() + " accepted",
                 testedWords().isEmpty() ? "" : "; " + testedWords());
     }
 
@@ -243,7 +277,7 @@ public record NightSummary(
                                             : ""));
         }
         if (!undecided.isEmpty()) {
-            remarks.add("Still undecided: " + String.join("; ", undecided) + ".");
+            remarks.add("Still undecided: " + String.join("; ", undecidedWords) + ".");
         }
         neverProven.forEach(
                 (cluster, labels) ->
@@ -258,6 +292,8 @@ public record NightSummary(
                                                                 : "No %s fault was proven on the cluster '%s'."
                                                                         .formatted(
                                                                                 label, cluster))));
+        accepted.forEach(finding -> remarks.add(finding.line()));
+        unusedAcceptances.forEach(finding -> remarks.add(finding.absence()));
         if (programs.size() > 1) {
             remarks.add(
                     "The tests ran "

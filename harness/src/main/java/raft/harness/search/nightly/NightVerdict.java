@@ -1,5 +1,9 @@
 package raft.harness.search.nightly;
 
+import com.google.common.collect.Iterables;
+
+import raft.harness.cluster.ClusterKind;
+import raft.harness.judge.FaultTotals;
 import raft.harness.judge.Gate;
 import raft.harness.judge.Outcome;
 
@@ -26,14 +30,19 @@ final class NightVerdict {
 
     NightVerdict(List<NightRun> runs) {
         this.tests = runs.stream().filter(run -> !run.isCanary()).toList();
-        tests.forEach(
-                test -> byCell.computeIfAbsent(test.cell(), _ -> new ArrayList<>()).add(test));
+        // The budget has cut such a test short, which says nothing against its combination.
+        tests.stream()
+                .filter(test -> !test.isOnlyPartial())
+                .forEach(
+                        test ->
+                                byCell.computeIfAbsent(test.cell(), _ -> new ArrayList<>())
+                                        .add(test));
     }
 
     Outcome verdict() {
         return Stream.concat(
                         Stream.of(
-                                neverProven().isEmpty()
+                                neverProven().isEmpty() && byCell.isEmpty() == tests.isEmpty()
                                         ? Outcome.VALID
                                         : Outcome.INSUFFICIENT_EVIDENCE),
                         byCell.keySet().stream().map(this::verdict))
@@ -43,7 +52,10 @@ final class NightVerdict {
 
     /** Returns the verdict of a combination that has a test. */
     Outcome verdict(String cell) {
-        List<NightRun> own = Objects.requireNonNull(byCell.get(cell));
+        List<NightRun> own = byCell.get(cell);
+        if (own == null) {
+            return Outcome.INSUFFICIENT_EVIDENCE;
+        }
         NightRun worst = NightRun.worst(own);
         boolean isSettled =
                 worst.isInconclusive()
@@ -51,10 +63,10 @@ final class NightVerdict {
                         && own.stream()
                                 .anyMatch(
                                         test ->
-                                                test.isValid()
+                                                test.passed()
                                                         || (gap(test).isAll()
                                                                 && missing(test).isEmpty()));
-        return isSettled ? Outcome.VALID : Outcome.of(worst.verdict());
+        return isSettled ? Outcome.VALID : worst.outcome();
     }
 
     /** Returns the combinations that are neither valid nor have failed. */
@@ -62,10 +74,16 @@ final class NightVerdict {
         return byCell.keySet().stream().filter(cell -> verdict(cell).isInconclusive()).toList();
     }
 
+    List<String> undecidedWords() {
+        return undecided().stream()
+                .map(cell -> Objects.requireNonNull(byCell.get(cell)).getFirst().label())
+                .toList();
+    }
+
     /** Returns what some test had to prove and none has proven, by the kind of cluster. */
     Map<String, Set<String>> neverProven() {
         Map<String, Set<String>> all = new TreeMap<>();
-        for (NightRun test : tests) {
+        for (NightRun test : Iterables.concat(byCell.values())) {
             missing(test)
                     .forEach(
                             label ->
@@ -84,13 +102,21 @@ final class NightVerdict {
     /** A fault is evidence only in a test whose history was checked to its end. */
     private static boolean proves(NightRun other, String label, NightRun lacking) {
         if (!other.cluster().equals(lacking.cluster())
-                || !(other.isValid() || gap(other).isAll())) {
+                || !(other.passed()
+                        || gap(other).isAll()
+                        || (other.isOnlyPartial() && label.equals(Gate.SEARCH)))) {
             return false;
         }
         if (label.equals(Gate.SEARCH)) {
             return other.searchedSeeds() > 0 && !gap(other).unproven().contains(label);
         }
+        // A night on containers must prove its faults on real ones.
+        FaultTotals simulated =
+                ClusterKind.ofLabel(other.cluster()).isInContainers()
+                        ? null
+                        : other.simulatedFaults();
         return other.provenFaults().byFamily().containsKey(label)
+                || (simulated != null && simulated.byFamily().containsKey(label))
                 || (other.isValid() && other.cell().equals(lacking.cell()));
     }
 

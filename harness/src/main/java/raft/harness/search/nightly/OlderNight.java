@@ -78,7 +78,8 @@ final class OlderNight {
                         instanceof
                         FailureKey.Violation(
                                 FindingSignature signature,
-                                List<String> preconditions))
+                                List<String> preconditions,
+                                _))
                 || signature.kind() == FindingKind.CRASH) {
             return failure;
         }

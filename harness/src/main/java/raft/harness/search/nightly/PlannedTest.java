@@ -5,7 +5,9 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.explain.report.Results;
 import raft.harness.explain.report.RunParameters;
 import raft.harness.explain.report.SavedRun;
+import raft.harness.judge.FaultTotals;
 import raft.harness.judge.Outcome;
+import raft.harness.search.engine.TimeModesUsed;
 import raft.harness.support.files.ShellWords;
 
 import tools.jackson.databind.JsonNode;
@@ -34,6 +36,10 @@ record PlannedTest(
         @Nullable String plantedBug,
         TimePlanner.Lengths lengths,
         ProgramVersion program) {
+
+    String words() {
+        return plantedBug == null ? cell.words() : name;
+    }
 
     /**
      * Returns the arguments for {@code ./raft}, except for the folder in which the run is saved.
@@ -81,7 +87,7 @@ record PlannedTest(
         ObjectNode results =
                 NightFolder.JSON.createObjectNode().put("verdict", Outcome.ERROR.label());
         results.putArray("reasons").add(reason);
-        return judged(results, log, wallSeconds, repeat);
+        return judged(results, log, wallSeconds, repeat, false);
     }
 
     /**
@@ -90,7 +96,7 @@ record PlannedTest(
      * @param log the test's standard error
      * @param repeat the command that repeats the test; used only if the results contain none
      */
-    NightRun judged(JsonNode printed, Path log, double wallSeconds, String repeat) {
+    NightRun judged(JsonNode printed, Path log, double wallSeconds, String repeat, boolean wasCut) {
         Results results = SavedRun.results(printed);
         PrintedSearchTotals search = PrintedSearchTotals.of(printed);
         double seconds = Math.max(0, results.seconds());
@@ -108,6 +114,19 @@ record PlannedTest(
         if (!isOfSearch || cell.isSimulated()) {
             results.situations().forEach((goal, count) -> situations.merge(goal, count, Long::sum));
         }
+        DiagnosisSummary diagnosis = DiagnosisSummary.of(printed.path("diagnosis"));
+        boolean wasShortened =
+                lengths.searchMillis() > 0
+                        && !isOfSearch
+                        && !cell.isSimulated()
+                        && saved.filter(test -> test.timeMillis() < lengths.testMillis())
+                                .isPresent();
+        TimeModesUsed time = search.searchedTime();
+        FaultTotals virtual =
+                time == null || time.virtualFaults() == null
+                        ? FaultTotals.NONE
+                        : time.virtualFaults();
+        FaultTotals searched = search.searchedFaults().minus(virtual);
         return new NightRun(
                 results.verdict(),
                 Math.max(0, results.operations()),
@@ -142,14 +161,18 @@ record PlannedTest(
                 Math.max(
                         search.count(),
                         results.verdict().equals(Outcome.VIOLATION.label()) ? 1 : 0),
-                isOfSearch
-                        ? search.searchedFaults()
-                        : search.searchedFaults().plus(results.provenFaults()),
+                isOfSearch ? searched : searched.plus(results.provenFaults()),
                 repetition,
                 InconclusiveTestReason.of(results, search),
                 search.searchedTime(),
-                DiagnosisSummary.of(printed.path("diagnosis")),
+                diagnosis == null || plantedBug != null
+                        ? diagnosis
+                        : diagnosis.withCauseOf(Path.of(results.run())),
                 program,
-                null);
+                null,
+                plantedBug == null ? search.accepted() : null,
+                search.searchedAccepted(),
+                virtual.byFamily().isEmpty() ? null : virtual,
+                wasCut || wasShortened);
     }
 }

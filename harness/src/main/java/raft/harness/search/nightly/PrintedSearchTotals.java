@@ -6,6 +6,7 @@ import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.FaultTotals;
 import raft.harness.judge.FindingSignature;
 import raft.harness.search.engine.TimeModesUsed;
+import raft.harness.search.kept.AcceptedFinding;
 import raft.harness.support.files.LenientRecords;
 
 import tools.jackson.databind.JsonNode;
@@ -30,7 +31,9 @@ public record PrintedSearchTotals(
         List<String> preconditions,
         long count,
         @Nullable TimeModesUsed searchedTime,
-        long searchedFailures) {
+        long searchedFailures,
+        List<AcceptedFinding> searchedAccepted,
+        @Nullable AcceptedFinding accepted) {
     private static final LenientRecords READER =
             new LenientRecords(
                     0,

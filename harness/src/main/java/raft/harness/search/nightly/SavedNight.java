@@ -122,8 +122,8 @@ public final class SavedNight {
         List<String> lines = new ArrayList<>(List.of(summary.whyUndecided()));
         Set<String> told = new HashSet<>();
         for (NightRun test : folder.doneHere()) {
-            if (!test.isCanary() && !test.isValid() && told.add(test.cell())) {
-                lines.add(test.cell() + ": " + test.why());
+            if (!test.isCanary() && !test.passed() && told.add(test.cell())) {
+                lines.add(test.label() + ": " + test.why());
             }
         }
         return lines;

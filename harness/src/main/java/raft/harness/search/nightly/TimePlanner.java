@@ -103,6 +103,11 @@ final class TimePlanner {
         return new Lengths(testMillis, searchMillis, cost + searchMillis);
     }
 
+    /** Returns when the clients of a test must stop, however long its search has taken. */
+    long endOfTest(Cell cell, long leftMillis) {
+        return Math.max(1, leftMillis - usualOverhead(cell));
+    }
+
     private long reserveMillis(Cell last) {
         long cost = cost(last, testMillis(last, 0)) + MARGIN_MILLIS;
         return cost
@@ -158,7 +163,11 @@ final class TimePlanner {
     }
 
     private long overhead(Cell cell) {
-        return overheads.getOrDefault(cell.cluster(), cell.isInContainers() ? 12_000L : 5_000L);
+        return overheads.getOrDefault(cell.cluster(), usualOverhead(cell));
+    }
+
+    private static long usualOverhead(Cell cell) {
+        return cell.isInContainers() ? 12_000L : 5_000L;
     }
 
     /**

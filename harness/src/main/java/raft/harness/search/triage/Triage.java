@@ -1,11 +1,13 @@
 package raft.harness.search.triage;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Sets;
 
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.Promise;
 import raft.harness.judge.FindingKind;
+import raft.harness.judge.FindingSignature;
 import raft.harness.plan.Scenario;
 import raft.harness.search.Deadline;
 import raft.harness.search.EpisodeScript;
@@ -16,6 +18,9 @@ import raft.harness.search.RunResult;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.WarmSearchResults;
+import raft.harness.search.kept.AcceptedFinding;
+import raft.harness.search.kept.KeptFindings;
+import raft.harness.search.kept.ShrunkSightings;
 import raft.harness.search.warm.ProcessRunPool;
 import raft.harness.search.warm.ScenarioRunner;
 
@@ -27,7 +32,9 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -64,20 +71,50 @@ public final class Triage {
     private final Set<Promise> waived = EnumSet.noneOf(Promise.class);
     private final IdentityHashMap<Finding, Scenario> unshrunk = new IdentityHashMap<>();
     private final Set<FindingKind> triedKinds = EnumSet.noneOf(FindingKind.class);
-    private final StallSymptoms stalls = new StallSymptoms();
+    private final Causes causes = new Causes();
+    private final Map<AcceptedFinding, Finding> accepted = new LinkedHashMap<>();
+
+    private final ShrunkSightings shrunk;
+    private final Set<FindingSignature> symptoms = new HashSet<>();
     private boolean endsSearch;
     private int deepCount;
 
     public Triage(SearchOptions options, ProcessRunPool pool, SearchListener observer) {
         this.options = options;
         this.pool = pool;
+        this.shrunk = new ShrunkSightings(options.kept());
         this.observer = observer;
         waived.addAll(options.waived());
     }
 
     /** Takes the violation of a run. */
     public void saw(Finding seen, Deadline budget) throws IOException {
-        stalls.learn(seen);
+        causes.learn(seen);
+        KeptFindings.Match match = options.kept().match(seen.run().folder());
+        if (match == null) {
+            ShrunkSightings.Look look = shrunk.lookOf(seen.run().folder());
+            if (look == null || shrunk.covering(look) == null) {
+                consider(seen, budget);
+            }
+            return;
+        }
+        accept(match.finding(), seen);
+        for (FindingSignature other : match.others()) {
+            consider(Finding.of(seen.run(), other), budget);
+        }
+    }
+
+    private void accept(AcceptedFinding finding, Finding seen) {
+        if (accepted.putIfAbsent(finding, seen) == null) {
+            observer.tell(finding.sighting());
+        }
+    }
+
+    private void consider(Finding seen, Deadline budget) throws IOException {
+        if (findings.stream().anyMatch(one -> !one.isSame(seen) && explains(one, seen))
+                && symptoms.add(seen.signature())) {
+            observer.tell("the same wrong step also leads to " + seen.title());
+        }
         // A finding with this signature has had a worse diagnosis, and so no waiver.
         if (seen.signature().isOnlyStale()
                 && findings.stream()
@@ -140,7 +177,10 @@ public final class Triage {
 
     /** Returns the reported finding that is another case of this one, or null. */
     public @Nullable Finding known(Finding seen) {
-        return findings.stream().filter(seen::isSame).findFirst().orElse(null);
+        return Stream.concat(findings.stream(), accepted.values().stream())
+                .filter(seen::isSame)
+                .findFirst()
+                .orElse(null);
     }
 
     private boolean isNews(Finding seen) {
@@ -152,7 +192,8 @@ public final class Triage {
     }
 
     private boolean explains(Finding known, Finding other) {
-        return known.explains(other) && stalls.areAlike(known, other);
+        return (known.explains(other) && causes.areAlike(known, other))
+                || (known.needsNoMoreThan(other) && causes.haveOneStep(known, other));
     }
 
     /**
@@ -208,10 +249,12 @@ public final class Triage {
      * Aborts all other runs if it shrinks the finding or waives a promise.
      *
      * @param hasBegun whether the search has had a storm. Before that, a finding does not end it
-     * @return the finding with its smallest plan; null if that shows it to be an earlier one
+     * @return the finding with its smallest plan; null if that shows it to be an earlier or an
+     *     accepted one
      */
     public @Nullable Finding report(Finding sure, int width, boolean hasBegun)
             throws IOException, InterruptedException {
+        ShrunkSightings.Look look = shrunk.lookOf(sure.run().folder());
         Finding best =
                 sure.run().mode().repeatsExactly() && options.plan() == null && sure.runCount() == 0
                         ? replayed(sure)
@@ -243,11 +286,18 @@ public final class Triage {
                                     observer)
                             .smallest(!options.budget().isZero());
         }
-        stalls.learn(sure);
-        stalls.learn(best);
+        causes.learn(sure);
+        causes.learn(best);
+        AcceptedFinding covering = look == null ? null : shrunk.add(look, best.run().folder());
+        if (covering != null) {
+            accept(covering, best);
+            return null;
+        }
+        // Shrinking may have lost a new bug, and found the accepted one.
+        best = options.kept().covering(best.run().folder()) == null ? best : sure;
         seenAs.add(sure);
         // Fewer faults may lead to a stall that is known, and so lose the new one.
-        best = isReported(best) && !stalls.areAlike(best, sure) ? sure : best;
+        best = isReported(best) && !causes.areAlike(best, sure) ? sure : best;
         if (isReported(best)) {
             observer.tell("its smallest plan shows an earlier finding");
             return null;
@@ -266,6 +316,9 @@ public final class Triage {
         findings.add(best);
         unshrunk.put(best, sure.scenario());
         observer.found(best.saved(1), best);
+        Stream.of(options.kept().remark(best.run().folder()))
+                .filter(remark -> !remark.isEmpty())
+                .forEach(observer::print);
         Promise excuse = excuse(best);
         boolean isDeep = excuse == null && best.kind() != FindingKind.WRONG_DELIVERY;
         deepCount += isDeep ? 1 : 0;
@@ -361,6 +414,10 @@ public final class Triage {
 
     public List<Finding> findings() {
         return findings.stream().sorted(Comparator.comparing(Finding::kind)).toList();
+    }
+
+    public Map<AcceptedFinding, Finding> accepted() {
+        return ImmutableMap.copyOf(accepted);
     }
 
     public List<WarmSearchResults.Unconfirmed> unconfirmed() {

@@ -53,6 +53,7 @@ public enum FileFormat {
     SEARCH(1),
     SEARCH_LINES(1),
     FINDING_LINES(1),
+    KEPT_FINDING(1),
     OUTLINE_POSITION(2);
 
     public static final String FIELD = "schema";

@@ -53,6 +53,20 @@ jobs:
           path: ${{ runner.temp }}/shard
           overwrite: true
           retention-days: 7
+@if build
+      # 'raft findings' keeps findings in this folder. An accepted one fails no step. One that was fixed must stay away.
+      - name: Replay the kept findings
+        if: ${{ !cancelled() && matrix.shard == 1 }}
+        working-directory: @FOLDER@
+@end
+@if secrets
+        env:
+          @SECRETS@
+@end
+@if build
+        run: |
+          [ ! -d raft-findings ] || @REPLAY_COMMAND@
+@end
   merge:
     runs-on: ubuntu-24.04
     timeout-minutes: 30

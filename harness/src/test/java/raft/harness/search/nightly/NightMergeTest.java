@@ -73,7 +73,7 @@ final class NightMergeTest {
         return Night.run(
                 folder.resolve(root),
                 options,
-                new Night.Start(true, true, Duration.ZERO, () -> ProgramVersion.UNKNOWN),
+                new Night.Start(true, true, Duration.ZERO, () -> ProgramVersion.UNKNOWN, List.of()),
                 (arguments, log, limit) -> launch(arguments),
                 new Night.Observer() {
                     @Override

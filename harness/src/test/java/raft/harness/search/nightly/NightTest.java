@@ -84,7 +84,8 @@ final class NightTest {
         return Night.run(
                 root,
                 options,
-                new Night.Start(false, true, Duration.ZERO, () -> ProgramVersion.UNKNOWN),
+                new Night.Start(
+                        false, true, Duration.ZERO, () -> ProgramVersion.UNKNOWN, List.of()),
                 launcher,
                 new Night.Observer() {
                     @Override
@@ -239,11 +240,12 @@ final class NightTest {
                 .anyMatch(
                         line ->
                                 line.matches(
-                                        "::error title=New failure%3A register%2C kill%2C sim%2C 3"
-                                                + " nodes::the test printed .*%0Acat .*\\.log"));
+                                        "::error title=New failure%3A register with kill%2C on 3"
+                                                + " simulated nodes::the test printed .*%0Acat"
+                                                + " .*\\.log"));
         assertThat(Files.readString(file))
                 .startsWith("### 4 of 4 combinations tested")
-                .contains("**New failure: register, kill, sim, 3 nodes**");
+                .contains("**New failure: register with kill, on 3 simulated nodes**");
     }
 
     @Test
@@ -507,7 +509,11 @@ final class NightTest {
                 null,
                 null,
                 ProgramVersion.UNKNOWN,
-                null);
+                null,
+                null,
+                List.of(),
+                null,
+                false);
     }
 
     @Test

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import raft.harness.judge.FaultTotals;
+import raft.harness.search.kept.AcceptedFinding;
 import raft.harness.search.shards.Shard;
 
 import java.io.IOException;
@@ -14,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** The files of a night say what has happened, also if the night went wrong. */
 final class NightTrustTest {
@@ -29,6 +32,7 @@ final class NightTrustTest {
 
     @TempDir private Path root;
     private final List<NightRun> ended = new ArrayList<>();
+    private final List<AcceptedFinding> acceptances = new ArrayList<>();
     private Path folder;
 
     private NightSummary night(long budgetMillis, int rounds, Night.Launcher launcher)
@@ -44,7 +48,8 @@ final class NightTrustTest {
         return Night.run(
                 root,
                 options,
-                new Night.Start(true, true, Duration.ZERO, () -> ProgramVersion.UNKNOWN),
+                new Night.Start(
+                        true, true, Duration.ZERO, () -> ProgramVersion.UNKNOWN, acceptances),
                 launcher,
                 new Night.Observer() {
                     @Override
@@ -265,7 +270,7 @@ final class NightTrustTest {
 
         assertThat(folder.resolve("index.html"))
                 .content()
-                .contains("Report of seed 77: retries, kill, sim, 3 nodes");
+                .contains("Report of seed 77: retries with kill, on 3 simulated nodes");
     }
 
     @Test
@@ -288,5 +293,97 @@ final class NightTrustTest {
                         "clock",
                         ">6<",
                         ">9 s<");
+    }
+
+    @Test
+    void afterAValidNightAFindingHasComeBack() throws Exception {
+        night(1, (_, _, _) -> crash("here"));
+        night(1, (_, _, _) -> new Night.Finished(VALID, 0));
+        assertThat(folder.resolve("index.html"))
+                .content()
+                .containsSubsequence("Since the last night", "No longer seen", "a crash: here");
+
+        NightSummary summary = night(1, (_, _, _) -> crash("here"));
+
+        assertThat(summary.exitStatus()).isEqualTo(1);
+        assertThat(summary.line()).contains("1 new failure, 0 known; 1 came back");
+        assertThat(folder.resolve("index.html"))
+                .content()
+                .containsSubsequence("Since the last night", "Came back", "<h2>Failures");
+    }
+
+    @Test
+    void anAcceptedFindingIsSkippedAndAnUnusedAcceptanceIsNamed() throws Exception {
+        acceptances.add(new AcceptedFinding("vote", "a lost write", "issue <12>"));
+        acceptances.add(new AcceptedFinding("gone", "a crash", "old"));
+        String accepted =
+                "{\"verdict\":\"violation\",\"accepted\":"
+                        + NightFolder.JSON.writeValueAsString(acceptances.getFirst())
+                        + "}";
+
+        NightSummary summary = night(1, (_, _, _) -> new Night.Finished(accepted, 0));
+
+        assertThat(summary.exitStatus()).isZero();
+        assertThat(summary.unusedAcceptances()).containsExactly(acceptances.getLast());
+        assertThat(folder.resolve("junit.xml"))
+                .content()
+                .contains(GREEN, "<skipped message=\"Accepted: vote", "issue &lt;12&gt;");
+        assertThat(folder.resolve("index.html"))
+                .content()
+                .contains("Still open", "The accepted finding gone has not shown");
+    }
+
+    @Test
+    void whatACutTestHasFinishedIsKeptButMakesNoNightValid() throws Exception {
+        var searches = new NightOptions.Tested(List.of(), "", true, List.of(), List.of());
+        var options =
+                new NightOptions(
+                        CELLS.subList(0, 1),
+                        1,
+                        1_000,
+                        10,
+                        42,
+                        1,
+                        List.of(),
+                        0,
+                        Shard.ALL,
+                        "",
+                        searches);
+
+        NightSummary summary =
+                night(
+                        options,
+                        (_, _, _) -> {
+                            Thread.sleep(2);
+                            Path run = Files.createDirectories(folder.resolve("runs/register/cut"));
+                            String line =
+"""
+{"verdict":"unknown","operations":10260,"searchedSeeds":9,"run":"%s"}
+"""
+                                            .formatted(run);
+                            return new Night.Finished(line, -1);
+                        });
+
+        assertThat(summary.operations()).isEqualTo(10_260);
+        assertThat(summary.exitStatus()).isEqualTo(2);
+        assertThat(folder.resolve("runs/register/cut")).exists();
+    }
+
+    @Test
+    void faultsInVirtualTimeAreCountedApart() throws Exception {
+        String line =
+"""
+{"verdict":"valid","searchedFaults":{"kill":{"count":5,"millis":50},"disk":{"count":1,"millis":9}},\
+"searchedTime":{"virtual":true,"real":true,"whyReal":"","nodeSeconds":1,\
+"virtualFaults":{"kill":{"count":4,"millis":40},"disk":{"count":1,"millis":9}}}}
+""";
+
+        NightSummary summary = night(1, (_, _, _) -> new Night.Finished(line, 0));
+
+        assertThat(summary.provenFaults().get("sim").byFamily())
+                .isEqualTo(Map.of("kill", new FaultTotals.Total(4, 40)));
+        assertThat(summary.provenFaults().get("sim in virtual time").byFamily())
+                .containsEntry("kill", new FaultTotals.Total(16, 160))
+                .containsKey("disk");
     }
 }

@@ -51,7 +51,7 @@ final class WholeNightTest {
                         new NightOptions(
                                 cells, 3_600_000, 1_000, 10, 42, 1, List.of(), 0, Shard.ALL,
                                 "mine"),
-                        new Night.Start(false, true, Duration.ZERO, () -> program),
+                        new Night.Start(false, true, Duration.ZERO, () -> program, List.of()),
                         (_, _, _) -> new Night.Finished(results[ended.size()], 0),
                         new Night.Observer() {
                             @Override

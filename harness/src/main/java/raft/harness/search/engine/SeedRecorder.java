@@ -1,0 +1,65 @@
+package raft.harness.search.engine;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.explain.report.Results;
+import raft.harness.judge.FindingSignature;
+import raft.harness.plan.FailureRate;
+import raft.harness.plan.RequestedSettings;
+import raft.harness.plan.Scenario;
+import raft.harness.plan.Settings;
+import raft.harness.plan.episodes.FindingOrigin;
+import raft.harness.search.Finding;
+import raft.harness.search.ReplayMetadataSaver;
+import raft.harness.search.RunResult;
+import raft.harness.search.SearchOptions;
+import raft.harness.search.SubjectRun;
+import raft.harness.subject.Subject;
+import raft.harness.support.files.FileTools;
+import raft.harness.virtual.sim.ScenarioFile;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+
+/** Turns a failed seed of a search in memory into a saved run, with a report and a diagnosis. */
+record SeedRecorder(Subject subject, SearchOptions options) {
+    /** Runs a scenario as a test does. Returns null if that run does not show the finding. */
+    @Nullable Finding record(Path file, FindingSignature signature)
+            throws IOException, InterruptedException {
+        Scenario scenario = ScenarioFile.read(file);
+        List<String> members = Scenario.members(scenario.options());
+        Settings settings =
+                Settings.of(
+                        RequestedSettings.NOTHING.repeating(scenario),
+                        subject.policy(),
+                        members,
+                        scenario.options().seed());
+        var run =
+                SubjectRun.planned(
+                        subject,
+                        settings,
+                        scenario.options(),
+                        file,
+                        options.isOfTest() ? options.context() : options.context().inSearch());
+        Results results =
+                run.run(
+                        subject.policy(),
+                        subject::start,
+                        new SubjectRun.Supervision(options.root()));
+        RunResult result = RunResult.ofTest(scenario, Set.of(), results, subject.mode());
+        if (signature.isAmong(results.signatures())) {
+            ReplayMetadataSaver.keep(
+                    subject,
+                    result.folder(),
+                    signature,
+                    FailureRate.UNKNOWN,
+                    FindingOrigin.UNKNOWN,
+                    null);
+            return Finding.withoutPreconditions(result);
+        }
+        FileTools.deleteTree(result.folder());
+        return null;
+    }
+}

@@ -1,0 +1,111 @@
+package raft.harness.search.kept;
+
+import raft.harness.explain.report.Results;
+import raft.harness.explain.report.RunParameters;
+import raft.harness.explain.report.SavedRun;
+import raft.harness.judge.FindingSignature;
+import raft.harness.judge.Rules;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * A failed run, as far as an acceptance asks about it.
+ *
+ * @param faults those that began before it failed
+ */
+public record Violation(
+        Path run,
+        String nodes,
+        List<FindingSignature> signatures,
+        Cause cause,
+        List<Results.FaultResult> faults) {
+    /** A shrunk plan rarely has more. */
+    private static final int RECENT_FAULTS = 8;
+
+    public static Violation of(Path folder) {
+        SavedRun run = new SavedRun(folder);
+        Results results = run.results();
+        long millis =
+                results.brokenRules().stream()
+                        .filter(
+                                broken ->
+                                        !Rules.named(broken.rule()).isLiveness()
+                                                && broken.millis() != -1)
+                        .mapToLong(Results.BrokenRule::millis)
+                        .min()
+                        .orElse(Long.MAX_VALUE);
+        return new Violation(
+                folder,
+                nodesOf(run.parameters()),
+                results.signatures(),
+                Cause.of(folder),
+                results.faults().stream()
+                        .filter(
+                                fault ->
+                                        fault.askedMillis() <= millis
+                                                && !fault.injected().equals("skipped"))
+                        .toList());
+    }
+
+    /** Tells the project's store from the others that a user may test in its folder. */
+    private static String nodesOf(RunParameters parameters) {
+        List<String> arguments =
+                parameters.source() == null ? List.of() : parameters.source().arguments();
+        // Such a store is named after its folder, which has another name in each clone.
+        if (arguments.contains("--run") || arguments.contains("--compose")) {
+            return "project";
+        }
+        return parameters.system()
+                + (parameters.plantedBug() == null
+                        ? ""
+                        : " " + Path.of(parameters.plantedBug()).getFileName());
+    }
+
+    /** Returns what its last faults have done. */
+    Set<FaultNeed> recentNeeds() {
+        return FaultNeed.of(
+                faults.subList(Math.max(0, faults.size() - RECENT_FAULTS), faults.size()));
+    }
+
+    /** Returns what a plan of its last faults needs. Raft's safety depends on no clock. */
+    Set<FaultNeed> needs() {
+        Set<FaultNeed> needs = recentNeeds();
+        if (signatures.getFirst().kind().countsAtAnySpeed()) {
+            needs.remove(FaultNeed.WRONG_CLOCK);
+        }
+        return needs;
+    }
+
+    /** Returns whether a line of some node's log has the pattern. */
+    public boolean hasLogged(Pattern pattern) throws IOException {
+        Path folder = run.resolve("nodes");
+        if (!Files.isDirectory(folder)) {
+            return false;
+        }
+        try (Stream<Path> all = Files.list(folder)) {
+            for (Path log :
+                    all.map(node -> node.resolve("node.log"))
+                            .filter(Files::isRegularFile)
+                            .toList()) {
+                try (var lines =
+                        new BufferedReader(
+                                new InputStreamReader(
+                                        Files.newInputStream(log), StandardCharsets.UTF_8))) {
+                    if (lines.lines().anyMatch(pattern.asPredicate())) {
+                        return true;
+                    }
+                }
+            }
+        }
+        return false;
+    }
+}

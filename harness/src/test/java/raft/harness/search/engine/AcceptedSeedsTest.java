@@ -1,0 +1,120 @@
+package raft.harness.search.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import raft.harness.judge.Outcome;
+import raft.harness.search.SearchOptions;
+import raft.harness.search.SearchResult;
+import raft.harness.search.TestSubjects;
+import raft.harness.search.Transcript;
+import raft.harness.search.kept.Acceptance;
+import raft.harness.search.kept.AcceptedFinding;
+import raft.harness.search.kept.Cause;
+import raft.harness.search.kept.FaultNeed;
+import raft.harness.search.kept.KeptFinding;
+import raft.harness.search.kept.KeptFindings;
+import raft.harness.subject.Subject;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Accepts a planted bug of our own node, and searches again in the simulation. */
+@Tag("slow")
+final class AcceptedSeedsTest {
+    private static final String NAME = "early-answer";
+
+    @TempDir private Path root;
+    @TempDir private Path project;
+    private KeptFinding found;
+
+    /** The node answers a write before it is committed, which every seed shows. */
+    @BeforeEach
+    void findABug() throws Exception {
+        SearchResult result = search("C6", Duration.ofHours(1));
+        found = KeptFinding.of(result.folder().distinctFindings().getFirst().evidence(), project);
+    }
+
+    private KeptFindings kept() throws IOException {
+        return KeptFindings.read(project.resolve(KeptFindings.FOLDER), root);
+    }
+
+    private void accept(KeptFinding finding, @Nullable String log) throws IOException {
+        kept().write(NAME, finding.with(new Acceptance("open", log)));
+    }
+
+    private SearchResult search(String bug) throws Exception {
+        return search(bug, Duration.ZERO);
+    }
+
+    private SearchResult search(String bug, Duration shrinking) throws Exception {
+        Subject subject =
+                TestSubjects.ownNode(TestSubjects.plant(bug, project.resolve("bug.json")));
+        var options = new SearchOptions.Builder(root);
+        options.kept = kept();
+        options.count = 2;
+        options.time = Duration.ofSeconds(3);
+        options.shrinking = shrinking;
+        return Search.run(subject, options.build(subject), new Transcript());
+    }
+
+    @Test
+    void itPassesUntilItsFixAndThenComesBack() throws Exception {
+        accept(found, null);
+        SearchResult open = search("C6");
+        assertThat(open.outcome()).isEqualTo(Outcome.VALID);
+        assertThat(open.accepted()).extracting(AcceptedFinding::name).containsExactly(NAME);
+        assertThat(open.totals().seedCount()).isGreaterThanOrEqualTo(2);
+
+        assertThat(search("B1").unusedAcceptances()).isEqualTo(open.accepted());
+
+        kept().noteFix(NAME);
+        assertThat(search("C6").outcome()).isEqualTo(Outcome.VIOLATION);
+    }
+
+    @Test
+    void itFailsIfTheLogTheCauseOrTheFaultsDiffer() throws Exception {
+        accept(found, "words that no node logs");
+        assertThat(search("C6").outcome()).isEqualTo(Outcome.VIOLATION);
+
+        accept(foundWith(new Cause("another rule", "", "", true), found.needs()), null);
+        assertThat(search("C6").outcome()).isEqualTo(Outcome.VIOLATION);
+
+        accept(foundWith(found.cause(), Set.of(FaultNeed.MAINTENANCE)), null);
+        assertThat(search("C6").outcome()).isEqualTo(Outcome.VIOLATION);
+    }
+
+    private KeptFinding foundWith(Cause cause, Set<FaultNeed> needs) {
+        return new KeptFinding(
+                found.title(),
+                found.words(),
+                null,
+                found.nodes(),
+                found.symptoms(),
+                cause,
+                new TreeSet<>(needs),
+                found.plan(),
+                found.scenario());
+    }
+
+    @Test
+    void aDamagedFileIsNamed() throws Exception {
+        accept(found, null);
+        Path file = kept().file(NAME);
+        Files.writeString(file, "<<<<<<< HEAD\n" + Files.readString(file));
+
+        assertThatThrownBy(this::kept)
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining(NAME + ".json");
+    }
+}
