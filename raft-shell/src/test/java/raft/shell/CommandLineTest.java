@@ -92,8 +92,22 @@ final class CommandLineTest {
         assertThat(out.toString().lines().filter(line -> line.matches("  [a-z]+ .*")))
                 .extracting(line -> line.strip().split(" ")[0])
                 .containsExactly(
-                        "test", "search", "init", "nightly", "sim", "check", "why", "replay",
-                        "history", "serve", "shell", "watch", "client", "doctor", "clean");
+                        "test",
+                        "search",
+                        "init",
+                        "nightly",
+                        "sim",
+                        "check",
+                        "why",
+                        "replay",
+                        "findings",
+                        "history",
+                        "serve",
+                        "shell",
+                        "watch",
+                        "client",
+                        "doctor",
+                        "clean");
         assertThat(out.toString().lines())
                 .hasSizeLessThan(24)
                 .allMatch(line -> line.length() <= 80);

@@ -121,13 +121,26 @@ final class EveryCommandTest {
     /** Commands that are not tested here, with the reason. */
     private static final Map<String, String> ELSEWHERE =
             Map.of(
-                    "output", "simulated nodes print nothing",
-                    "doctor", "its status depends on the machine; see DoctorCommandTest",
-                    "clean", "removes the leftovers of other tests",
-                    "history open", "opens a browser",
-                    "serve", "runs until the user stops it",
-                    "nightly", "runs for minutes, see its own test",
-                    "sim score", "runs for minutes, see its own test");
+                    "output",
+                    "simulated nodes print nothing",
+                    "doctor",
+                    "its status depends on the machine; see DoctorCommandTest",
+                    "clean",
+                    "removes the leftovers of other tests",
+                    "history open",
+                    "opens a browser",
+                    "serve",
+                    "runs until the user stops it",
+                    "findings keep",
+                    "writes to the working folder; see FindingLifeTest",
+                    "findings accept",
+                    "writes to the working folder; see FindingLifeTest",
+                    "findings export",
+                    "needs a finding; see FindingLifeTest",
+                    "nightly",
+                    "runs for minutes, see its own test",
+                    "sim score",
+                    "runs for minutes, see its own test");
 
     @TempDir private Path folder;
 

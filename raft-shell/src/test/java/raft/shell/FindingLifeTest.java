@@ -39,7 +39,7 @@ final class FindingLifeTest extends ThreadsProject {
                 .contains("# Raft finding: a lost write", "## Steps")
                 .doesNotContain(project.toString());
 
-        run(0, "findings keep");
+        assertThat(run(0, "findings keep --output json")).contains("{\"name\":\"lost-write");
         run(1, "replay raft-findings");
         run(0, "findings accept --reason open");
         Path file;

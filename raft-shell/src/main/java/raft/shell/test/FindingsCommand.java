@@ -42,7 +42,7 @@ import java.util.regex.Pattern;
                         + " them.",
         footer = {
             "",
-            "FINDING is a run, a search or night with one finding, or the name of a kept finding.",
+            "RUN may also be a search or night with one finding, or a kept finding.",
             "Examples:",
             "  ./raft findings keep                      the latest one, as a regression test",
             "  ./raft findings accept --reason 'issue 12'",
@@ -96,7 +96,7 @@ public final class FindingsCommand implements Callable<Integer> {
     /** What the commands have in common. */
     abstract static class OfFinding implements Callable<Integer> {
         @Parameters(
-                paramLabel = "FINDING",
+                paramLabel = "RUN",
                 defaultValue = "latest",
                 description = "a run, a search, a night or a kept finding (default: latest)")
         String word = "latest";

@@ -149,6 +149,11 @@ public record KeptFinding(
                 && hasSymptom(violation.signatures().getFirst());
     }
 
+    @JsonIgnore
+    boolean isToldByLog() {
+        return accepted != null && accepted.log() != null;
+    }
+
     boolean fitsLogsOf(Violation violation) throws IOException {
         return accepted == null
                 || accepted.log() == null

@@ -201,7 +201,8 @@ public record KeptFindings(Path folder, Path store, SortedMap<String, KeptFindin
 
             if (kept.isDiagnosedIn(violation)
                     && kept.fitsFaultsOf(violation)
-                    && kept.fitsLogsOf(violation)) {
+                    && kept.fitsLogsOf(violation)
+                    && (kept.isToldByLog() || !fitsRegressionTest(violation))) {
                 return new Match(
                         accepted,
                         violation.signatures().stream()
@@ -210,6 +211,23 @@ public record KeptFindings(Path folder, Path store, SortedMap<String, KeptFindin
             }
         }
         return null;
+    }
+
+    /** Such a violation may be a fixed bug that has come back. */
+    private boolean fitsRegressionTest(Violation violation) throws IOException {
+        for (String name : byName.keySet()) {
+            KeptFinding kept = named(name);
+            if (!isAccepted(name)
+                    && kept.isDiagnosedIn(violation)
+                    && kept.fitsFaultsOf(violation)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isAccepted(String name) throws IOException {
+        return named(name).accepted() != null && !wasFixed(name);
     }
 
     /** Returns the acceptance that covers all violations of a run, or null. */
@@ -248,19 +266,20 @@ public record KeptFindings(Path folder, Path store, SortedMap<String, KeptFindin
     /** Says which kept finding a violation resembles, although no acceptance covers it; or "". */
     public String remark(Path run) throws IOException {
         Violation violation = byName.isEmpty() ? null : Violation.of(run);
+        String remark = "";
         for (String name : byName.keySet()) {
-            KeptFinding kept = named(name);
-            if (violation != null && kept.isDiagnosedIn(violation)) {
+            if (violation == null || !named(name).isDiagnosedIn(violation)) {
+                continue;
+            }
+            if (!isAccepted(name)) {
                 return wasFixed(name)
                         ? "CAME BACK: it has the diagnosis of " + name + ", which was fixed."
-                        : kept.accepted() == null
-                                ? "It has the diagnosis of the regression test " + name + "."
-                                : "It resembles the accepted finding "
-                                        + name
-                                        + ", but its faults, its log or its other violations"
-                                        + " differ.";
+                        : "It has the diagnosis of the regression test " + name + ".";
             }
+            remark =
+                    "It resembles the accepted finding %s, but its faults, its log or its other violations differ."
+                            .formatted(name);
         }
-        return "";
+        return remark;
     }
 }

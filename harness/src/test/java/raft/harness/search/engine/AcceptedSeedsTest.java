@@ -94,6 +94,14 @@ final class AcceptedSeedsTest {
         assertThat(search("C6").outcome()).isEqualTo(Outcome.VIOLATION);
     }
 
+    @Test
+    void itFailsIfARegressionTestFitsAsWell() throws Exception {
+        accept(found, null);
+        kept().write("fixed-before", found);
+
+        assertThat(search("C6").outcome()).isEqualTo(Outcome.VIOLATION);
+    }
+
     private KeptFinding foundWith(Cause cause, Set<FaultNeed> needs) {
         return new KeptFinding(
                 found.title(),
