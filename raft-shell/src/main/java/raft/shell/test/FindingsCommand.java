@@ -135,16 +135,16 @@ public final class FindingsCommand implements Callable<Integer> {
         int save(@Nullable Acceptance acceptance) throws IOException {
             KeptFindings kept = ProjectFindings.read(histories.root());
             String given = KeptFindings.nameOf(Path.of(word));
+            boolean isKept = kept.byName().containsKey(given);
             KeptFinding finding;
             try {
                 finding =
-                        kept.byName().containsKey(given)
+                        isKept
                                 ? kept.named(given)
                                 : KeptFinding.of(run(), ProjectFindings.project());
             } catch (IOException e) {
                 throw new UsageException(String.valueOf(e.getMessage()));
             }
-            boolean isKept = kept.byName().containsKey(given);
             if (!isKept
                     && acceptance != null
                     && acceptance.log() != null

@@ -1,7 +1,5 @@
 package raft.harness.search.engine;
 
-import com.google.common.collect.Maps;
-
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.explain.report.RepeatCommand;
@@ -42,7 +40,9 @@ final class SavedFailureRechecks {
     /** The names of those that the project keeps. */
     private final Map<SavedFailure, String> names = new HashMap<>();
 
-    private final Map<SavedFailure, AcceptedFinding> accepted = new HashMap<>();
+    /** The acceptances in force, by name. */
+    private final Map<String, AcceptedFinding> accepted = new HashMap<>();
+
     private final List<AcceptedFinding> stillShowing = new ArrayList<>();
     private final SearchListener listener;
 
@@ -72,11 +72,7 @@ final class SavedFailureRechecks {
         all.addAll(options.retries() ? newest(subject, options, wanted, listener) : List.of());
         var rechecks = new SavedFailureRechecks(all, listener);
         rechecks.names.putAll(kept);
-        for (AcceptedFinding open : options.kept().acceptances()) {
-            Maps.filterValues(kept, open.name()::equals)
-                    .keySet()
-                    .forEach(saved -> rechecks.accepted.put(saved, open));
-        }
+        options.kept().acceptances().forEach(open -> rechecks.accepted.put(open.name(), open));
         return rechecks;
     }
 
@@ -145,10 +141,14 @@ final class SavedFailureRechecks {
             ReplayResult result =
                     end.hasPassed() || listener.isStopped() ? null : loop.retry(saved, share, end);
             print(saved, result, result != null && result.mode().usesScheduler());
-            if (result != null && result.shown() != null && accepted.containsKey(saved)) {
-                stillShowing.add(accepted.get(saved));
+            if (stillShows(saved, result)) {
+                stillShowing.add(accepted.get(names.get(saved)));
             }
         }
+    }
+
+    private boolean stillShows(SavedFailure saved, @Nullable ReplayResult result) {
+        return result != null && result.shown() != null && accepted.containsKey(names.get(saved));
     }
 
     /** Returns the accepted findings whose own plans have failed again. */
@@ -179,7 +179,7 @@ final class SavedFailureRechecks {
                                 Objects.requireNonNull(saved.finding()).words(),
                                 result == null
                                         ? "got no time; raise --budget"
-                                        : accepted.containsKey(saved) && result.shown() != null
+                                        : stillShows(saved, result)
                                                 ? "still shows"
                                                 : new ReplayResultWording(result).inSearch(),
                                 evidence.isEmpty() ? "" : ". " + evidence));
