@@ -1,5 +1,8 @@
 package raft.harness.clients.program;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.system.Operator;
@@ -34,6 +37,7 @@ final class ClientOperator implements Operator, AutoCloseable {
 
     // Guarded by this.
     private final Map<String, Idle> idle = new TreeMap<>();
+    private final Multiset<String> errorsInARow = HashMultiset.create();
     private boolean closed;
 
     /**
@@ -131,11 +135,12 @@ final class ClientOperator implements Operator, AutoCloseable {
                 var _ = client.awaitOffer();
             }
             JsonNode answer = client.exchange(Message.of("c0", via, body), 2 * ANSWER_MILLIS);
-            if (!answer.path("type").asString("").equals(type + "_ok")) {
+            boolean isDone = answer.path("type").asString("").equals(type + "_ok");
+            isKept = mayServeAgain(via, isDone) && keep(via, client);
+            if (!isDone) {
                 throw new IOException(
                         type + " failed: " + answer.path("text").asString(answer.toString()));
             }
-            isKept = keep(via, client);
             return answer;
         } finally {
             if (!isKept) {
@@ -151,6 +156,15 @@ final class ClientOperator implements Operator, AutoCloseable {
             return null;
         }
         return last == null ? null : last.client;
+    }
+
+    /**
+     * An error may come from the client's own connection. But a refused request is repeated many
+     * times, and a start may be dear. So a client is replaced after 1, 2, 4, … errors in a row.
+     */
+    private synchronized boolean mayServeAgain(String node, boolean isDone) {
+        errorsInARow.setCount(node, isDone ? 0 : errorsInARow.count(node) + 1);
+        return Integer.bitCount(errorsInARow.count(node)) != 1;
     }
 
     private synchronized boolean keep(String node, RunningClient client) {

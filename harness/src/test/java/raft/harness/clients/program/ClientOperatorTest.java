@@ -92,6 +92,17 @@ final class ClientOperatorTest {
     }
 
     @Test
+    void aRequestThatIsRefusedAgainAndAgainStartsFewClients() throws IOException {
+        ClientOperator operator = operator("a b", "{}");
+
+        for (int i = 0; i < 20; i++) {
+            assertThatThrownBy(() -> operator.transfer("a", "b")).isInstanceOf(IOException.class);
+        }
+
+        assertThat(Files.readAllLines(folder.resolve("starts"))).hasSize(6);
+    }
+
+    @Test
     void errorsAndUnknownNamesAreReported() throws IOException {
         ClientOperator operator = operator("a z", "{}");
 
