@@ -138,20 +138,25 @@ final class EventLoop {
                     run.cluster.speed() > 1
                             ? 2 * electionNanos
                             : Math.min(2 * electionNanos, OBSERVE_EVERY_NANOS);
-            // A search measures the election, so it must not rely on the plan's guess.
-            long askedNanos =
-                    run.steering == null
-                            ? electionNanos / 3
-                            : Math.min(
-                                    electionNanos / 3,
-                                    2 * OBSERVE_SOON_NANOS * run.cluster.speed());
             // Counted terms cannot be compared with those in messages, so only samples show a
             // leader.
             return run.cluster.messages().hearsRaft() && !run.state.countsTerms()
                     ? heardNanos
-                    : askedNanos;
+                    : askedEveryNanos(electionNanos);
         }
         return schedule.awaitsEvent() ? OBSERVE_SOON_NANOS : OBSERVE_EVERY_NANOS;
+    }
+
+    /** While a search measures the election, it must not rely on the plan's guess. */
+    private long askedEveryNanos(long electionNanos) {
+        if (run.steering == null) {
+            return electionNanos / 3;
+        }
+        return Math.min(
+                electionNanos / 3,
+                run.steering.allowsRareSamples()
+                        ? OBSERVE_EVERY_NANOS
+                        : 2 * OBSERVE_SOON_NANOS * run.cluster.speed());
     }
 
     void observeSoon() {

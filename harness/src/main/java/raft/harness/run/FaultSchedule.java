@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 final class FaultSchedule {
     private static final long FIRST_WRITE_PATIENCE_MILLIS = 15_000;
     private static final long POSTPONE_STEP_MILLIS = 20;
+    private static final long LEADERLESS_NANOS = 2_000_000_000L;
 
     private final Run run;
     private final ActiveFaults active;
@@ -142,6 +143,14 @@ final class FaultSchedule {
 
     /** A paced plan waits for a leader or for writes, and would do so until the end of the run. */
     private void noticeStandstill() {
+        // The cluster may have lost its leader for good after it had recovered.
+        if (!run.state.isRecovering()
+                && !armed.isEmpty()
+                && run.state.awaitsLeader()
+                && active.isQuiet()
+                && run.now() - run.state.lastWriteNanos() >= LEADERLESS_NANOS) {
+            run.state.beginRecovery(run.now());
+        }
         if (run.state.isRecovering()
                 && run.now() - run.state.recoveringSinceNanos() >= run.stallNanos()
                 && run.state.hasWrittenInVain()

@@ -46,6 +46,11 @@ public interface Steering {
 
     boolean hadFastClocks();
 
+    /** Returns whether the leader need be known only within a part of an election. */
+    default boolean allowsRareSamples() {
+        return false;
+    }
+
     /**
      * Returns how long the nodes have flooded the network without a write, if the run should end
      * for that as stalled; otherwise 0.

@@ -35,6 +35,9 @@ final class TimerCalibrator {
 
     private static final int CUTS_MAX = 3;
 
+    private static final Trigger END_OF_CUT =
+            new Trigger.After(new Trigger.WriteAcknowledged(), new Trigger.LeaderElected());
+
     /** A cut that has taken longer in true time is not repeated. */
     private static final long QUICK_CUT_MILLIS = 2_000;
 
@@ -85,7 +88,7 @@ final class TimerCalibrator {
             phase = Phase.CUTTING;
             measureHeartbeat();
         }
-        List<Long> elections = elections();
+        List<Long> elections = elections(record);
         // A fault after a broken rule would only look like its cause.
         boolean canElect =
                 cluster.nodes().size() >= 3
@@ -140,8 +143,7 @@ final class TimerCalibrator {
                         Target.LEADER,
                         Trigger.TIME,
                         2 * CALM_MILLIS,
-                        new Trigger.After(
-                                new Trigger.WriteAcknowledged(), new Trigger.LeaderElected()),
+                        END_OF_CUT,
                         2 * CALM_MILLIS + 1,
                         cluster.nodes(),
                         new TreeMap<>());
@@ -149,6 +151,23 @@ final class TimerCalibrator {
         return at(rate() / 2)
                 .with(new FaultPlan(List.of(cut), true, guess))
                 .lasting(2 * FaultPlan.stallMillis(guess) * 1_000_000);
+    }
+
+    /**
+     * Returns whether an episode is a cut that measures an election, so that its own length of one
+     * is a guess.
+     */
+    static boolean isCut(FaultPlan plan) {
+        return plan.electionMillis() >= ELECTION_MILLIS_GUESS
+                && plan.faults().size() == 1
+                && plan.faults().getFirst().startMillis() == 2 * CALM_MILLIS
+                && END_OF_CUT.equals(plan.faults().getFirst().until());
+    }
+
+    /** Returns the longest election that the cuts of a run have shown so far, or else the guess. */
+    static long electionMillis(RunRecord record, long guess) {
+        List<Long> elections = elections(record);
+        return elections.isEmpty() ? guess : Math.min(guess, elections.getLast());
     }
 
     /** Each heartbeat is a request to each follower, and its answer. */
@@ -170,7 +189,7 @@ final class TimerCalibrator {
     record Election(long millis, long terms) {}
 
     /** Returns the times of the elections that count, the shortest first. */
-    private List<Long> elections() {
+    private static List<Long> elections(RunRecord record) {
         List<Election> all = new ArrayList<>();
         for (RunRecord.FaultRecord cut : record.faults()) {
             long termBefore = 0;
@@ -215,7 +234,7 @@ final class TimerCalibrator {
 
     /** Guesses what was not measured, for example because the cluster has stalled. */
     MeasuredTimers result() {
-        List<Long> elections = elections();
+        List<Long> elections = elections(record);
         long electionMillis =
                 elections.isEmpty()
                         ? Math.max(FaultPlan.USUAL_ELECTION_MILLIS, firstElectionMillis)

@@ -82,6 +82,12 @@ final class VirtualTimeEpisodeDriver implements Steering {
         }
     }
 
+    /** Each sample costs as much as a request. The answer must be the same in a replay. */
+    @Override
+    public boolean allowsRareSamples() {
+        return !TimerCalibrator.isCut(played.getLast().plan());
+    }
+
     @Override
     public long loopNanos() {
         return loops == null ? 0 : loops.loopNanos();
@@ -99,7 +105,12 @@ final class VirtualTimeEpisodeDriver implements Steering {
 
     @Override
     public long stallNanosMin() {
-        return FaultPlan.stallMillis(played.getLast().plan().electionMillis()) * 1_000_000;
+        FaultPlan plan = played.getLast().plan();
+        long electionMillis =
+                TimerCalibrator.isCut(plan)
+                        ? TimerCalibrator.electionMillis(seen, plan.electionMillis())
+                        : plan.electionMillis();
+        return FaultPlan.stallMillis(electionMillis) * 1_000_000;
     }
 
     @Override
