@@ -30,10 +30,15 @@ public final class SnapshotThresholdEstimator {
     /** An interruption may prevent a snapshot, so a way that has worked gets this many tries. */
     private static final int MISSES_MAX = 3;
 
+    private static final int LAST_WAY = WAYS.size() - 1;
+
     private int way;
     private int missCount;
     private boolean hasSeenSnapshot;
     private boolean hasMissedLongest;
+
+    /** Without any snapshot so far, the way before the last one is most likely a waste of time. */
+    private boolean hasSkippedWay;
 
     EventsMissedWhileAbsent absence() {
         return WAYS.get(way);
@@ -45,13 +50,21 @@ public final class SnapshotThresholdEstimator {
         if (!absence.equals(absence())) {
             return false;
         }
+        if (sawSnapshot && hasSkippedWay) {
+            hasSkippedWay = false;
+            way = LAST_WAY - 1;
+            missCount = MISSES_MAX - 1;
+            return false;
+        }
         missCount = sawSnapshot ? 0 : missCount + 1;
         if (missCount < (hasSeenSnapshot ? MISSES_MAX : 1)) {
             return false;
         }
         missCount = 0;
-        hasMissedLongest |= way == WAYS.size() - 1;
-        way = Math.min(way + 1, WAYS.size() - 1);
+        hasMissedLongest |= way == LAST_WAY;
+        boolean skips = !hasSeenSnapshot && way == LAST_WAY - 2;
+        hasSkippedWay |= skips;
+        way = skips ? LAST_WAY : Math.min(way + 1, LAST_WAY);
         return !hasMissedLongest;
     }
 

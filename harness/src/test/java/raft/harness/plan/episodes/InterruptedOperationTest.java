@@ -141,11 +141,14 @@ final class InterruptedOperationTest {
         List<Long> absences = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             EpisodeSelector.Storm storm = EpisodeSelector.briefStorm();
-            Trigger until = agenda.next(storm, FOUR, true).plan().faults().getFirst().until();
             absences.add(
-                    Trigger.steps(until).getLast() instanceof Trigger.Writes(long count)
-                            ? count
-                            : 0L);
+                    agenda.next(storm, FOUR, true)
+                            .plan()
+                            .steps()
+                            .mapToLong(
+                                    step -> step instanceof Trigger.Writes(long count) ? count : 0)
+                            .max()
+                            .orElse(0));
             agenda.ended(storm, new GoalCounts(), Set.of(), absences.getLast() >= threshold);
         }
 
