@@ -27,6 +27,7 @@ import java.util.concurrent.Callable;
             CaptureBench.class,
             CheckerBench.class,
             EpisodesBench.class,
+            VersionsBench.class,
             HistoryBench.class,
             InvariantBench.class,
             LauncherBench.class,
