@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import raft.harness.faults.FaultPlan;
 import raft.harness.plan.PlanFile;
 import raft.harness.real.netns.Namespaces;
+import raft.harness.search.CampaignFolder;
 import raft.testing.NeedsPrograms;
 
 import java.io.IOException;
@@ -198,5 +200,21 @@ ThreadingHTTPServer(("127.0.0.1", 8000 + me), Handler).serve_forever()
                 .as("%s", search)
                 .contains("Finding 1: a lost write")
                 .containsIgnoringWhitespaces("later n1 returned", "Waived: fresh-reads");
+    }
+
+    @Test
+    @Timeout(300)
+    void aDeadlineEndsALongerSearchWithoutAnAccusation() throws IOException {
+        Commands.Ended search = searchExample("", "", "--budget 5h --deadline 15s");
+
+        // A busy machine leaves too little evidence.
+        assertThat(search.status()).as("%s", search).isIn(0, 2);
+        assertThat(
+                        CampaignFolder.newestFirst(folder.resolve("runs"))
+                                .getFirst()
+                                .path()
+                                .resolve("campaign.json"))
+                .content()
+                .contains("\"verdict\"");
     }
 }

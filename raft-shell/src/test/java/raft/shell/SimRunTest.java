@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import raft.harness.search.CampaignFolder;
 import raft.shell.command.OwnProcess;
 import raft.testing.NeedsPrograms;
 
@@ -158,6 +159,51 @@ final class SimRunTest {
             assertThat(out).content().containsPattern("no violation in [0-9]+ runs\nSaved in ");
         } finally {
             process.destroyForcibly();
+        }
+    }
+
+    @Test
+    void aDeadlineEndsALongerBudgetWithAVerdictAndItsFiles() throws IOException {
+        Commands.Ended search =
+                new Commands(root)
+                        .run("search", "--budget", "5h", "--deadline", "6s", "--time-limit", "5s");
+
+        assertThat(search.status()).as("%s", search).isZero();
+        assertThat(search.err()).contains("ends by its deadline");
+        assertThat(search.out())
+                .containsIgnoringWhitespaces("More time is likely to help", "something new in run");
+        assertThat(CampaignFolder.newestFirst(root).getFirst().path().resolve("campaign.json"))
+                .content()
+                .contains("\"valid\"");
+    }
+
+    @Test
+    void aDeadlineKeepsTheFindingForItsReplay() {
+        Commands commands = new Commands(root);
+
+        Commands.Ended search =
+                commands.run(
+                        "search",
+                        "--deadline",
+                        "20s",
+                        "--fail-fast",
+                        "--time-limit",
+                        "5s",
+                        "--bug",
+                        "C6");
+        assertThat(search.status()).as("%s", search).isOne();
+
+        Commands.Ended replay = commands.run("replay", "--budget", "5h", "--deadline", "60s");
+        assertThat(replay.out()).as("%s", replay).contains("CAME BACK");
+    }
+
+    @Test
+    void aDeadlineInWhichNothingFitsIsRefused() {
+        for (String command : List.of("search", "replay")) {
+            Commands.Ended ended = new Commands(root).run(command, "--deadline", "1s");
+
+            assertThat(ended.status()).isEqualTo(254);
+            assertThat(ended.err()).containsIgnoringWhitespaces("5s to a year");
         }
     }
 }

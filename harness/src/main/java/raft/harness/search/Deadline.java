@@ -14,6 +14,15 @@ public record Deadline(long nanos) {
         return new Deadline(nanos + time.toNanos());
     }
 
+    public Deadline minus(Duration time) {
+        return plus(time.negated());
+    }
+
+    /** Returns the earlier of the two. */
+    public Deadline atMost(Deadline other) {
+        return nanos - other.nanos <= 0 ? this : other;
+    }
+
     /** Is negative after the deadline. */
     public double secondsLeft() {
         return (nanos - System.nanoTime()) / 1e9;

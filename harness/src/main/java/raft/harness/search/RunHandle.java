@@ -18,6 +18,7 @@ public final class RunHandle {
     private volatile boolean isFinishing;
     private volatile boolean isAborted;
     private volatile boolean hasEndedAtLoop;
+    private volatile boolean showsViolation;
     private volatile int speed;
     private volatile long leaderChanges;
     private volatile Position position = Position.START;
@@ -57,6 +58,15 @@ public final class RunHandle {
 
     public void setEndedAtLoop(boolean has) {
         hasEndedAtLoop = has;
+    }
+
+    /** Returns whether it has had a wrong answer or a broken rule. Only its result is sure. */
+    public boolean showsViolation() {
+        return showsViolation;
+    }
+
+    public void sawViolation() {
+        showsViolation = true;
     }
 
     public int speed() {

@@ -30,7 +30,7 @@ public class RunPool implements AutoCloseable {
     /** An aborted run may hold a violation, so only one that hangs is given up. */
     private static final Duration ABORT_TIME = Duration.ofSeconds(40);
 
-    /** The same after Ctrl-C. */
+    /** The same after Ctrl-C, unless the run has shown a violation. */
     private static final Duration STOP_TIME = Duration.ofSeconds(4);
 
     /** A run, from its start until the search has taken its result. */
@@ -69,13 +69,28 @@ public class RunPool implements AutoCloseable {
         @Nullable RunResult run(RunHandle handle) throws IOException, InterruptedException;
     }
 
+    /** Runs that go on while the caller plays and aborts others. */
+    public interface Background {
+        Background NONE = _ -> false;
+
+        boolean owns(Job job);
+
+        /** Starts and ends its runs. The pool calls this whenever it waits. */
+        default void advance() {}
+    }
+
     private final SearchListener observer;
     private final List<Job> running = new ArrayList<>();
     private final BlockingQueue<Job> ended = new LinkedBlockingQueue<>();
     private final Set<Path> folders = new HashSet<>();
+    private Background background = Background.NONE;
 
     public RunPool(SearchListener observer) {
         this.observer = observer;
+    }
+
+    public void setBackground(Background runs) {
+        background = runs;
     }
 
     public boolean isRunning(Job job) {
@@ -121,6 +136,7 @@ public class RunPool implements AutoCloseable {
 
     /** Waits a moment for a run to end, and hands its result to its receiver. */
     public void poll() throws IOException, InterruptedException {
+        background.advance();
         Job job = ended.poll(LOOK_MILLIS, TimeUnit.MILLISECONDS);
         if (job == null) {
             return;
@@ -141,20 +157,24 @@ public class RunPool implements AutoCloseable {
         }
     }
 
-    /** Aborts all runs, and waits a limited time for their results. */
+    /** Aborts all runs but those of the background, and waits a limited time for their results. */
     public void abortAll() throws IOException, InterruptedException {
-        running.forEach(job -> job.handle.abort());
+        List<Job> aborted = new ArrayList<>(running);
+        aborted.removeIf(background::owns);
+        aborted.forEach(job -> job.handle.abort());
         Deadline deadline = Deadline.after(ABORT_TIME);
-        while (!running.isEmpty() && !deadline.hasPassed()) {
-            if (observer.isStopped() && deadline.secondsLeft() > STOP_TIME.toSeconds()) {
-                deadline = Deadline.after(STOP_TIME);
+        while (!aborted.isEmpty() && !deadline.hasPassed()) {
+            if (observer.isStopped()
+                    && aborted.stream().noneMatch(job -> job.handle.showsViolation())) {
+                deadline = deadline.atMost(Deadline.after(STOP_TIME));
             }
             poll();
+            aborted.retainAll(running);
         }
-        if (!running.isEmpty()) {
+        if (!aborted.isEmpty()) {
             observer.tell("a cluster did not end in time, so the result leaves it out");
         }
-        running.clear();
+        running.removeAll(aborted);
     }
 
     /** Deletes the folders of all ended runs but these. */

@@ -38,6 +38,7 @@ import java.util.function.Predicate;
  * @param maxOutage see {@link RequestedSettings#maxOutage}
  * @param namesSeed whether the user has chosen the first seed
  * @param count the number of storms of all shards together
+ * @param deadline when all work must stop, also the shrinking. The listener is stopped from then on
  * @param jobs the most runs at a time
  * @param shrinking the time for each finding; zero to leave it as it is
  * @param mode the one that the user demands for nodes of {@code --run}
@@ -63,6 +64,7 @@ public record SearchOptions(
         int count,
         Shard shard,
         Duration budget,
+        Deadline deadline,
         int jobs,
         @Nullable Duration shrinking,
         boolean failsFast,
@@ -100,6 +102,7 @@ public record SearchOptions(
         public int count;
         public Shard shard = Shard.ALL;
         public Duration budget = Duration.ZERO;
+        public Deadline deadline = Deadline.NEVER;
         public int jobs;
         public @Nullable Duration shrinking;
         public boolean failsFast;
@@ -162,6 +165,7 @@ public record SearchOptions(
                     count,
                     shard,
                     budget,
+                    deadline,
                     jobs,
                     shrinking,
                     failsFast,
@@ -217,6 +221,14 @@ public record SearchOptions(
         }
         int usual = subject.choice().isOwnNode() ? FULL_SECONDS : ProgramRuns.SEARCH_MILLIS / 1_000;
         return time == null ? usual : Math.toIntExact(time.toSeconds());
+    }
+
+    public boolean hasDeadline() {
+        return !deadline.equals(Deadline.NEVER);
+    }
+
+    public boolean shrinks() {
+        return !Duration.ZERO.equals(shrinking);
     }
 
     /** Without a limit, a search also ends when it has found enough. */

@@ -45,6 +45,7 @@ public final class SearchStatistics {
     private long episodeCount;
     private long virtualEpisodeCount;
     private long leaderCount;
+
     private boolean hasCompleteStorm;
     private boolean sawLeader;
     private double nodeSeconds;
@@ -62,6 +63,12 @@ public final class SearchStatistics {
     /** Takes a run without a storm. */
     public void addTrial(RunResult run) {
         add(run, true);
+    }
+
+    /** Takes the episode that a trial has played. */
+    public void addTrialEpisode(ExecutionMode played) {
+        episodeCount++;
+        virtualEpisodeCount += played.repeatsExactly() ? 1 : 0;
     }
 
     private void add(RunResult run, boolean isAuxiliary) {
@@ -180,6 +187,7 @@ public final class SearchStatistics {
     public Map<String, Object> figures() {
         Map<String, Object> figures = new TreeMap<>();
         figures.put("leaderChanges", leaderCount);
+
         figures.put("constellations", coverage.constellationCount());
         figures.put("clusters", clusterCount);
         figures.put("episodesInVirtualTime", virtualEpisodeCount);

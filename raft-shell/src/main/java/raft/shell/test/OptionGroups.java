@@ -51,6 +51,7 @@ interface OptionGroups extends HelpText.Grouped {
                 List.of(
                         "--seed",
                         "--budget",
+                        "--deadline",
                         "--count",
                         "--test-count",
                         "--rounds",

@@ -17,6 +17,7 @@ import raft.harness.explain.report.ShortPath;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.NodeImplementation;
 import raft.harness.search.CampaignFolder;
+import raft.harness.search.Deadline;
 import raft.harness.search.RunResult;
 import raft.harness.search.SavedFailure;
 import raft.harness.search.SavedFinding;
@@ -54,6 +55,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -94,6 +96,7 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
             description = "about how long to try (default: as many runs as can show a fix)")
     private @Nullable Duration budget;
 
+    @Mixin private DeadlineOption deadline = new DeadlineOption();
     @Mixin private DebugOptions debug = new DebugOptions();
     @Mixin private Consent consent = new Consent();
     @Mixin private Histories histories = new Histories();
@@ -105,6 +108,7 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
     private @Nullable Session session;
     private volatile int status = ExitStatus.FAILURE;
     private @Nullable ReplayResult lastResult;
+    private Deadline end = Deadline.NEVER;
     private boolean wasStopped;
 
     /** The options of the project's file that a copy of a plan may need. */
@@ -126,6 +130,11 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
     @Override
     public Integer call() throws IOException, InterruptedException {
         debug.check(session != null && session.isInteractive(), histories.json(), budget != null);
+        if (debug.isWanted() && deadline.limit != null) {
+            throw new UsageException(
+                    "a debugger waits for you, so it has no deadline; leave --deadline out");
+        }
+        end = deadline.stop(session != null && session.isInteractive());
         SavedFailure source;
         try {
             KeptFindings kept = kept();
@@ -252,13 +261,14 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
         try (Stopping stop = new Stopping(session, () -> status)) {
             ReplayResult result;
 
-            try (var console = new SearchConsole(spec.commandLine(), stop::isRequested, form)) {
+            BooleanSupplier isStopped = () -> stop.isRequested() || end.hasPassed();
+            try (var console = new SearchConsole(spec.commandLine(), isStopped, form)) {
                 SavedSubject.notices(subject).forEach(console::tell);
                 result = ReplayLauncher.run(subject, source, options, console);
             }
             status = result.outcome().exitStatus();
             lastResult = result;
-            wasStopped = stop.isRequested();
+            wasStopped = isStopped.getAsBoolean();
             new ReplayOutput(new TestOutput(spec.commandLine(), session, form), result).print();
         }
         return status;

@@ -1,5 +1,7 @@
 package raft.shell.test;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.explain.report.NodeStartupOutput;
 import raft.harness.explain.report.ShortPath;
 import raft.harness.explain.report.TerminalSummary;
@@ -10,6 +12,7 @@ import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.coverage.Coverage;
 import raft.harness.plan.coverage.CoverageSummary;
+import raft.harness.plan.coverage.Sometimes;
 import raft.harness.plan.episodes.PlayedEpisodeTally;
 import raft.harness.plan.episodes.SnapshotThresholdEstimator;
 import raft.harness.search.CampaignFolder;
@@ -33,9 +36,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The end of a search: a list of its findings, what it has covered, and its verdict. */
 final class SearchReport {
+    /** Fewer episodes or runs say nothing about the next ones. */
+    private static final int TURNS_FOR_OUTLOOK = 50;
+
     private SearchReport() {}
 
     private static String words(WarmSearchResults.Unconfirmed one) {
@@ -69,12 +76,6 @@ final class SearchReport {
                                     : result.parameters().faults() == null
                                             ? "search longer"
                                             : "allow more --faults"));
-        }
-        PlayedEpisodeTally episodes = result.episodes();
-        if (episodes.playedOutlines() > 0) {
-            lines.add(
-                    "Interrupted Raft's operations in %d of %d ways."
-                            .formatted(episodes.playedOutlines(), episodes.possibleOutlines()));
         }
         return lines;
     }
@@ -124,7 +125,10 @@ final class SearchReport {
             lines.add((verdict.isInconclusive() ? "NOT ENOUGH: " : "Warning: ") + verdict.caveat());
         }
         lines.addAll(gaps(result));
-        lines.add(summary(clusters) + suspicions(clusters));
+        lines.add(
+                summary(clusters)
+                        + suspicions(clusters)
+                        + outlook(result.episodes(), result.totals().coverage(), "episode"));
         return lines;
     }
 
@@ -142,6 +146,9 @@ final class SearchReport {
         lines.add(
                 result.totals().words()
                         + (result.accepted().isEmpty() ? "" : ", besides the accepted findings"));
+        Stream.of(outlook(result.episodes(), result.totals().coverage(), "run").strip())
+                .filter(line -> !line.isEmpty())
+                .forEach(lines::add);
         return lines;
     }
 
@@ -247,6 +254,48 @@ final class SearchReport {
                                                 .map(Promise::label)
                                                 .toList())
                                 + ".");
+    }
+
+    /**
+     * Says whether more time is likely to help. That is so until the search has gone on without
+     * news for as long as it had news, has played half of its outlines, and has reached the goals
+     * that it can reach.
+     *
+     * @param turn what the search counts
+     */
+    static String outlook(PlayedEpisodeTally played, @Nullable Coverage coverage, String turn) {
+        long count = played.turnCount();
+        if (count == 0) {
+            return "";
+        }
+        boolean missesGoal = coverage != null && missesGoal(coverage);
+        boolean hasSettled =
+                !missesGoal
+                        && count >= TURNS_FOR_OUTLOOK
+                        && 2 * played.lastNewTurn() <= count
+                        && 2 * played.playedOutlines() >= played.possibleOutlines();
+        String outlines =
+                played.possibleOutlines() == 0
+                        ? ""
+                        : "has interrupted Raft's operations in %d of %d ways, and "
+                                .formatted(played.playedOutlines(), played.possibleOutlines());
+        String news =
+                played.lastNewTurn() == 0
+                        ? "has seen nothing new so far"
+                        : "last saw something new in %s %d of %d"
+                                .formatted(turn, played.lastNewTurn(), count);
+        return " More time %s: the search %s%s."
+                .formatted(hasSettled ? "may add little" : "is likely to help", outlines, news);
+    }
+
+    private static boolean missesGoal(Coverage coverage) {
+        return coverage.isOfOwnNode()
+                ? coverage.never().stream().anyMatch(Sometimes::isExpected)
+                : Stream.of(CoverageGoal.values())
+                        .anyMatch(
+                                goal ->
+                                        coverage.goals().count(goal) == 0
+                                                && coverage.remedy(goal).isEmpty());
     }
 
     private static String suspicions(WarmSearchResults totals) {

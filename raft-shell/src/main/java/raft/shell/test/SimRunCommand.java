@@ -14,6 +14,7 @@ import raft.harness.cluster.ClusterKind;
 import raft.harness.faults.Promise;
 import raft.harness.plan.RequestedSettings;
 import raft.harness.search.CampaignFolder;
+import raft.harness.search.Deadline;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.SearchResult;
 import raft.harness.search.engine.Search;
@@ -150,6 +151,7 @@ public class SimRunCommand implements Callable<Integer>, OptionGroups, InSession
             description = "format of the result (default: text)")
     OutputForm output = OutputForm.TEXT;
 
+    @Mixin DeadlineOption deadline = new DeadlineOption();
     @Mixin SubjectOptions tested = new SubjectOptions();
 
     @Mixin TimeOptions time = new TimeOptions();
@@ -192,6 +194,7 @@ public class SimRunCommand implements Callable<Integer>, OptionGroups, InSession
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        Deadline end = deadline.stop(session != null && session.isInteractive());
         CommandLine command = spec.commandLine();
         if (!fromFile.isEmpty()) {
             SimOutput.print(command.getErr(), fromFile);
@@ -210,13 +213,15 @@ public class SimRunCommand implements Callable<Integer>, OptionGroups, InSession
         }
         Subject subject = SubjectOptions.subject(choice);
         subject.prepare(choice.bin() == null ? List.of("n1") : List.of("n1", "n2", "n3"));
-        SearchOptions options = options(subject, root);
+        SearchOptions options = options(subject, root, end);
         try (Stopping stop =
                 subject.mode().runsInMemory()
                         ? Stopping.bySignal(command.getErr())
                         : new Stopping(session, () -> status)) {
             SearchResult result;
-            try (var console = new SearchConsole(command, stop::isRequested, output)) {
+            try (var console =
+                    new SearchConsole(
+                            command, () -> stop.isRequested() || end.hasPassed(), output)) {
                 result = Search.run(subject, options, console);
             }
             if (isGiven("--print-results")) {
@@ -259,7 +264,7 @@ public class SimRunCommand implements Callable<Integer>, OptionGroups, InSession
                         + " or add --cluster docker");
     }
 
-    private SearchOptions options(Subject subject, Path root) {
+    private SearchOptions options(Subject subject, Path root, Deadline end) {
         require(
                 !subject.mode().runsInMemory() || waive.waived().isEmpty(),
                 "--waive needs nodes in real time; leave it out");
@@ -284,7 +289,8 @@ public class SimRunCommand implements Callable<Integer>, OptionGroups, InSession
         options.namesSeed = isGiven("--seed");
         options.count = count == null ? 0 : count;
         options.shard = shards.shard;
-        options.budget = Duration.ofSeconds(budget);
+        options.budget = budget();
+        options.deadline = end;
         options.jobs = isGiven("--jobs") ? jobs : 0;
         options.shrinking = shrinking();
         options.failsFast = shards.failFast || plan != null;
@@ -294,6 +300,13 @@ public class SimRunCommand implements Callable<Integer>, OptionGroups, InSession
         String refusal = Search.whyNot(subject, built);
         require(refusal.isEmpty(), refusal);
         return built;
+    }
+
+    /** If the deadline is its only limit, a search uses all the time until then. */
+    private Duration budget() {
+        return deadline.limit != null && budget == 0 && count == null && plan == null
+                ? deadline.limit
+                : Duration.ofSeconds(budget);
     }
 
     /** Returns the time for shrinking each failure; null for the usual one. */
@@ -315,7 +328,8 @@ public class SimRunCommand implements Callable<Integer>, OptionGroups, InSession
     private int conclude(SearchResult result) throws IOException {
         status = result.outcome().exitStatus();
         CommandLine command = spec.commandLine();
-        boolean hasLimit = count != null || budget > 0 || shards.failFast || !shards.isLocal();
+        boolean hasLimit =
+                count != null || !budget().isZero() || shards.failFast || !shards.isLocal();
         SearchReport.printEnd(
                 result, hasLimit, output == OutputForm.TEXT ? command.getOut() : command.getErr());
         if (output == OutputForm.JSON) {

@@ -34,10 +34,21 @@ final class EpisodeRotation {
         this.turns = new TreeMap<>(start.turns());
     }
 
-    /** Returns null if all that this cluster can play have had their turn. */
-    @Nullable Place nextSimple(ClusterCapabilities cluster) {
-        List<Place> left = simpleCasesLeft(cluster);
-        return left.isEmpty() ? null : taken(left.getFirst());
+    /**
+     * Returns null if all that this cluster can play have had their turn.
+     *
+     * @param restarts false if the cases with restarts must wait
+     */
+    @Nullable Place nextSimple(ClusterCapabilities cluster, boolean restarts) {
+        return simpleCasesLeft(cluster).stream()
+                .filter(
+                        place ->
+                                restarts
+                                        || !(place.episode instanceof SimpleEpisode simple
+                                                && simple.restarts()))
+                .findFirst()
+                .map(this::taken)
+                .orElse(null);
     }
 
     List<Place> simpleCasesLeft(ClusterCapabilities cluster) {

@@ -83,6 +83,7 @@ public final class EpisodeSelector {
         private double seriesCredit = 0.5;
         private ExecutionMode mode = ExecutionMode.REAL;
 
+        private boolean sparesRestarts;
         private @Nullable SnapshotTrial trial;
         private @Nullable SwarmTestingConfig swarm;
 
@@ -109,6 +110,11 @@ public final class EpisodeSelector {
          */
         public void playIn(ExecutionMode present) {
             mode = present;
+        }
+
+        /** While this holds, no episode restarts a node, unless there is no other fault. */
+        public void spareRestarts(boolean spares) {
+            sparesRestarts = spares;
         }
 
         /** Gives a share of its turns to the swarm of its cluster. */
@@ -209,11 +215,13 @@ public final class EpisodeSelector {
                 cluster.faults().contains(FaultKind.RAFT_ASK_TRANSFER)
                         || Collections.disjoint(
                                 cluster.faults(), EpisodeCatalogue.faultsOfScripts());
-        ClusterCapabilities affordable = restarts ? cluster : cluster.without(FaultKind::restarts);
-        Turn turn = nextDamage(storm, cluster);
+        ClusterCapabilities able =
+                storm.sparesRestarts ? cluster.without(FaultKind::restarts) : cluster;
+        ClusterCapabilities affordable = restarts ? able : cluster.without(FaultKind::restarts);
+        Turn turn = nextDamage(storm, able);
         turn = turn != null ? turn : nextOfSwarm(storm, affordable);
-        turn = turn != null ? turn : nextAimed(storm, cluster);
-        turn = turn != null ? turn : nextScripted(storm, cluster, affordable);
+        turn = turn != null ? turn : nextAimed(storm, able);
+        turn = turn != null ? turn : nextScripted(storm, able, affordable);
         if (turn != null) {
             coverage.addPlayed(turn.episode);
         }
@@ -317,10 +325,11 @@ public final class EpisodeSelector {
 
     /** Returns a simple case that no cluster has played yet, or null. */
     public synchronized @Nullable Turn nextSimple(Storm storm, ClusterCapabilities cluster) {
-        EpisodeRotation.Place place = rotation.nextSimple(cluster);
+        EpisodeRotation.Place place = rotation.nextSimple(cluster, !storm.sparesRestarts);
         if (place == null) {
             return null;
         }
+        coverage.addPossible(EpisodeCatalogue.possibleOn(cluster));
         coverage.addPlayed(place.episode());
         return planned(place, storm, cluster);
     }
@@ -356,7 +365,17 @@ public final class EpisodeSelector {
                     && !cluster.faults().isEmpty()
                     && !isAvoided(episode)) {
                 FaultPlan plan = plan(episode, storm, cluster, storm.seeds.nextLong());
-                if (!plan.faults().isEmpty()) {
+                // Without its restarts, an episode may be left with nothing but late threads.
+                boolean isEmpty =
+                        plan.faults().isEmpty()
+                                || (storm.sparesRestarts
+                                        && plan.faults().stream()
+                                                .allMatch(
+                                                        fault ->
+                                                                fault.kind()
+                                                                        == FaultKind
+                                                                                .PAUSE_THREADS));
+                if (!isEmpty) {
                     return storm.turn(episode, plan);
                 }
             }
@@ -429,7 +448,9 @@ public final class EpisodeSelector {
             // What a node has saved does not depend on the size.
             kind = "power";
         }
-        return rotation.next(cluster, kind, isWanted, storm.mode);
+        // The outlines with restarts must keep their places in the whole list.
+        return rotation.next(
+                cluster, storm.sparesRestarts ? kind + "/no-restarts" : kind, isWanted, storm.mode);
     }
 
     private static ClusterCapabilities withFastClocks(ClusterCapabilities cluster) {
@@ -443,6 +464,8 @@ public final class EpisodeSelector {
      */
     public synchronized void ended(
             Storm storm, GoalCounts goals, Set<String> constellations, boolean sawSnapshot) {
+        coverage.addReached(goals.reached());
+        coverage.addReached(constellations);
         if (!storm.drawn.isEmpty()) {
             mixer.reached(storm.drawn, goals, constellations);
         }

@@ -124,6 +124,11 @@ final class SimpleEpisode extends Episode {
         }
     }
 
+    /** Returns whether it restarts a node, if the cluster allows that. */
+    boolean restarts() {
+        return rewritesLog() || needs().faults().stream().anyMatch(FaultKind::restarts);
+    }
+
     /** The node must then also start from its new files. */
     private boolean rewritesLog() {
         return goal() == CoverageGoal.OVERWRITTEN || goal() == CoverageGoal.SNAPSHOT;

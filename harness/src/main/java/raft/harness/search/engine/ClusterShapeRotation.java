@@ -24,6 +24,7 @@ final class ClusterShapeRotation {
 
     private static final List<Integer> TINY_SIZES = List.of(2, 1, 2);
     private static final double TINY_PERIOD_SECONDS = 45;
+    private static final int STARTS_PER_TINY = 20;
     private static final double SECONDS_PER_CLUSTER = 10;
     private static final int YOUNG_CLUSTERS = 12;
 
@@ -109,6 +110,11 @@ final class ClusterShapeRotation {
         return haveStarted && hasBegun ? next() : first();
     }
 
+    /** Returns the first cluster, but does not count it as begun. */
+    Shape ofTrial() {
+        return new Shape(0, firstSize(), Purpose.PLAIN);
+    }
+
     int firstSize() {
         return sized(EpisodeChainPlanner.size(0));
     }
@@ -138,6 +144,16 @@ final class ClusterShapeRotation {
         lastTinySeconds = seconds;
         int size = TINY_SIZES.get(tinyCount++ % TINY_SIZES.size());
         return unprovenSizes.add(size) ? new Shape(count++, size, Purpose.TINY) : null;
+    }
+
+    /**
+     * The same for a tiny cluster that takes the place of another one. A dear one is due less
+     * often.
+     */
+    @Nullable Shape nextTinyInstead(double seconds, double startSeconds) {
+        return seconds < lastTinySeconds + STARTS_PER_TINY * startSeconds
+                ? null
+                : nextTiny(seconds);
     }
 
     void tinyEnded(double seconds) {

@@ -239,6 +239,7 @@ final class EpisodeFeeder implements ScenarioRunner.EpisodeSource {
     private @Nullable Scenario nextEpisode(
             EpisodeSelectionInputs progress, ClusterCapabilities cluster) {
         EpisodeSelector.Storm present = Objects.requireNonNull(storm);
+        present.spareRestarts(!counts(progress) && !progress.affordsDirectedRestart());
         boolean restarts =
                 (present.restarts() || cutsPower)
                         && (counts(progress) || progress.affordsRestart());
@@ -254,6 +255,7 @@ final class EpisodeFeeder implements ScenarioRunner.EpisodeSource {
             return null;
         }
         episodeCount++;
+        agenda.coverage().addTurn();
         lastEpisode = turn.episode();
         names.add(lastEpisode, turn.plan(), progress.faults());
         return begin(turn, progress);
@@ -275,9 +277,10 @@ final class EpisodeFeeder implements ScenarioRunner.EpisodeSource {
         ClusterCapabilities cluster = progress.capabilities().within(simpleFaults);
         EpisodeSelector.Turn turn = agenda.nextSimple(present, cluster);
         playsSimpleCase = turn != null;
+        int leftCount = agenda.simpleCasesLeft(cluster);
         if (playsSimpleCase) {
-            budget.beginsCase(shape.number(), 1 + agenda.simpleCasesLeft(cluster));
-        } else {
+            budget.beginsCase(shape.number(), 1 + leftCount);
+        } else if (leftCount == 0) {
             budget.hasNoCase(shape.number());
         }
         return turn;

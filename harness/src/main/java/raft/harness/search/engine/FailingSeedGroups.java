@@ -100,7 +100,8 @@ final class FailingSeedGroups {
                         ? SHRINK_SECONDS
                         : Math.toIntExact(options.shrinking().toSeconds());
         // Ctrl-C ends only the phase in which it was pressed.
-        BooleanSupplier stopped = listener.isStopped() ? () -> false : listener::isStopped;
+        BooleanSupplier stopped =
+                listener.isStopped() ? options.deadline()::hasPassed : listener::isStopped;
         List<Example> all = new ArrayList<>(examples.values());
         all.sort(
                 Comparator.comparing((Example one) -> one.signature().kind())

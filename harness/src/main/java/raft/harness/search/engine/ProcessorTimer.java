@@ -3,6 +3,7 @@ package raft.harness.search.engine;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.real.docker.engine.ContainerTimer;
+import raft.harness.search.Deadline;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -12,7 +13,11 @@ import java.util.stream.Stream;
 
 /** Measures the processor time of this process, its descendants and its containers. */
 final class ProcessorTimer implements AutoCloseable {
+    /** A look at all processes takes some milliseconds. */
+    private static final Duration LAP_TIME = Duration.ofMillis(400);
+
     private final @Nullable ContainerTimer containers;
+    private Deadline lapEnd = Deadline.after(LAP_TIME);
     private long containerNanos;
 
     /** What each process has used so far, by its ID. */
@@ -31,11 +36,16 @@ final class ProcessorTimer implements AutoCloseable {
         return times;
     }
 
+    boolean isDue() {
+        return lapEnd.hasPassed();
+    }
+
     /**
-     * Returns the time since the last call. Call it often, because a process that has ended shows
-     * no time.
+     * Returns the time since the last call. Call it whenever it {@link #isDue}, because a process
+     * that has ended shows no time.
      */
     double lapSeconds() {
+        lapEnd = Deadline.after(LAP_TIME);
         Map<Long, Duration> before = used;
         used = ofOwnProcesses();
         long earlierNanos = containerNanos;

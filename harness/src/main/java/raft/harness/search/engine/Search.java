@@ -51,8 +51,6 @@ import java.util.stream.Stream;
 public final class Search {
 
     static final int USUAL_COUNT = 1_000;
-    private static final Duration USUAL_BUDGET = Duration.ofMinutes(2);
-    private static final Duration PLAN_BUDGET = Duration.ofSeconds(45);
 
     /** Saved failures get a quarter of the budget. */
     private static final int BUDGET_PER_RETRIES = 4;
@@ -90,6 +88,11 @@ public final class Search {
             throws IOException, InterruptedException {
 
         CampaignFolder.Parameters parameters = parameters(subject, options);
+        var duration = new SearchDuration(options);
+        boolean isCounted = options.budget().isZero() && parameters.count() < Integer.MAX_VALUE;
+        if (!isCounted && !options.isOfTest()) {
+            listener.tell(duration.forecast());
+        }
         tellUnusedFaults(subject, options, listener);
         SavedFailureRechecks earlier =
                 SavedFailureRechecks.of(subject, options, parameters, listener);
@@ -99,18 +102,14 @@ public final class Search {
                 subject.mode().runsInMemory()
                         ? new SeedLoop(subject, options, parameters, folder, listener)
                         : WarmClusterLoop.of(subject, options, folder, listener)) {
-            Duration usual = options.plan() == null ? USUAL_BUDGET : PLAN_BUDGET;
-            Duration time = options.budget().isZero() ? usual : options.budget();
-            Deadline budget =
-                    options.budget().isZero() && parameters.count() < Integer.MAX_VALUE
-                            ? Deadline.NEVER
-                            : Deadline.after(time);
+            Duration time = duration.budget();
+            Deadline budget = isCounted ? Deadline.NEVER : Deadline.after(time);
             if (options.plan() == null) {
                 earlier.replayAll(loop, Deadline.after(time.dividedBy(BUDGET_PER_RETRIES)));
             } else {
                 earlier.replayPlan(loop, Deadline.after(time));
                 // The plan has used up the budget, and what it has shown may need a confirmation.
-                budget = Deadline.after(USUAL_BUDGET);
+                budget = Deadline.after(duration.afterPlan());
             }
 
             SearchTotals totals = loop.generate(budget);

@@ -24,6 +24,7 @@ final class SearchBudget {
     /** The cases that each cluster could still play, with its present one, by its number. */
     private final Map<Integer, Integer> casesLeft = new HashMap<>();
 
+    private Deadline latest = Deadline.NEVER;
     private Deadline usual;
     private Deadline extended;
     private int endedCount;
@@ -51,7 +52,12 @@ final class SearchBudget {
     }
 
     synchronized Deadline end() {
-        return extended.secondsLeft() > usual.secondsLeft() ? extended : usual;
+        return (extended.secondsLeft() > usual.secondsLeft() ? extended : usual).atMost(latest);
+    }
+
+    /** Sets the moment beyond which nothing moves the end. */
+    synchronized void limit(Deadline moment) {
+        latest = moment;
     }
 
     /** Adds time that the search has spent on something else. */

@@ -12,6 +12,7 @@ import raft.harness.plan.Scenario;
 import raft.harness.plan.ScenarioGenerator;
 import raft.harness.plan.Seed;
 import raft.harness.plan.Simulation;
+import raft.harness.plan.coverage.Coverage;
 import raft.harness.plan.episodes.EpisodeCatalogue;
 import raft.harness.plan.episodes.PlayedEpisodeTally;
 import raft.harness.plan.episodes.RoundRobinEpisodeRun;
@@ -74,6 +75,7 @@ final class SeedLoop implements SearchLoop {
     private final FailingSeedGroups findings;
     private final AcceptedSeeds acceptedSeeds;
     private final PlayedEpisodeTally episodes = new PlayedEpisodeTally();
+    private final SearchDuration duration;
     private final long startNanos;
     private final AtomicLong startedCount = new AtomicLong();
 
@@ -98,6 +100,7 @@ final class SeedLoop implements SearchLoop {
         this.parameters = parameters;
         this.folder = folder;
         this.listener = listener;
+        this.duration = new SearchDuration(options);
         this.code = subject.code();
         this.storms =
                 code.program() == null && options.faults() == null
@@ -195,7 +198,7 @@ final class SeedLoop implements SearchLoop {
             workers.shutdown();
             try {
                 while (!workers.awaitTermination(PROGRESS_SECONDS, TimeUnit.SECONDS)) {
-                    listener.progress("seeds", progress(budget));
+                    listener.progress("seeds", progress(end(budget)));
                 }
             } finally {
                 isOver = true;
@@ -211,7 +214,8 @@ final class SeedLoop implements SearchLoop {
         while (!isOver && !listener.isStopped()) {
             long number = startedCount.getAndIncrement();
             // A search without any run would call its subject valid.
-            if (number >= options.share(parameters.count()) || (number > 0 && budget.hasPassed())) {
+            if (number >= options.share(parameters.count())
+                    || (number > 0 && end(budget).hasPassed())) {
                 return;
             }
             long seed = options.seed(number);
@@ -222,6 +226,11 @@ final class SeedLoop implements SearchLoop {
                 note(seed, scenario, result);
             }
         }
+    }
+
+    /** The failures are shrunk at the end, which must fit before the deadline. */
+    private synchronized Deadline end(Deadline budget) {
+        return budget.atMost(duration.latestEnd(0, totals.failureCount() > 0));
     }
 
     private void noteEpisodes(@Nullable RoundRobinEpisodeRun tour, SimRun.Result result) {
@@ -250,6 +259,12 @@ final class SeedLoop implements SearchLoop {
         SearchTotals own = SearchTotals.of(seed, result, seconds());
         boolean isAccepted = isAccepted(scenario, result);
         totals = totals.plus(isAccepted ? own.withoutFailures() : own);
+        episodes.addTurn();
+        Coverage coverage = totals.coverage();
+        if (coverage != null) {
+            episodes.addReached(coverage.goals().reached());
+            episodes.addReached(List.of(coverage.constellationCount()));
+        }
         try {
             if (result.failed() && !isAccepted) {
                 save(seed, scenario, result);

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.cluster.ExecutionMode;
 import raft.harness.judge.Outcome;
 import raft.harness.search.Deadline;
+import raft.harness.search.Finding;
 import raft.harness.search.RunResult;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
@@ -21,9 +22,18 @@ import java.util.Locale;
  * why. It has the {@link ClusterStartPolicy} of each.
  *
  * <p>Only virtual time repeats a finding exactly. So the search stays there if a short run works
- * and repeats, unless real time is measured to do far more ({@link TrialCpuCost}).
+ * and repeats, unless real time is measured to do far more ({@link TrialCpuCost}), or the first
+ * episodes are too dear ({@link EpisodeRateWatch}). A dear trial is not repeated, and goes on as
+ * the first cluster.
  */
-final class TimeModeSelector {
+final class TimeModeSelector implements AutoCloseable {
+
+    /** Takes a violation of a trial. */
+    @FunctionalInterface
+    interface Sighting {
+        void saw(Finding seen) throws IOException;
+    }
+
     /** Only a trial that hangs takes this long, however busy the machine is. */
     private static final Duration HANG_TIME = Duration.ofMinutes(30);
 
@@ -39,6 +49,11 @@ final class TimeModeSelector {
 
     private final VirtualTimeStartPolicy virtualStarts;
     private final RealTimeStartPolicy realStarts;
+    private @Nullable EpisodeRateWatch watch;
+    private @Nullable TrialMemory memory;
+
+    /** What is worth remembering; see {@link TrialMemory.Entry#whyReal}. */
+    private @Nullable String lesson;
 
     TimeModeSelector(
             SearchOptions options,
@@ -48,7 +63,7 @@ final class TimeModeSelector {
             SearchListener listener) {
         this.options = options;
         this.pool = pool;
-        this.trials = new VirtualTimeTrials(options, pool, rota, supportedStoreFeatures);
+        this.trials = new VirtualTimeTrials(options, pool, rota, supportedStoreFeatures, listener);
         this.listener = listener;
         this.virtualStarts = new VirtualTimeStartPolicy(options, pool, rota);
         this.realStarts = new RealTimeStartPolicy(options, pool, rota, listener);
@@ -92,18 +107,20 @@ final class TimeModeSelector {
     }
 
     /**
-     * Plays a short run twice, and chooses.
+     * Chooses, by a trial if there is no other way.
      *
-     * @return that run in the chosen kind of time, or null if there is none
+     * @return that trial in the chosen kind of time, or null if there is none
      */
-    @Nullable RunResult choose(Deadline budget) throws IOException, InterruptedException {
+    VirtualTimeTrials.@Nullable Trial choose(
+            Deadline budget, VirtualTimeTrials.Sequel sequel, Sighting sighting)
+            throws IOException, InterruptedException {
         if (!pool.hasVirtualTime()) {
             return null;
         }
         pool.setMode(ExecutionMode.SCHEDULED);
         try {
             // What is built only once must not count as the cost of a start.
-            pool.scheduled().buildImages();
+            ImageBuild.run(pool.scheduled()::buildImages, options.deadline());
         } catch (IOException e) {
             if (options.demandsVirtualTime()) {
                 throw e;
@@ -116,36 +133,99 @@ final class TimeModeSelector {
             return null;
         }
 
+        // A search that must repeat may depend neither on earlier ones nor on the machine's speed.
+        if (options.repeatsIn(pool.mode())) {
+            return tryVirtualTime(budget, null, sighting);
+        }
+        Subject subject = pool.scheduled().subject();
+        watch = new EpisodeRateWatch(subject.needsEngine());
+        memory = new TrialMemory(subject, options);
+        TrialMemory.Entry known = memory.recall();
+        if (known == null) {
+            return tryVirtualTime(budget, sequel, sighting);
+        }
+        if (known.whyReal().isEmpty()) {
+            listener.tell("the search uses virtual time, because that worked in an earlier search");
+        } else {
+            leave("in an earlier search, " + known.whyReal() + HINT);
+        }
+        return null;
+    }
+
+    private VirtualTimeTrials.@Nullable Trial tryVirtualTime(
+            Deadline budget, VirtualTimeTrials.@Nullable Sequel sequel, Sighting sighting)
+            throws IOException, InterruptedException {
         VirtualTimeTrials.Trial virtual =
-                trials.play(trialEnd(budget, 2), TrialCpuCost::isVeryHigh);
-        if (virtual.cost().isVeryHigh() && !listener.isStopped()) {
+                trials.play(trialEnd(budget, 2), TrialCpuCost::isVeryHigh, sequel);
+        if (virtual.cost().isVeryHigh()
+                && virtual.continued() == null
+                && violation(virtual) == null
+                && !listener.isStopped()) {
             pool.setMode(ExecutionMode.REAL);
-            VirtualTimeTrials.Trial real = trials.play(trialEnd(budget, 1), _ -> false);
+            VirtualTimeTrials.Trial real = trials.play(trialEnd(budget, 1), _ -> false, null);
+            pass(violation(real), sighting);
             if (hasWorked(real) && virtual.cost().isFarAbove(real.cost())) {
-                leave(comparison(virtual.cost(), real.cost()) + HINT);
-                return real.run();
+                leaveForGood(comparison(virtual.cost(), real.cost()));
+                return real;
             }
             pool.setMode(ExecutionMode.SCHEDULED);
             if (virtual.wasCutShort()) {
-                virtual = trials.play(trialEnd(budget, 2), _ -> false);
+                virtual = trials.play(trialEnd(budget, 2), _ -> false, sequel);
             }
         }
-        RunResult run = virtual.run();
-        if (run == null || !hasWorked(virtual)) {
-            leave(obstacle(virtual));
-            return null;
+        virtualStarts.afterTrial(virtual.continued());
+        return stays(virtual, budget, sighting) ? virtual : null;
+    }
+
+    private boolean stays(VirtualTimeTrials.Trial trial, Deadline budget, Sighting sighting)
+            throws IOException, InterruptedException {
+        if (trial.continued() != null) {
+            lesson = "";
+            listener.tell("the search uses virtual time, because a run works there");
+            return true;
         }
-        return staysAfter(run, trials.replay(run, trialEnd(budget, 1))) ? run : null;
+        RunResult run = trial.run();
+        Finding seen = violation(trial);
+        if (seen != null && (trial.wasCutShort() || trial.isDear() || listener.isStopped())) {
+            // The triage tests whether this run repeats.
+            sighting.saw(seen);
+            listener.tell("the search uses virtual time, because a run works there");
+            return true;
+        }
+        if (run == null || !hasWorked(trial)) {
+            leaveAfter(trial);
+            return false;
+        }
+        // A crash or a stall in a run that does not repeat may be the scheduler's fault.
+        boolean isDoubtful = seen != null && seen.mayBeOfSimulation();
+        pass(isDoubtful ? null : seen, sighting);
+        boolean stays = staysAfter(run, trials.replay(run, trialEnd(budget, 1)));
+        pass(isDoubtful && (stays || listener.isStopped()) ? seen : null, sighting);
+        return stays;
+    }
+
+    private static void pass(@Nullable Finding seen, Sighting sighting) throws IOException {
+        if (seen != null) {
+            sighting.saw(seen);
+        }
+    }
+
+    private static @Nullable Finding violation(VirtualTimeTrials.Trial trial) throws IOException {
+        RunResult run = trial.run();
+        return run == null || (run.mayMislead() && run.results().explanation() == null)
+                ? null
+                : Finding.of(run);
     }
 
     private boolean staysAfter(RunResult run, VirtualTimeTrials.Trial replay) throws IOException {
-        if (replay.run() == null) {
-            leave(obstacle(replay));
+        if (replay.run() == null || replay.wasCutShort()) {
+            leaveAfter(replay);
             return false;
         }
+        lesson = "";
         ReplayFidelity repeatabilityCheck = ReplayFidelity.of(run, replay.run());
         if (!repeatabilityCheck.hasSameHistory()) {
-            leave("two runs with one seed had different histories in virtual time" + HINT);
+            leaveForGood("two runs with one seed had different histories in virtual time");
         } else if (repeatabilityCheck.difference().isEmpty()) {
             listener.tell("the search uses virtual time, because a run repeats there");
         } else {
@@ -175,23 +255,30 @@ final class TimeModeSelector {
     }
 
     private static boolean hasWorked(VirtualTimeTrials.Trial trial) {
-        return trial.run() != null && trial.run().outcome() != Outcome.ERROR;
+        return trial.run() != null
+                && !trial.wasCutShort()
+                && trial.run().outcome() != Outcome.ERROR;
     }
 
-    private String obstacle(VirtualTimeTrials.Trial trial) {
-        if (trial.run() != null) {
-            return failure(trial.run());
-        }
+    /**
+     * A cheap trial that has failed is tried again next time, because its cause may have passed.
+     */
+    private void leaveAfter(VirtualTimeTrials.Trial trial) {
         if (!trial.wasCutShort()) {
-            return "the nodes did not start in virtual time"
-                    + (trial.refusal().isEmpty() ? "" : ": " + trial.refusal());
+            String reason =
+                    trial.run() != null
+                            ? failure(trial.run())
+                            : "the nodes did not start in virtual time"
+                                    + (trial.refusal().isEmpty() ? "" : ": " + trial.refusal());
+            lesson = trial.isDear() ? "its run in virtual time failed" : null;
+            leave(reason);
+        } else if (options.isOfNight() && !trial.cost().seemsEndless()) {
+            leave("its budget is too short for a trial of virtual time" + HINT);
+        } else {
+            leaveForGood(
+                    "a short run in virtual time had not ended after %d s of processor time"
+                            .formatted(Math.round(trial.cost().totalSeconds())));
         }
-        if (options.isOfNight() && !trial.cost().seemsEndless()) {
-            return "its budget is too short for a trial of virtual time" + HINT;
-        }
-        return "a short run in virtual time had not ended after %d s of processor time"
-                        .formatted(Math.round(trial.cost().totalSeconds()))
-                + HINT;
     }
 
     private static String comparison(TrialCpuCost virtual, TrialCpuCost real) {
@@ -215,18 +302,54 @@ final class TimeModeSelector {
     boolean leavesAfter(RunResult failed) {
         boolean leaves = failed.mode().usesScheduler() && !options.demandsVirtualTime();
         if (leaves && pool.mode().usesScheduler()) {
+            lesson = null;
             leave(failure(failed));
         }
         return leaves;
     }
 
-    void look(Deadline budget) {
-        if (pool.mode().usesScheduler()
-                && !options.demandsVirtualTime()
-                && options.isOfNight()
-                && virtualSecondsLeft(budget) < 0) {
+    /**
+     * @param episodeCount how many the search has begun
+     */
+    void look(ClusterStartPolicy.Clusters clusters, long episodeCount) throws IOException {
+        if (!pool.mode().usesScheduler() || options.demandsVirtualTime()) {
+            return;
+        }
+        String objection = watch == null ? "" : watch.look(clusters.running(), episodeCount);
+        if (!objection.isEmpty()) {
+            leaveForGood(objection);
+        } else if (options.isOfNight() && virtualSecondsLeft(clusters.budget()) < 0) {
             leave("a night also tests parallel threads");
         }
+    }
+
+    /** The search has spent the time until this age on something else. */
+    void resumeAt(double seconds) {
+        policy().resumeAt(seconds);
+        close();
+    }
+
+    /**
+     * Saves the choice for later searches. Real time counts only if the nodes have started there.
+     */
+    void remember() {
+        if (memory != null
+                && lesson != null
+                && (lesson.isEmpty() || pool.real().startSeconds() > 0)) {
+            memory.keep(lesson);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (watch != null) {
+            watch.close();
+        }
+    }
+
+    private void leaveForGood(String reason) {
+        lesson = listener.isStopped() ? null : reason;
+        leave(reason + HINT);
     }
 
     private void leave(String reason) {

@@ -65,6 +65,10 @@ final class TrialCpuCost {
         return totalSeconds > HANG_SECONDS;
     }
 
+    double playSeconds() {
+        return playSeconds;
+    }
+
     double totalSeconds() {
         return totalSeconds;
     }

@@ -1,11 +1,14 @@
 package raft.harness.search.engine;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.search.RunPool;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.warm.ProcessRunPool;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Keeps one cluster running for each processor. In virtual time, clusters cannot disturb each
@@ -17,6 +20,7 @@ final class VirtualTimeStartPolicy implements ClusterStartPolicy {
     private final ProcessRunPool pool;
     private final ClusterShapeRotation rota;
     private final List<RunPool.Job> started = new ArrayList<>();
+    private boolean hasHadTrial;
 
     VirtualTimeStartPolicy(SearchOptions options, ProcessRunPool pool, ClusterShapeRotation rota) {
         this.options = options;
@@ -28,18 +32,30 @@ final class VirtualTimeStartPolicy implements ClusterStartPolicy {
     public void adjust(Clusters clusters) {
         // Without a trial of virtual time, the first cluster must measure the timers for all.
         int width =
-                options.repeatsIn(pool.mode())
-                                || (options.demandsVirtualTime() && !clusters.hasStorm())
+                options.repeatsIn(pool.mode()) || (!hasHadTrial && !clusters.hasStorm())
                         ? 1
                         : options.virtualWidth();
         if (clusters.budget().hasPassed() && pool.startSeconds() > 0) {
             clusters.running().forEach(job -> job.handle.finish());
         } else if (clusters.mayStart() && clusters.running().size() < width) {
+            double startSeconds = options.repeatsIn(pool.mode()) ? 0 : pool.startSeconds();
             ClusterShapeRotation.Shape tiny =
-                    clusters.hasStorm() ? rota.nextTiny(clusters.seconds()) : null;
+                    clusters.hasStorm()
+                            ? rota.nextTinyInstead(clusters.seconds(), startSeconds)
+                            : null;
             started.retainAll(clusters.running());
             started.add(clusters.start(tiny == null ? rota.next(pool.startSeconds() > 0) : tiny));
         }
+    }
+
+    /**
+     * Takes the end of a trial, which has measured the timers.
+     *
+     * @param continued its cluster, if that goes on
+     */
+    void afterTrial(RunPool.@Nullable Job continued) {
+        hasHadTrial = true;
+        Stream.ofNullable(continued).forEach(started::add);
     }
 
     /** Tells its clusters to finish, because the search leaves virtual time. */

@@ -1,8 +1,11 @@
 package raft.harness.search.engine;
 
+import com.google.common.collect.Comparators;
+
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.explain.report.NodeStartupOutput;
+import raft.harness.faults.Promise;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.episodes.EpisodeSelector;
@@ -34,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -47,17 +51,20 @@ import java.util.stream.Stream;
  */
 final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
 
-    private static final Duration STALL_GRACE = Duration.ofSeconds(45);
     private static final Duration OVERTIME = Duration.ofMinutes(10);
 
     /** The search keeps this many failed runs, and ends after as many in a row. */
     private static final int FAILURES_MAX = 3;
+
+    /** A trial that goes on as the first cluster is a part of the budget, up to a third. */
+    private static final int BUDGET_PER_TRIAL = 3;
 
     /** The size for a command that does not tell its nodes their number. */
     private static final int FIXED_SIZE = 5;
 
     private final CampaignFolder folder;
     private final SearchOptions options;
+    private final SearchDuration duration;
     private final ProcessRunPool pool;
     private final SearchListener listener;
 
@@ -77,6 +84,10 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
     private SearchBudget budget = SearchBudget.fixed(Deadline.after(Duration.ZERO));
 
     private int failuresInARow;
+    private boolean hasChosenTime;
+
+    /** An accepted finding may need shrinking to be recognised. */
+    private boolean hasAcceptances;
 
     static WarmClusterLoop of(
             Subject subject, SearchOptions options, CampaignFolder folder, SearchListener listener)
@@ -89,7 +100,7 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
                         options.maxOutage(),
                         listener::tell);
         Subject scheduled = TimeModeSelector.scheduled(subject, options, listener);
-        runner.buildImages();
+        ImageBuild.run(runner::buildImages, options.deadline());
         int size = options.nodes() > 0 || subject.takesAnySize() ? options.nodes() : FIXED_SIZE;
         return new WarmClusterLoop(
                 runner,
@@ -120,6 +131,7 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
             SearchListener listener) {
 
         this.options = options;
+        this.duration = new SearchDuration(options);
         this.folder = folder;
         this.listener = listener;
         this.pool = new ProcessRunPool(runner, scheduled, listener);
@@ -141,7 +153,7 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
                         options.faults() == null);
         this.statistics = new SearchStatistics(agenda);
 
-        this.triage = new Triage(options, pool, listener);
+        this.triage = new Triage(options, pool, listener, statistics::seconds);
         this.savedFailureReplays = new SavedFailureReplays(options, pool, statistics, listener);
         this.supportedStoreFeatures = new SupportedStoreFeatures(options, listener::tell);
         this.time = new TimeModeSelector(options, pool, rota, supportedStoreFeatures, listener);
@@ -159,6 +171,7 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
                 options.hasLimit() || options.plan() != null
                         ? SearchBudget.fixed(end)
                         : SearchBudget.elastic(end, EpisodeSelector.SIMPLE_CASE_COUNT);
+        hasAcceptances = !options.kept().acceptances().isEmpty();
         savedFailureReplays.errors().stream().limit(FAILURES_MAX).forEach(failures::add);
         failuresInARow = statistics.hasCompleteStorm() ? 0 : failures.size();
         for (Finding one : savedFailureReplays.returned()) {
@@ -166,8 +179,10 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
         }
         reportFindings();
         chooseTime();
+        hasChosenTime = true;
+        reportFindings();
         while (goesOn()) {
-            time.look(budget());
+            time.look(this, agenda.coverage().turnCount());
             time.policy().adjust(this);
             listener.progress(
                     triage.isConfirming() ? "confirming" : hasStorm() ? "storms" : "start",
@@ -175,11 +190,11 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
             pool.poll();
             triage.advanceConfirmations(confirmationEnd());
             reportFindings();
-            clusters.removeIf(job -> !pool.isRunning(job));
             pool.keepOnly(Stream.concat(clusters().runs().stream(), triage.undecided()).toList());
         }
         pool.abortAll();
         reportFindings();
+        time.remember();
         WarmSearchResults result = clusters();
         if (result.findings().isEmpty()
                 && failuresInARow > 0
@@ -206,28 +221,35 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
             return;
         }
         long sinceNanos = System.nanoTime();
-        RunResult trial = time.choose(budget());
-        if (!options.isOfNight()) {
-            budget.postpone(Duration.ofNanos(System.nanoTime() - sinceNanos));
+        EpisodeFeeder first = feeder(rota.ofTrial());
+        VirtualTimeTrials.Trial trial =
+                time.choose(
+                        budget(),
+                        new VirtualTimeTrials.Sequel(first, run -> ended(first, run)),
+                        seen -> triage.saw(seen, budget()));
+        Duration spent = Duration.ofNanos(System.nanoTime() - sinceNanos);
+        if (trial != null && trial.hasEpisode()) {
+            statistics.addTrialEpisode(pool.mode());
+            agenda.coverage().addTurn();
         }
-        if (trial != null) {
-            statistics.addTrial(trial);
-            Finding seen = Finding.of(trial);
-            if (seen != null) {
-                triage.saw(seen, budget());
-                reportFindings();
-            }
+        if (trial != null && trial.continued() != null) {
+            var _ = rota.first();
+            clusters.add(trial.continued());
+            spent =
+                    Comparators.max(
+                            Duration.ZERO,
+                            spent.minus(duration.budget().dividedBy(BUDGET_PER_TRIAL)));
+        } else if (trial != null && trial.run() != null) {
+            statistics.addTrial(trial.run());
+        }
+        if (!options.isOfNight()) {
+            budget.postpone(spent);
         }
     }
 
-    /**
-     * Without a budget from the user, a cluster that seems stuck may show whether it is, and a slow
-     * one may restart its nodes.
-     */
     private Deadline lastEnd() {
-        Duration restarts = Duration.ofSeconds(2 * (long) pool.startSeconds());
         return (triage.isConfirming() ? confirmationEnd() : budget())
-                .plus(options.budget().isZero() ? STALL_GRACE.plus(restarts) : RunPool.GRACE);
+                .plus(duration.overtime(pool.startSeconds(), statistics.hasCompleteStorm()));
     }
 
     /** Without a budget from the user, a suspicion gets the time that it needs. */
@@ -238,15 +260,17 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
     @Override
     public void close() {
         pool.close();
+        time.close();
     }
 
     private boolean goesOn() {
         budget.update(pool.startSeconds(), listener::tell);
+        budget.limit(duration.latestEnd(pool.startSeconds(), hasAcceptances));
         return !triage.endsSearch()
                 && !listener.isStopped()
                 && !hasGivenUp()
                 && !lastEnd().hasPassed()
-                && (mayStart() || !clusters.isEmpty() || triage.isConfirming());
+                && (mayStart() || !running().isEmpty() || triage.isConfirming());
     }
 
     /**
@@ -261,6 +285,7 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
 
     @Override
     public List<RunPool.Job> running() {
+        clusters.removeIf(job -> !pool.isRunning(job));
         return clusters;
     }
 
@@ -269,7 +294,7 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
         return options.plan() == null
                 && agenda.hasNextStorm()
                 && budget().secondsLeft()
-                        > time.policy().startsPerCluster(clusters) * pool.startSeconds();
+                        > time.policy().startsPerCluster(running()) * pool.startSeconds();
     }
 
     @Override
@@ -292,19 +317,22 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
         return options.repeatsIn(pool.mode()) ? rota.countedSeconds() : statistics.seconds();
     }
 
+    private EpisodeFeeder feeder(ClusterShapeRotation.Shape shape) {
+        return new EpisodeFeeder(
+                shape,
+                options,
+                agenda,
+                rota,
+                triage.waived(),
+                kind -> knownBugAvoidance.rulesOut(kind, shape),
+                budget,
+                supportedStoreFeatures,
+                pool.mode());
+    }
+
     @Override
     public RunPool.Job start(ClusterShapeRotation.Shape shape) {
-        EpisodeFeeder feed =
-                new EpisodeFeeder(
-                        shape,
-                        options,
-                        agenda,
-                        rota,
-                        triage.waived(),
-                        kind -> knownBugAvoidance.rulesOut(kind, shape),
-                        budget,
-                        supportedStoreFeatures,
-                        pool.mode());
+        EpisodeFeeder feed = feeder(shape);
         RunPool.Job job =
                 pool.start(
                         feed.scenario(),
@@ -348,6 +376,7 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
             }
         }
         statistics.add(feed.work(), run);
+        agenda.coverage().addReached(statistics.coverage.goals().reached());
         if (feed.hasNoFault) {
             listener.tell(
                     "none of the chosen faults is possible on these nodes; choose other --faults");
@@ -390,24 +419,42 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
         }
     }
 
-    /** The time for shrinking is not part of the budget. */
     private void reportFindings() throws IOException, InterruptedException {
         for (Finding sure = triage.nextCertain(); sure != null; sure = triage.nextCertain()) {
-            long sinceNanos = System.nanoTime();
-            listener.tell(
-                    "found %s after %d s"
-                            .formatted(sure.title(), Math.round(statistics.seconds())));
-            double seconds = statistics.seconds();
-            Finding reported =
-                    triage.report(
-                            sure,
-                            time.policy(sure.run().mode()).replayWidth(),
-                            !sure.isOfStart() && agenda.stormCount() > 0);
+            double seconds = triage.announce(sure);
+            Set<Promise> waived = triage.waived();
+            Finding reported = reportBesideClusters(sure);
             if (reported != null) {
                 folder.findings().add(reported.saved(1), seconds);
             }
-            budget.postpone(Duration.ofNanos(System.nanoTime() - sinceNanos));
-            time.policy().resumeAt(statistics.seconds());
+            if (!triage.waived().equals(waived)) {
+                pool.abortAll();
+            }
+            time.resumeAt(statistics.seconds());
+        }
+    }
+
+    /** While the finding ends one cluster after another, new ones would only waste the budget. */
+    private @Nullable Finding reportBesideClusters(Finding sure)
+            throws IOException, InterruptedException {
+        boolean sharesMachine =
+                hasChosenTime
+                        && !options.failsFast()
+                        && options.virtualWidth() > 1
+                        && !options.repeatsIn(pool.mode());
+        var background =
+                new BackgroundClusters(
+                        this,
+                        time::policy,
+                        time.policy(sure.run().mode()).replayWidth(),
+                        budget,
+                        () -> sharesMachine && !triage.hasRecurred() && goesOn());
+        pool.setBackground(sharesMachine ? background : RunPool.Background.NONE);
+        try {
+            return triage.report(sure, background, !sure.isOfStart() && agenda.stormCount() > 0);
+        } finally {
+            pool.setBackground(RunPool.Background.NONE);
+            background.postponeBudget();
         }
     }
 
@@ -425,10 +472,10 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
                 .formatted(
                         agenda.stormCount(),
                         statistics.leaderCount()
-                                + clusters.stream()
+                                + running().stream()
                                         .mapToLong(job -> job.handle.leaderChanges())
                                         .sum(),
-                        time.policy().clusterWords(clusters),
+                        time.policy().clusterWords(running()),
                         triage.isConfirming() ? ", confirming" : "",
                         left);
     }

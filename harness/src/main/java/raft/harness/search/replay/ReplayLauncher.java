@@ -113,7 +113,9 @@ public final class ReplayLauncher {
                                     Deadline.NEVER);
             keep(result, subject, pool);
             if (result == null) {
-                throw new IOException("interrupted before the first run had ended");
+                throw new IOException(
+                        "interrupted before the first run had ended; let it finish, or raise"
+                                + " --deadline");
             }
             return result;
         }

@@ -256,7 +256,7 @@ public record ReplayResultWording(ReplayResult result) {
                         : quota.budget() != null
                                 ? "raise --budget, or leave it out"
                                 : result.wasStopped
-                                        ? "let it finish"
+                                        ? "let it finish, or raise --deadline"
                                         : "give it a --budget for more runs";
         return "That does not show a fix, which needs %d occasions and %d variants; %s."
                 .formatted(quota.needed().occasions(), quota.needed().variants(), remedy);

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.function.IntSupplier;
 
 /** Measures how often a finding shows, by playing its faults with one seed after another. */
 final class FailureRateSampler {
@@ -39,14 +40,14 @@ final class FailureRateSampler {
     void play(
             EpisodeScript episodeScript,
             ScenarioRunner.Conditions conditions,
-            int width,
+            IntSupplier width,
             IntPredicate goesOn,
             Deadline end)
             throws IOException, InterruptedException {
         List<RunPool.Job> jobs = new ArrayList<>();
         int startedCount = 0;
         do {
-            while (jobs.size() < width && goesOn.test(startedCount)) {
+            while (jobs.size() < width.getAsInt() && goesOn.test(startedCount)) {
                 jobs.add(
                         pool.play(
                                 episodeScript.withLaterSeed(

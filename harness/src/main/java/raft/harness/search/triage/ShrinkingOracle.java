@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.IntSupplier;
 
 /**
  * Tells a {@link Shrinker} whether a smaller plan still fails, by playing it on new clusters. A
@@ -47,7 +48,7 @@ final class ShrinkingOracle implements Shrinker.Oracle {
     private record Attempt(int index, @Nullable Finding shown, boolean hasEndedAtLoop) {}
 
     private final ProcessRunPool pool;
-    private final int width;
+    private final IntSupplier width;
     private final SearchListener listener;
     private final Finding original;
     private final String usualWorkload;
@@ -73,7 +74,7 @@ final class ShrinkingOracle implements Shrinker.Oracle {
             Finding finding,
             String usualWorkload,
             ProcessRunPool pool,
-            int width,
+            IntSupplier width,
             Duration time,
             SearchListener listener)
             throws IOException {
@@ -268,7 +269,7 @@ final class ShrinkingOracle implements Shrinker.Oracle {
         while (ended.size() < plans.size()
                 && hasTime(deadline)
                 && !(oneIsEnough && ended.stream().anyMatch(one -> one.shown != null))) {
-            if (jobs.size() < plans.size() && jobs.size() - ended.size() < width) {
+            if (jobs.size() < plans.size() && jobs.size() - ended.size() < width.getAsInt()) {
                 int index = jobs.size();
                 jobs.add(
                         pool.replay(

@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.DoubleSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -52,12 +53,16 @@ public final class Triage {
 
     private static final long SHRINK_SECONDS = 30;
 
+    /** Without shrinking, only the run of a younger cluster is played again. */
+    private static final double CHEAP_REPLAY_SECONDS = 15;
+
     /** A search without a limit ends after so many deep findings; in real time, after one. */
     private static final int ENOUGH_IN_VIRTUAL_TIME = 3;
 
     private final SearchOptions options;
     private final ProcessRunPool pool;
     private final SearchListener observer;
+    private final DoubleSupplier seconds;
     private final Deque<Finding> certain = new ArrayDeque<>();
     private final Deque<Finding> suspicions = new ArrayDeque<>();
     private final List<RealTimeConfirmation> confirmations = new ArrayList<>();
@@ -76,10 +81,35 @@ public final class Triage {
 
     private final ShrunkSightings shrunk;
     private final Set<FindingSignature> symptoms = new HashSet<>();
+
+    /** The age of the search when it told the user of each finding that is not reported yet. */
+    private final IdentityHashMap<Finding, Double> announced = new IdentityHashMap<>();
+
+    /** The finding that is being shrunk, or null. */
+    private @Nullable Finding present;
+
+    private boolean hasRecurred;
     private boolean endsSearch;
     private int deepCount;
 
-    public Triage(SearchOptions options, ProcessRunPool pool, SearchListener observer) {
+    /** The part of the machine that the replays of a finding get. */
+    public interface Room {
+        /** Returns how many may run at a time now. */
+        int width();
+
+        /** Returns how long work of this length takes in it. */
+        Duration stretched(Duration time);
+    }
+
+    /**
+     * @param seconds returns the age of the search
+     */
+    public Triage(
+            SearchOptions options,
+            ProcessRunPool pool,
+            SearchListener observer,
+            DoubleSupplier seconds) {
+        this.seconds = seconds;
         this.options = options;
         this.pool = pool;
         this.shrunk = new ShrunkSightings(options.kept());
@@ -90,6 +120,7 @@ public final class Triage {
     /** Takes the violation of a run. */
     public void saw(Finding seen, Deadline budget) throws IOException {
         causes.learn(seen);
+        hasRecurred |= seen.isSame(present);
         KeptFindings.Match match = options.kept().match(seen.run().folder());
         if (match == null) {
             ShrunkSightings.Look look = shrunk.lookOf(seen.run().folder());
@@ -134,7 +165,7 @@ public final class Triage {
             return;
         }
         if (seen.isCertain()) {
-            certain.add(seen);
+            addCertain(seen);
             return;
         }
         unconfirmed.putIfAbsent(seen.kind(), new WarmSearchResults.Unconfirmed(seen, false));
@@ -146,21 +177,48 @@ public final class Triage {
         }
     }
 
+    /** Its turn may come minutes later, so the user hears of it now. */
+    private void addCertain(Finding sure) {
+        boolean isNew =
+                announced.keySet().stream()
+                        .noneMatch(one -> one.isSame(sure) || options.failsFast());
+        certain.add(sure);
+        if (isNew && isNews(sure)) {
+            var _ = announce(sure);
+        }
+    }
+
+    /** Tells the user of a finding, but only once. Returns the age of the search at that moment. */
+    public double announce(Finding sure) {
+        if (!announced.containsKey(sure)) {
+            announced.put(sure, seconds.getAsDouble());
+            observer.tell(
+                    "found %s after %d s"
+                            .formatted(sure.title(), Math.round(seconds.getAsDouble())));
+            sure.words()
+                    .lines()
+                    .limit(1)
+                    .filter(line -> !line.isBlank() && options.shrinks())
+                    .forEach(observer::tell);
+        }
+        return Objects.requireNonNull(announced.get(sure));
+    }
+
     private void confirmNext(Deadline budget) throws IOException {
         suspicions.removeIf(one -> !isNews(one) || budget.hasPassed());
         Finding seen = suspicions.stream().filter(this::mayBeConfirmedNow).findFirst().orElse(null);
-        if (seen == null || !certain.isEmpty()) {
+        if (seen == null || !certain.isEmpty() || present != null) {
             return;
         }
         suspicions.remove(seen);
         boolean isRepeated = !triedKinds.add(seen.kind());
-        double seconds =
+        double patience =
                 isRepeated
                         ? Math.min(budget.secondsLeft(), Math.ceil(seen.run().results().seconds()))
                         : 0;
         RealTimeConfirmation one =
                 new RealTimeConfirmation(
-                        seen, pool, Duration.ofSeconds((long) seconds), certain::add);
+                        seen, pool, Duration.ofSeconds((long) patience), this::addCertain);
         confirmations.add(one);
         double limit =
                 Math.min(one.deadline.secondsLeft(), budget.plus(RunPool.GRACE).secondsLeft());
@@ -231,7 +289,7 @@ public final class Triage {
                 confirmations.remove(one);
                 Finding sure = one.confirmed();
                 if (sure != null) {
-                    certain.add(sure);
+                    addCertain(sure);
                 } else {
                     unconfirmed.put(one.suspicion.kind(), one.unconfirmed());
                 }
@@ -241,51 +299,95 @@ public final class Triage {
 
     /** Returns a finding that counts and is not reported yet, or null. */
     public @Nullable Finding nextCertain() {
-        certain.removeIf(one -> !isNews(one));
+        while (!certain.isEmpty() && !isNews(certain.getFirst())) {
+            Finding old = certain.removeFirst();
+            if (announced.remove(old) != null) {
+                observer.tell(
+                        "an earlier finding may explain "
+                                + old.title()
+                                + ", so the result leaves it out");
+            }
+        }
         return certain.pollFirst();
     }
 
+    /** Returns whether the search has met the finding again that is being shrunk. */
+    public boolean hasRecurred() {
+        return hasRecurred;
+    }
+
     /**
-     * Aborts all other runs if it shrinks the finding or waives a promise.
+     * Aborts the runs outside the pool's background, if it shrinks the finding.
      *
      * @param hasBegun whether the search has had a storm. Before that, a finding does not end it
      * @return the finding with its smallest plan; null if that shows it to be an earlier or an
      *     accepted one
      */
-    public @Nullable Finding report(Finding sure, int width, boolean hasBegun)
+    public @Nullable Finding report(Finding sure, Room room, boolean hasBegun)
+            throws IOException, InterruptedException {
+        present = sure;
+        hasRecurred = certain.stream().anyMatch(sure::isSame);
+        try {
+            Finding best = distinct(sure, room);
+            if (best != null) {
+                count(best, sure, hasBegun);
+            }
+            return best;
+        } finally {
+            present = null;
+            announced.remove(sure);
+        }
+    }
+
+    private long usualSeconds() {
+        return options.shrinking() == null ? SHRINK_SECONDS : options.shrinking().toSeconds();
+    }
+
+    /** A finding with a count was shrunk by an earlier search. */
+    private Finding smallest(Finding sure, Room room) throws IOException, InterruptedException {
+        boolean repeats = sure.run().mode().repeatsExactly();
+        boolean isReplayed =
+                repeats
+                        && options.plan() == null
+                        && sure.runCount() == 0
+                        && (options.shrinks()
+                                || sure.run().cost().seconds() < CHEAP_REPLAY_SECONDS);
+        Finding best = isReplayed ? replayed(sure) : sure;
+        if (!options.shrinks()
+                || sure.runCount() > 0
+                || (!repeats && sure.run().scenario().plan().faults().isEmpty())
+                || observer.isStopped()) {
+            return best;
+        }
+        pool.abortAll();
+        long usual = usualSeconds();
+        long needed =
+                repeats
+                        ? 2 * usual
+                        : Math.clamp(
+                                Math.round(STARTS_PER_SHRINKING * pool.startSeconds()),
+                                usual,
+                                2 * usual);
+        long limit =
+                Math.min(
+                        room.stretched(Duration.ofSeconds(needed)).toSeconds(),
+                        (long) Math.max(1, options.deadline().secondsLeft()));
+        observer.tell("shrinking its plan for up to " + limit + " s; Ctrl-C keeps the finding");
+        return new ShrinkingOracle(
+                        best,
+                        options.usualWorkload(),
+                        pool,
+                        room::width,
+                        Duration.ofSeconds(limit),
+                        observer)
+                .smallest(!options.budget().isZero());
+    }
+
+    /** Returns the finding with its smallest plan, unless that shows it to be a known one. */
+    private @Nullable Finding distinct(Finding sure, Room room)
             throws IOException, InterruptedException {
         ShrunkSightings.Look look = shrunk.lookOf(sure.run().folder());
-        Finding best =
-                sure.run().mode().repeatsExactly() && options.plan() == null && sure.runCount() == 0
-                        ? replayed(sure)
-                        : sure;
-        long usual = options.shrinking() == null ? SHRINK_SECONDS : options.shrinking().toSeconds();
-        boolean repeats = sure.run().mode().repeatsExactly();
-        // A finding with a count was shrunk by an earlier search.
-        if (usual > 0
-                && sure.runCount() == 0
-                && (repeats || !sure.run().scenario().plan().faults().isEmpty())
-                && !observer.isStopped()) {
-            pool.abortAll();
-            long seconds =
-                    repeats
-                            ? 2 * usual
-                            : Math.clamp(
-                                    Math.round(STARTS_PER_SHRINKING * pool.startSeconds()),
-                                    usual,
-                                    2 * usual);
-            observer.tell(
-                    "shrinking its plan for up to " + seconds + " s; Ctrl-C keeps the finding");
-            best =
-                    new ShrinkingOracle(
-                                    best,
-                                    options.usualWorkload(),
-                                    pool,
-                                    width,
-                                    Duration.ofSeconds(seconds),
-                                    observer)
-                            .smallest(!options.budget().isZero());
-        }
+        Finding best = smallest(sure, room);
         causes.learn(sure);
         causes.learn(best);
         AcceptedFinding covering = look == null ? null : shrunk.add(look, best.run().folder());
@@ -303,16 +405,26 @@ public final class Triage {
             return null;
         }
         pool.record(best);
-        if (repeats && usual > 0 && sure.runCount() == 0 && best.isFirstOfRun()) {
-            long seconds = Math.min(2 * usual, usual + 2 * (long) best.run().cost().seconds());
-            best =
-                    new CounterfactualReplays(best, pool, observer, Duration.ofSeconds(seconds))
-                            .run();
+        if (sure.run().mode().repeatsExactly()
+                && options.shrinks()
+                && sure.runCount() == 0
+                && best.isFirstOfRun()) {
+            long limit =
+                    Math.min(
+                            2 * usualSeconds(),
+                            usualSeconds() + 2 * (long) best.run().cost().seconds());
+            best = new CounterfactualReplays(best, pool, observer, Duration.ofSeconds(limit)).run();
             if (isReported(best)) {
                 observer.tell("its replays show an earlier finding");
                 return null;
             }
         }
+        return best;
+    }
+
+    /** Prints a finding, and decides how the search goes on. */
+    private void count(Finding best, Finding sure, boolean hasBegun) throws IOException {
+        boolean repeats = sure.run().mode().repeatsExactly();
         findings.add(best);
         unshrunk.put(best, sure.scenario());
         observer.found(best.saved(1), best);
@@ -326,10 +438,8 @@ public final class Triage {
         endsSearch = options.failsFast() || (!options.hasLimit() && hasEnough && hasBegun);
         Promise waiver = excuse == null ? null : waiver(best, excuse);
         if (waiver != null && !endsSearch && !observer.isStopped() && waived.add(waiver)) {
-            pool.abortAll();
             observer.tell("the search goes on as with --waive " + Promise.labels(waived));
         }
-        return best;
     }
 
     private boolean isReported(Finding finding) {
@@ -341,7 +451,7 @@ public final class Triage {
         if (observer.isStopped()) {
             return sure;
         }
-        if (options.failsFast() || !Objects.equals(options.shrinking(), Duration.ZERO)) {
+        if (options.failsFast() || options.shrinks()) {
             pool.abortAll();
         }
         Deadline end =

@@ -5,6 +5,14 @@ final class ClusterTimeCosts {
     /** The share of a cluster's life that slow restarts may take. */
     private static final double RESTART_RATION = 0.1;
 
+    /** The same with the restarts of simple cases and outlines, if the start was dear. */
+    private static final double DIRECTED_RESTART_RATION = 1 / 3.0;
+
+    private static final double DEAR_START_SECONDS = 5;
+
+    /** A cluster whose start took longer must first play other episodes for half the difference. */
+    private static final double EARLY_RESTART_SECONDS = 10;
+
     /** A restart that is this quick costs no more than another fault. */
     private static final double FREE_RESTART_SECONDS = 0.5;
 
@@ -54,6 +62,13 @@ final class ClusterTimeCosts {
 
     boolean affordsRestart() {
         return rationedSeconds <= RESTART_RATION * (lookedAt - startSeconds);
+    }
+
+    boolean affordsDirectedRestart() {
+        double waitSeconds = Math.max(0, startSeconds - EARLY_RESTART_SECONDS) / 2;
+        return startSeconds < DEAR_START_SECONDS
+                || rationedSeconds
+                        <= DIRECTED_RESTART_RATION * (lookedAt - startSeconds - waitSeconds);
     }
 
     /** A growing log makes many programs slower. */

@@ -17,6 +17,7 @@ import java.util.Set;
  * @param nodeSeconds its age in the nodes' time
  * @param startSeconds the true time that its start took
  * @param affordsRestart whether restarts have left a part of their ration
+ * @param affordsDirectedRestart the same for the larger ration of simple cases and outlines
  * @param isWorn whether it has lost more time by slowing down than a new start would cost
  * @param offered see {@link OptionalStoreFeature#offeredBy}
  */
@@ -28,6 +29,7 @@ public record EpisodeSelectionInputs(
         double nodeSeconds,
         double startSeconds,
         boolean affordsRestart,
+        boolean affordsDirectedRestart,
         boolean isWorn,
         ExecutionMode mode,
         Set<OptionalStoreFeature> offered,

@@ -228,6 +228,9 @@ final class WarmCluster implements Steering, AutoCloseable {
                                 fault ->
                                         fault.resolved.action() instanceof FaultAction.LogDamage
                                                 && !fault.wasSkipped());
+        if (messages.breaksRule()) {
+            handle.sawViolation();
+        }
         if (isOver()
                 || lacksNode
                 || isDamaged
@@ -248,6 +251,7 @@ final class WarmCluster implements Steering, AutoCloseable {
                                 nodes.nowNanos() / 1e9,
                                 profile.costOfStart(costs.startSeconds()),
                                 costs.affordsRestart(),
+                                costs.affordsDirectedRestart(),
                                 costs.isWorn(),
                                 profile.mode,
                                 OptionalStoreFeature.offeredBy(nodes),
@@ -300,6 +304,7 @@ final class WarmCluster implements Steering, AutoCloseable {
     @Override
     public void sawWrongAnswer() {
         hasWrongAnswer = true;
+        handle.sawViolation();
     }
 
     @Override

@@ -54,7 +54,8 @@ public enum FileFormat {
     SEARCH_LINES(1),
     FINDING_LINES(1),
     KEPT_FINDING(1),
-    OUTLINE_POSITION(2);
+    OUTLINE_POSITION(2),
+    TRIAL_LINES(1);
 
     public static final String FIELD = "schema";
 

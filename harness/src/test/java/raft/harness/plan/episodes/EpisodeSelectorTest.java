@@ -15,6 +15,7 @@ import raft.harness.plan.Load;
 import raft.harness.plan.ReproductionParameters;
 import raft.harness.plan.Scenario;
 
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -173,5 +174,58 @@ final class EpisodeSelectorTest {
         return episodes.stream()
                 .map(Scenario::plan)
                 .reduce(FaultPlan.NONE, (all, next) -> all.followedBy(next, all.faults().size()));
+    }
+
+    @Test
+    void restartsThatMustWaitAreNotLost() {
+        EpisodeSelector agenda = agenda(1);
+        EpisodeSelector.Storm storm = agenda.nextStorm(THREE);
+        storm.spareRestarts(true);
+
+        List<EpisodeSelector.Turn> cheap =
+                Stream.concat(
+                                Stream.generate(() -> agenda.nextSimple(storm, THREE))
+                                        .takeWhile(Objects::nonNull),
+                                Stream.generate(() -> agenda.next(storm, THREE, true))
+                                        .takeWhile(Objects::nonNull))
+                        .toList();
+
+        assertThat(cheap)
+                .hasSizeGreaterThan(10)
+                .flatMap(turn -> turn.plan().faults())
+                .noneMatch(fault -> fault.kind().restarts());
+        storm.spareRestarts(false);
+        assertThat(
+                        Stream.generate(() -> agenda.nextSimple(storm, THREE))
+                                .takeWhile(Objects::nonNull)
+                                .map(turn -> turn.episode().toString()))
+                .contains("repair", "snapshot", "kill-all of any");
+    }
+
+    @Test
+    void aRaftWithoutSnapshotsGetsOnlyOneLongAbsence() {
+        var estimator = new SnapshotThresholdEstimator();
+        List<Integer> writes = new ArrayList<>();
+
+        while (!estimator.isOutOfReach()) {
+            writes.add(estimator.absence().writes());
+            estimator.tried(estimator.absence(), false);
+        }
+
+        assertThat(writes).containsExactly(40, 160, 160, 640);
+    }
+
+    @Test
+    void aSnapshotAfterTheLongestAbsenceLetsTheCheaperOneHaveItsTry() {
+        var estimator = new SnapshotThresholdEstimator();
+        for (boolean sawSnapshot : List.of(false, false, false, true)) {
+            estimator.tried(estimator.absence(), sawSnapshot);
+        }
+        assertThat(estimator.absence()).isEqualTo(EventsMissedWhileAbsent.ofWrites(640));
+
+        estimator.tried(estimator.absence(), false);
+        estimator.tried(estimator.absence(), true);
+
+        assertThat(estimator.absence().restartsOthers()).isTrue();
     }
 }

@@ -48,4 +48,11 @@ final class ClusterShapeRotationTest {
         assertThat(sizes).containsExactly(2, 1, 2, 2, 2);
         assertThat(new ClusterShapeRotation(3).nextTiny(300)).isNull();
     }
+
+    @Test
+    void aTinyClusterWithADearStartTakesThePlaceOfAnotherLessOften() {
+        assertThat(new ClusterShapeRotation(0).nextTinyInstead(50, 1)).isNotNull();
+        assertThat(new ClusterShapeRotation(0).nextTinyInstead(50, 10)).isNull();
+        assertThat(new ClusterShapeRotation(0).nextTinyInstead(200, 10)).isNotNull();
+    }
 }

@@ -100,6 +100,7 @@ final class EpisodeReachTest {
                             0,
                             true,
                             true,
+                            true,
                             ExecutionMode.REAL,
                             Set.of(),
                             true,

@@ -87,6 +87,7 @@ final class SwarmTest {
                             0,
                             startSeconds,
                             startSeconds < 1,
+                            true,
                             startSeconds > 1,
                             ExecutionMode.SCHEDULED,
                             Set.of(OptionalStoreFeature.values()),

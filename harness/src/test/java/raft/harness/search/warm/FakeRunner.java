@@ -65,6 +65,7 @@ public final class FakeRunner implements ScenarioRunner {
     public final List<Played> runs = new CopyOnWriteArrayList<>();
     public double startCost = 1e-9;
     public boolean affordsRestart = true;
+    public boolean affordsDirectedRestart = true;
     ExecutionMode mode = ExecutionMode.REAL;
     boolean sendsAwaitedMessages = true;
     private final Path folder;
@@ -114,6 +115,7 @@ public final class FakeRunner implements ScenarioRunner {
                                     0,
                                     startCost,
                                     affordsRestart,
+                                    affordsDirectedRestart,
                                     true,
                                     mode,
                                     Set.of(),

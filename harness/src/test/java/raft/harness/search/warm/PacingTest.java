@@ -123,4 +123,22 @@ final class PacingTest {
         costs.look(90, false, 2);
         assertThat(costs.isWorn()).isTrue();
     }
+
+    @Test
+    void onlyAClusterWithADearStartRationsItsDirectedRestarts() {
+        ClusterTimeCosts cheap = new ClusterTimeCosts(1);
+        cheap.look(20, true, 1);
+        cheap.look(21, false, 1);
+        assertThat(cheap.affordsDirectedRestart()).isTrue();
+
+        ClusterTimeCosts dear = new ClusterTimeCosts(30);
+        assertThat(dear.affordsDirectedRestart()).isFalse();
+        dear.look(41, false, 1);
+        assertThat(dear.affordsDirectedRestart()).isTrue();
+        dear.look(61, true, 1);
+        dear.look(62, false, 1);
+        assertThat(dear.affordsDirectedRestart()).isFalse();
+        dear.look(100, false, 1);
+        assertThat(dear.affordsDirectedRestart()).isTrue();
+    }
 }
