@@ -35,6 +35,8 @@ final class ShardsTest {
     private static List<String> findings(Commands.Ended ended) {
         return ended.out()
                 .lines()
+                // Only a search that has run here says whether more time helps.
+                .takeWhile(line -> !line.startsWith("More time "))
                 .filter(line -> !line.startsWith("seed "))
                 .filter(line -> !line.contains("/") && !line.endsWith("in virtual time."))
                 .filter(line -> !line.matches(" +[0-9.]+ s  .*"))

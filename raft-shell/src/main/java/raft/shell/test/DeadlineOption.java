@@ -31,7 +31,7 @@ final class DeadlineOption {
             names = "--deadline",
             paramLabel = "DURATION",
             converter = Reader.class,
-            description = "end the whole command within this time, with its result and its files")
+            description = "end the whole command within this time")
     @Nullable Duration limit;
 
     /** Reads a duration in which a command can begin and end. */

@@ -69,7 +69,7 @@ import java.util.stream.Stream;
         description = {
             "Repeat a saved run on the program in this project. If its finding does not show,"
                     + " search near it for the rest of the mistake.",
-            "The last line is the result: CAME BACK, FIXED, NOT SHOWN or DIVERGED (docs/replay.md)."
+            "The last line is CAME BACK, FIXED, NOT SHOWN or DIVERGED (docs/replay.md)."
         },
         footer = {
             "Examples:",

@@ -146,9 +146,6 @@ final class SearchReport {
         lines.add(
                 result.totals().words()
                         + (result.accepted().isEmpty() ? "" : ", besides the accepted findings"));
-        Stream.of(outlook(result.episodes(), result.totals().coverage(), "run").strip())
-                .filter(line -> !line.isEmpty())
-                .forEach(lines::add);
         return lines;
     }
 
@@ -184,6 +181,10 @@ final class SearchReport {
                             + search.nodes().words());
         }
         out.println("Saved in " + ShortPath.of(result.folder().path()));
+        String outlook = outlook(result.episodes(), result.totals().coverage(), "run").strip();
+        if (!outlook.isEmpty()) {
+            say(out, "", outlook);
+        }
         out.flush();
     }
 
