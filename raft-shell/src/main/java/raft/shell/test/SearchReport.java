@@ -285,8 +285,12 @@ final class SearchReport {
                         ? "has seen nothing new so far"
                         : "last saw something new in %s %d of %d"
                                 .formatted(turn, played.lastNewTurn(), count);
-        return " More time %s: the search %s%s."
-                .formatted(hasSettled ? "may add little" : "is likely to help", outlines, news);
+        return " More time %s: the search %s%s.%s"
+                .formatted(
+                        hasSettled ? "may add little" : "is likely to help",
+                        outlines,
+                        news,
+                        missesGoal ? " It has goals left to reach." : "");
     }
 
     private static boolean missesGoal(Coverage coverage) {

@@ -35,7 +35,7 @@ final class SearchOutlookTest {
     void fewEpisodesOrAMissingGoalSettleNothing() {
         assertThat(SearchReport.outlook(played(1, 10), null, "episode")).contains("likely to help");
         assertThat(SearchReport.outlook(played(1, 100), new Coverage(), "episode"))
-                .contains("likely to help");
+                .contains("likely to help", "goals left");
         assertThat(SearchReport.outlook(played(0, 0), null, "episode")).isEmpty();
     }
 }
