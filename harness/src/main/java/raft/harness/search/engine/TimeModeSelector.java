@@ -199,8 +199,12 @@ final class TimeModeSelector implements AutoCloseable {
         // A crash or a stall in a run that does not repeat may be the scheduler's fault.
         boolean isDoubtful = seen != null && seen.mayBeOfSimulation();
         pass(isDoubtful ? null : seen, sighting);
-        boolean stays = staysAfter(run, trials.replay(run, trialEnd(budget, 1)));
+        VirtualTimeTrials.Trial replay = trials.replay(run, trialEnd(budget, 1));
+        boolean stays = staysAfter(run, replay);
         pass(isDoubtful && (stays || listener.isStopped()) ? seen : null, sighting);
+        // A program that does not repeat may fail only the second time.
+        Finding later = seen == null || isDoubtful ? violation(replay) : null;
+        pass(later == null || later.mayBeOfSimulation() ? null : later, sighting);
         return stays;
     }
 

@@ -168,6 +168,25 @@ final class SearchTimeTest {
     }
 
     @Test
+    void aViolationInOnlyTheReplayOfTheTrialCounts() throws Exception {
+        var hasFailed = new AtomicBoolean();
+
+        WarmSearchResults results =
+                search(
+                        (run, saved) -> {
+                            if (run.isReplay() && !hasFailed.getAndSet(true)) {
+                                saved.put("operations", 2);
+                                breaksRule(saved);
+                            }
+                        });
+
+        assertThat(lines).anyMatch(line -> line.contains("had different histories"));
+        assertThat(results.findings())
+                .singleElement()
+                .satisfies(one -> assertThat(one.run().folder()).exists());
+    }
+
+    @Test
     void ctrlCDuringTheTrialKeepsItsViolation() throws Exception {
         WarmSearchResults results =
                 search(
