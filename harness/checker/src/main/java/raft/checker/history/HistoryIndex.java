@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -50,14 +51,14 @@ public final class HistoryIndex implements AutoCloseable {
     private static final long SMALL_FILE_BYTES = 1 << 20;
 
     private static final int MAGIC = 0x524c4849; // "RLHI"
-    private static final int VERSION = 3;
+    private static final int VERSION = 4;
     private static final int WARNINGS_MAX = 20;
 
     /**
-     * Number of longs per event: (1) file offset, (2) time, (3) process and {@link #partner}, (4)
-     * type, function, node, error and key, (5) Bloom filter of the value.
+     * Number of longs per event: (1) file offset, (2) time, (3) {@link #partner}, (4) type,
+     * function, node, error and key, (5) Bloom filter of the value, (6) process.
      */
-    private static final int ROW_LONGS = 5;
+    private static final int ROW_LONGS = 6;
 
     private static final int[] NOT_FOUND = {};
 
@@ -325,7 +326,7 @@ public final class HistoryIndex implements AutoCloseable {
             String error = event.recordedError();
             rows.set(at, offset);
             rows.set(at + 1, event.timeNanos());
-            rows.set(at + 2, event.process() << 32 | (partner & 0xffffffffL));
+            rows.set(at + 2, partner);
             rows.set(
                     at + 3,
                     (long) event.type().ordinal()
@@ -335,6 +336,7 @@ public final class HistoryIndex implements AutoCloseable {
                             | (long) (error == null ? 0 : errors.number(error) + 1) << 26
                             | (long) keys.number(event.key()) << 42);
             rows.set(at + 4, bits(event.value()));
+            rows.set(at + 5, event.process());
             count++;
         }
 
@@ -354,8 +356,7 @@ public final class HistoryIndex implements AutoCloseable {
             if (invocation == null) {
                 return -1;
             }
-            int at = invocation * ROW_LONGS + 2;
-            rows.set(at, (rows.get(at) & 0xffffffff00000000L) | count);
+            rows.set(invocation * ROW_LONGS + 2, count);
             return invocation;
         }
 
@@ -587,18 +588,35 @@ public final class HistoryIndex implements AutoCloseable {
         return size;
     }
 
+    /** Returns the time of the last event, or 0 if there is none. */
+    public long endNanos() {
+        return size == 0 ? 0 : timeNanos(size - 1);
+    }
+
     public long timeNanos(int event) {
         return rows.get(event * ROW_LONGS + 1);
     }
 
     /** Returns the process, or {@link HistoryEvent#NEMESIS}. */
     public long process(int event) {
-        return rows.get(event * ROW_LONGS + 2) >> 32;
+        return rows.get(event * ROW_LONGS + 5);
     }
 
     /** Returns the other event of the same operation, or -1 if there is none. */
     public int partner(int event) {
         return (int) rows.get(event * ROW_LONGS + 2);
+    }
+
+    /** Returns when an operation ended, or the end of the history if it never did. */
+    public long endNanos(int invocation) {
+        int completion = partner(invocation);
+        return completion < 0 ? endNanos() : timeNanos(completion);
+    }
+
+    /** Returns how an operation ended; {@code INVOKE} if it never did. */
+    public Type outcome(int invocation) {
+        int completion = partner(invocation);
+        return completion < 0 ? Type.INVOKE : type(completion);
     }
 
     public Type type(int event) {
@@ -796,8 +814,7 @@ public final class HistoryIndex implements AutoCloseable {
                 || (filter.node != null && node < 0)) {
             return;
         }
-        long wantedBits = filter.value == null ? 0 : bits(filter.value);
-        long otherBits = filter.value == null ? 0 : bits('"' + filter.value + '"');
+        IntPredicate hasValue = filter.value == null ? number -> true : holding(filter.value);
         int end = filter.toNanos == Long.MAX_VALUE ? size : firstAt(filter.toNanos);
         for (int i = firstAt(filter.fromNanos); i < end; i++) {
             long small = small(i);
@@ -809,18 +826,21 @@ public final class HistoryIndex implements AutoCloseable {
                     || (filter.error != null && Arrays.binarySearch(errorNumbers, error(i)) < 0)) {
                 continue;
             }
-            if (filter.value != null) {
-                long bits = rows.get(i * ROW_LONGS + 4);
-                boolean possible =
-                        (bits & wantedBits) == wantedBits || (bits & otherBits) == otherBits;
-                if (!possible || !holds(event(i).value(), filter.value)) {
-                    continue;
-                }
-            }
-            if (!match.event(i)) {
+            if (hasValue.test(i) && !match.event(i)) {
                 return;
             }
         }
+    }
+
+    /** Returns a test for the events whose value, or a part of it, has this text. */
+    public IntPredicate holding(String text) {
+        long plainBits = bits(text);
+        long quotedBits = bits('"' + text + '"');
+        return number -> {
+            long bits = rows.get(number * ROW_LONGS + 4);
+            boolean possible = (bits & plainBits) == plainBits || (bits & quotedBits) == quotedBits;
+            return possible && holds(event(number).value(), text);
+        };
     }
 
     private static boolean holds(Value value, String text) {
