@@ -55,9 +55,9 @@ public final class ShortHelp {
                     "load",
                     usual("--bin --bug --find --time-limit --trust"),
                     "history show",
-                    usual("--stats --timeline --operations --key --node --since --until --page"),
+                    usual("--filter --stats --timeline --operations --since --until --page"),
                     "history export",
-                    usual("--format --file --key --since --until"));
+                    usual("--format --file --filter"));
 
     private ShortHelp() {}
 

@@ -6,6 +6,7 @@ import picocli.CommandLine.Parameters;
 
 import raft.checker.EventLine;
 import raft.checker.history.HistoryIndex;
+import raft.harness.explain.report.FaultImpact;
 import raft.harness.explain.report.HistoryDiff;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.Statistics;
@@ -27,7 +28,7 @@ import java.util.concurrent.Callable;
 @Command(
         name = "diff",
         mixinStandardHelpOptions = true,
-        description = "Compare two runs: parameters, statistics, first differing event",
+        description = "Compare two runs: parameters, faults, first differing event",
         footer = {"Example: raft history diff latest register/20261124"})
 final class DiffCommand implements Callable<Integer> {
     private static final String OUTAGE = "longest outage, s";
@@ -49,6 +50,10 @@ final class DiffCommand implements Callable<Integer> {
             HistoryDiff diff = HistoryDiff.of(a, b);
             Map<String, List<String>> parameters = parameters(leftFiles, rightFiles);
             Map<String, List<String>> numbers = numbers(Statistics.of(a), Statistics.of(b));
+            Map<String, FaultComparison> faults =
+                    FaultComparison.byKind(
+                            FaultImpact.byKind(a, leftFiles.results().faults()),
+                            FaultImpact.byKind(b, rightFiles.results().faults()));
             if (histories.json()) {
                 Map<String, Object> object = new LinkedHashMap<>();
                 object.put("same", diff.same());
@@ -58,12 +63,16 @@ final class DiffCommand implements Callable<Integer> {
                 // Scripts know this row under both names.
                 numbers.put("longest gap, s", numbers.get(OUTAGE));
                 object.put("numbers", numbers);
+                object.put("faults", faults);
                 histories.out().println(JsonMapper.shared().writeValueAsString(object));
                 return 0;
             }
             PrintWriter out = histories.out();
             table(out, "parameters that differ, and the verdict", parameters);
             table(out, "numbers", numbers);
+            if (faults.size() > 1 && a.hasTimes() && b.hasTimes()) {
+                FaultComparison.table(faults).forEach(out::println);
+            }
             out.println();
             out.println(words(diff));
             if (!diff.same()) {

@@ -6,13 +6,38 @@ import picocli.CommandLine.Option;
 
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryIndex;
+import raft.harness.explain.query.ClientNames;
+import raft.harness.explain.query.FilterException;
+import raft.harness.explain.query.OperationFilter;
+import raft.harness.explain.report.PerfettoExport;
 import raft.shell.command.DurationOption;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** Selects events; an event must match all options that are given. */
 final class FilterOptions {
+    /** The end of the help of each command that has these options. */
+    static final String HELP =
+            "Filter: client:3 key:5 op:read,write outcome:unknown node:n2 value:7%n"
+                    + "  time:20s..25s took:500ms during:partition:2 error:timeout; not, or";
+
+    @Option(
+            names = "--filter",
+            paramLabel = "TERMS",
+            description = "only the operations that match, as in the report's search field")
+    private List<String> filters = new ArrayList<>();
+
+    @Option(
+            names = "--client",
+            paramLabel = "NAME",
+            description = "only this client, with all its processes")
+    private @Nullable String client;
+
     @Option(names = "--key", paramLabel = "KEY", description = "only this key")
     private @Nullable String key;
 
@@ -64,7 +89,70 @@ final class FilterOptions {
             description = "only requests to and answers from this node")
     private @Nullable String node;
 
-    /** Returns the filter. Throws a usage error if an option is invalid. */
+    boolean hasFilter() {
+        return !filters.isEmpty();
+    }
+
+    /** Returns whether an option selects whole operations, and not single events. */
+    boolean selectsOperations() {
+        return hasFilter() || client != null;
+    }
+
+    /**
+     * Returns the positions of the matching events.
+     *
+     * @param events the {@link #filter}, perhaps for another range of time
+     */
+    BitSet matching(
+            HistoryIndex history,
+            ClientNames clients,
+            HistoryIndex.Filter events,
+            Histories histories) {
+        BitSet matching = PerfettoExport.matching(history, events);
+        List<String> all = new ArrayList<>(filters);
+        if (client != null) {
+            all.add("client:" + client);
+        }
+        for (String filter : all) {
+            try {
+                BitSet operations = OperationFilter.select(filter, history, clients);
+                matching.and(withCompletions(history, operations));
+            } catch (FilterException e) {
+                throw histories.usage(String.valueOf(e.getMessage()));
+            }
+        }
+        return matching;
+    }
+
+    private static BitSet withCompletions(HistoryIndex history, BitSet invocations) {
+        BitSet events = (BitSet) invocations.clone();
+        invocations.stream().map(history::partner).filter(i -> i >= 0).forEach(events::set);
+        return events;
+    }
+
+    /** Says why the options for single events may have found nothing; empty if it is not known. */
+    List<String> hints(HistoryIndex history, ClientNames clients) {
+        List<String> terms = new ArrayList<>();
+        Stream.ofNullable(function).forEach(name -> terms.add("op:" + name));
+        Stream.ofNullable(node).forEach(name -> terms.add("node:" + name));
+        Stream.ofNullable(key).forEach(name -> terms.add("key:\"" + name + "\""));
+        List<String> hints = new ArrayList<>();
+        for (String term : terms) {
+            try {
+                OperationFilter.select(term, history, clients);
+            } catch (FilterException e) {
+                hints.add(String.valueOf(e.getMessage()));
+            }
+        }
+        if (process != null && process.matches("\\d{1,18}")) {
+            hints.add(
+                    "after an unknown outcome, a client continues as a new process; try --client "
+                            + clients.nameOf(Long.parseLong(process)));
+        }
+        return hints;
+    }
+
+    /** Returns the options for single events. Throws a usage error if one is invalid. */
     HistoryIndex.Filter filter(Histories histories) {
         Long number = null;
         if (process != null) {

@@ -11,7 +11,9 @@ import raft.checker.Budget;
 import raft.checker.Checker;
 import raft.checker.history.HistoryIndex;
 import raft.checker.history.Reading;
+import raft.checker.history.RunTime;
 import raft.checker.model.Models;
+import raft.harness.explain.query.ClientNames;
 import raft.harness.explain.report.NodeLogLines;
 import raft.harness.explain.report.RunList;
 import raft.harness.explain.report.SavedRun;
@@ -183,8 +185,8 @@ public final class Histories implements InSession {
                         ListCommand.cut(
                                 String.format(
                                         Locale.ROOT,
-                                        "%18.3f s %7s %s%s",
-                                        line.timeNanos() / 1e9,
+                                        "%18s %7s %s%s",
+                                        RunTime.millis(line.timeNanos()),
                                         line.node(),
                                         line.isWarning() ? "! " : "| ",
                                         line.text()),
@@ -224,6 +226,14 @@ public final class Histories implements InSession {
         } catch (IOException e) {
             throw usage(named(file, String.valueOf(e.getMessage())));
         }
+    }
+
+    /** Returns the names of the clients in the history that the user has named. */
+    ClientNames clients(String word, HistoryIndex history) {
+        Path file = file(find(word)).toAbsolutePath();
+        return file.endsWith(SavedRun.HISTORY)
+                ? new SavedRun(file.resolveSibling("")).clients(history)
+                : new ClientNames(history, 0);
     }
 
     /**

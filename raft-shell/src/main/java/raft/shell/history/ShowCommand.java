@@ -7,15 +7,15 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryIndex;
 import raft.checker.history.HistoryWriter;
-import raft.checker.history.Value;
+import raft.harness.explain.query.ClientNames;
 import raft.harness.explain.report.NodeLogLines;
 
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayDeque;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -26,8 +26,9 @@ import java.util.concurrent.Callable;
         mixinStandardHelpOptions = true,
         description = "Show a run's events, its statistics or a timeline",
         footer = {
+            FilterOptions.HELP,
             "Examples:",
-            "  ./raft history show latest --key 3 --since 9s",
+            "  ./raft history show --filter 'client:3 key:5 time:20s..25s'",
             "  ./raft history show --stats",
             "  ./raft history show --timeline --since 9s --until 9.2s"
         })
@@ -90,13 +91,29 @@ final class ShowCommand implements Callable<Integer> {
         if (stats && timeline) {
             throw histories.usage("choose --stats or --timeline, not both");
         }
+        if (stats && filter.selectsOperations()) {
+            throw histories.usage(
+                    "--stats is about the whole run; leave out --filter and --client");
+        }
+        operations |= filter.hasFilter();
         try (HistoryIndex history = histories.open(run)) {
             if (stats) {
                 new StatisticsView(histories).show(history);
-            } else if (timeline) {
-                new TimelineView(histories, run).show(history, wanted(history));
+                return 0;
+            }
+            ClientNames clients = histories.clients(run, history);
+            HistoryIndex.Filter asked = wanted(history);
+            BitSet matching = filter.matching(history, clients, asked, histories);
+            if (filter.hasFilter() && !matching.isEmpty()) {
+                // A picture and the logs should not cover the rest of the run.
+                long from = history.timeNanos(matching.nextSetBit(0));
+                asked = between(asked, from, history.timeNanos(matching.length() - 1) + 1);
+            }
+            if (timeline) {
+                new TimelineView(histories, run)
+                        .show(history, clients, matching, asked.fromNanos(), asked.toNanos());
             } else {
-                events(history, wanted(history));
+                list(history, clients, found(history, matching), asked);
             }
         }
         return 0;
@@ -111,20 +128,25 @@ final class ShowCommand implements Callable<Integer> {
             throw histories.usage("events are numbered 0 to " + (history.size() - 1));
         }
         long nanos = history.timeNanos(around);
+        return between(asked, Math.max(0, nanos - AROUND_NANOS), nanos + AROUND_NANOS);
+    }
+
+    private static HistoryIndex.Filter between(
+            HistoryIndex.Filter asked, long fromNanos, long toNanos) {
         return new HistoryIndex.Filter(
                 asked.key(),
                 asked.process(),
                 asked.value(),
-                Math.max(0, nanos - AROUND_NANOS),
-                nanos + AROUND_NANOS,
+                fromNanos,
+                toNanos,
                 asked.type(),
                 asked.function(),
                 asked.error(),
                 asked.node());
     }
 
-    private void events(HistoryIndex history, HistoryIndex.Filter asked) {
-        int[] found = found(history, asked);
+    private void list(
+            HistoryIndex history, ClientNames clients, int[] found, HistoryIndex.Filter asked) {
         long from = 0;
         long to = found.length;
         if (count > 0) {
@@ -137,6 +159,10 @@ final class ShowCommand implements Callable<Integer> {
             to = Math.min(from + count, found.length);
         }
         PrintWriter out = histories.out();
+        var format = new EventLines(history, clients);
+        if (filter.hasFilter() && !histories.json() && to > from) {
+            out.println(format.operationTitles());
+        }
         // Show the nodes' output up to the time of the next page's first event.
         ArrayDeque<NodeLogLines.Line> lines =
                 new ArrayDeque<>(
@@ -155,7 +181,7 @@ final class ShowCommand implements Callable<Integer> {
             while (!lines.isEmpty() && lines.getFirst().timeNanos() <= timeNanos) {
                 histories.print(lines.removeFirst());
             }
-            print(out, history, found[(int) i]);
+            out.println(line(history, format, found[(int) i]));
         }
         lines.forEach(histories::print);
         if (!histories.json() && to - from < found.length) {
@@ -169,108 +195,31 @@ final class ShowCommand implements Callable<Integer> {
                             ? "--page " + (from / count + 2) + " shows the next page, "
                             : "");
         } else if (!histories.json() && found.length == 0) {
-            out.println("no event matches");
+            out.println(filter.hasFilter() ? "no operation matches" : "no event matches");
+            filter.hints(history, clients).forEach(hint -> out.println("  " + hint));
         }
     }
 
-    private int[] found(HistoryIndex history, HistoryIndex.Filter asked) {
-        var numbers = java.util.stream.IntStream.builder();
-        history.find(
-                asked,
-                number -> {
-                    if (!operations) {
-                        numbers.add(number);
-                    } else if (history.isOperation(number)) {
-                        numbers.add(number);
-                    } else if (history.process(number) >= 0 && history.partner(number) >= 0) {
-                        // The filter matched a completion. List its invocation instead.
-                        numbers.add(history.partner(number));
-                    }
-                    return true;
-                });
-        return operations
-                ? numbers.build().sorted().distinct().toArray()
-                : numbers.build().toArray();
-    }
-
-    private void print(PrintWriter out, HistoryIndex history, int number) {
-        HistoryEvent event = history.event(number);
-        if (operations) {
-            int partner = history.partner(number);
-            HistoryEvent ended = partner < 0 ? null : history.event(partner);
-            if (!histories.json()) {
-                out.println(
-                        ListCommand.cut(
-                                operation(event, ended, history.hasTimes()), histories.width()));
-                return;
-            }
-            out.println(
-                    "{\"invoke\":"
-                            + HistoryWriter.line(event)
-                            + (ended == null
-                                    ? ",\"completion\":null}"
-                                    : ",\"completion\":" + HistoryWriter.line(ended) + "}"));
-        } else if (histories.json()) {
-            out.println(HistoryWriter.line(event));
-        } else {
-            out.println(ListCommand.cut(event(event, history.hasTimes()), histories.width()));
+    /** Returns the events to list. An operation is listed as its invocation. */
+    private int[] found(HistoryIndex history, BitSet matching) {
+        if (!operations) {
+            return matching.stream().toArray();
         }
+        var invocations = new BitSet();
+        matching.stream()
+                .map(number -> history.isOperation(number) ? number : history.partner(number))
+                .filter(number -> number >= 0)
+                .forEach(invocations::set);
+        return invocations.stream().toArray();
     }
 
-    /** Formats an event more compactly than {@code EventLine}, so that its error text fits. */
-    private static String event(HistoryEvent event, boolean withTime) {
-        boolean faults = event.process() == HistoryEvent.NEMESIS;
-        return String.format(
-                        Locale.ROOT,
-                        "%7d%s %7s %-6s %-7s%s%s%s%s",
-                        event.index(),
-                        time(event, withTime),
-                        faults ? "nemesis" : Long.toString(event.process()),
-                        event.type().name().toLowerCase(Locale.ROOT),
-                        event.f(),
-                        event.key() instanceof Value.Nil
-                                ? ""
-                                : " " + Value.plain(event.key()) + ":",
-                        event.type() == HistoryEvent.Type.INVOKE
-                                        && event.value() instanceof Value.Nil
-                                ? ""
-                                : " " + event.shownValue(),
-                        event.node() == null ? "" : " at " + event.node(),
-                        event.error() == null ? "" : " (" + event.error() + ")")
-                .stripTrailing();
-    }
-
-    private static String operation(
-            HistoryEvent asked, @Nullable HistoryEvent ended, boolean withTime) {
-        String outcome = ended == null ? "open" : ended.type().name().toLowerCase(Locale.ROOT);
-        HistoryEvent learnt = ended != null && ended.type() == HistoryEvent.Type.OK ? ended : null;
-        HistoryEvent shown = learnt == null ? asked : learnt;
-        return String.format(
-                        Locale.ROOT,
-                        "%7d%s %9s %7d %-6s %-7s%s%s%s%s",
-                        asked.index(),
-                        time(asked, withTime),
-                        ended == null || !withTime
-                                ? "-"
-                                : String.format(
-                                        Locale.ROOT,
-                                        "%.1f ms",
-                                        (ended.timeNanos() - asked.timeNanos()) / 1e6),
-                        asked.process(),
-                        outcome,
-                        asked.f(),
-                        asked.key() instanceof Value.Nil
-                                ? ""
-                                : " " + Value.plain(asked.key()) + ":",
-                        shown.value() instanceof Value.Nil && learnt == null
-                                ? ""
-                                : " " + shown.shownValue(),
-                        ended == null || ended.node() == null ? "" : " at " + ended.node(),
-                        ended == null || ended.error() == null ? "" : " (" + ended.error() + ")")
-                .stripTrailing();
-    }
-
-    private static String time(HistoryEvent event, boolean isKnown) {
-        return isKnown ? String.format(Locale.ROOT, " %10.3f s", event.timeNanos() / 1e9) : "";
+    private String line(HistoryIndex history, EventLines format, int number) {
+        if (histories.json()) {
+            return operations
+                    ? format.operationAsJson(number)
+                    : HistoryWriter.line(history.event(number));
+        }
+        return ListCommand.cut(
+                operations ? format.operation(number) : format.event(number), histories.width());
     }
 }

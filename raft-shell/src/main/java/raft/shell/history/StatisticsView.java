@@ -1,6 +1,7 @@
 package raft.shell.history;
 
 import raft.checker.history.HistoryIndex;
+import raft.checker.history.RunTime;
 import raft.harness.explain.report.Statistics;
 import raft.harness.explain.why.FaultSpan;
 
@@ -12,10 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/**
- * Prints the statistics of a history: outcomes, latencies, errors, periods without a successful
- * request, and faults.
- */
+/** Prints the statistics of a history: outcomes, latencies, errors, outages and faults. */
 final class StatisticsView {
     private final Histories histories;
 
@@ -88,7 +86,7 @@ final class StatisticsView {
                                                     width)));
         }
         if (history.hasTimes()) {
-            printGapsAndFaults(out, statistics, faults);
+            printGapsAndFaults(out, statistics, faults, history.endNanos());
         }
     }
 
@@ -118,20 +116,20 @@ final class StatisticsView {
     }
 
     private static void printGapsAndFaults(
-            PrintWriter out, Statistics statistics, List<FaultSpan> faults) {
+            PrintWriter out, Statistics statistics, List<FaultSpan> faults, long endNanos) {
         if (!statistics.gaps().isEmpty()) {
             out.println();
-            out.println("longest times without a successful request");
+            out.println("longest outages: requests, but no success");
             statistics.gaps().stream()
                     .limit(5)
                     .forEach(
                             gap ->
                                     out.printf(
                                             Locale.ROOT,
-                                            "%9.1f s  from %.1f s to %.1f s%n",
+                                            "%9.1f s  from %s to %s%n",
                                             gap.millis() / 1e3,
-                                            gap.fromMillis() / 1e3,
-                                            gap.toMillis() / 1e3));
+                                            RunTime.tenths(gap.fromMillis() * 1_000_000),
+                                            RunTime.tenths(gap.toMillis() * 1_000_000)));
         }
         if (!faults.isEmpty()) {
             out.println();
@@ -141,17 +139,12 @@ final class StatisticsView {
                         Locale.ROOT,
                         "%-30s %8s  %8s  %s%n",
                         ListCommand.cut(fault.name(), 30),
-                        seconds(
-                                fault.installedNanos() >= 0
-                                        ? fault.installedNanos()
-                                        : fault.askedNanos()),
-                        seconds(fault.healedNanos()),
-                        fault.isProven() ? "yes" : fault.status());
+                        RunTime.tenths(fault.askedNanos()),
+                        fault.hasEnded() ? RunTime.tenths(fault.endNanos(endNanos)) : "-",
+                        fault.isProven()
+                                ? "yes, at " + RunTime.tenths(fault.installedNanos())
+                                : fault.status());
             }
         }
-    }
-
-    private static String seconds(long nanos) {
-        return nanos < 0 ? "-" : String.format(Locale.ROOT, "%.1f s", nanos / 1e9);
     }
 }

@@ -1,6 +1,7 @@
 package raft.shell.history;
 
 import raft.checker.history.HistoryIndex;
+import raft.harness.explain.query.ClientNames;
 import raft.harness.explain.report.NodeLogLines;
 import raft.harness.explain.report.PerfettoExport;
 import raft.harness.explain.report.TextTimeline;
@@ -28,17 +29,24 @@ final class TimelineView {
         this.run = run;
     }
 
-    void show(HistoryIndex history, HistoryIndex.Filter filter) {
+    /**
+     * @param matching the events to draw
+     * @param fromNanos where the picture begins
+     */
+    void show(
+            HistoryIndex history,
+            ClientNames clients,
+            BitSet matching,
+            long fromNanos,
+            long toNanos) {
         if (history.size() == 0) {
             histories.out().println("this history has no events");
             return;
         }
-        long begin = filter.fromNanos();
-        long end = Math.min(filter.toNanos(), history.timeNanos(history.size() - 1) + 1);
-        BitSet matching = PerfettoExport.matching(history, filter);
+        long end = Math.min(toNanos, history.endNanos() + 1);
         if (histories.json()) {
             Map<String, Object> object = new LinkedHashMap<>();
-            object.put("fromNanos", begin);
+            object.put("fromNanos", fromNanos);
             object.put("toNanos", end);
             object.put("faults", FaultSpan.of(history));
             object.put("events", matching.cardinality());
@@ -47,12 +55,13 @@ final class TimelineView {
         }
         TextTimeline.draw(
                         history,
+                        clients,
                         PerfettoExport.wholeOperations(history, matching),
-                        begin,
+                        fromNanos,
                         end,
                         histories.width())
                 .forEach(histories.out()::println);
-        logs(begin, end);
+        logs(fromNanos, end);
     }
 
     /** Prints the lines that the nodes logged. If there are many, prints only their count. */

@@ -1,5 +1,6 @@
 package raft.harness.explain.report;
 
+import raft.checker.history.RunTime;
 import raft.harness.explain.report.Results.FaultResult;
 
 import java.util.ArrayList;
@@ -34,8 +35,8 @@ final class FaultOutcomeTable {
                     String.format(
                             FAULT,
                             fault.kind(),
-                            TerminalSummary.seconds(fault.askedMillis()),
-                            TerminalSummary.seconds(fault.healAskedMillis()),
+                            moment(fault.askedMillis()),
+                            moment(fault.healAskedMillis()),
                             proven(fault.injected()),
                             proven(fault.healed()),
                             TerminalSummary.seconds(fault.worst().longestUnavailableMillis()),
@@ -71,6 +72,10 @@ final class FaultOutcomeTable {
                     lines.addAll(firstDoubt(all));
                 });
         return lines;
+    }
+
+    private static String moment(long millis) {
+        return millis < 0 ? "-" : RunTime.tenths(millis * 1_000_000);
     }
 
     private static long provenCount(

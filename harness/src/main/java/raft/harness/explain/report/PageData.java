@@ -6,6 +6,9 @@ import raft.checker.history.EtcdTxn;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryIndex;
 import raft.checker.history.Value;
+import raft.harness.explain.query.ClientNames;
+import raft.harness.explain.query.FaultLabels;
+import raft.harness.explain.query.Unavailability;
 import raft.harness.explain.why.DetectedFailure;
 import raft.harness.explain.why.FaultSpan;
 import raft.harness.explain.why.SentMessage;
@@ -15,6 +18,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.HashMap;
@@ -22,6 +26,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 
 /**
@@ -55,18 +60,14 @@ final class PageData {
         return count;
     }
 
-    /**
-     * Returns the data as JSON, compressed with gzip and encoded in Base64.
-     *
-     * @param concurrency number of client threads, 0 if unknown
-     */
+    /** Returns the data as JSON, compressed with gzip and encoded in Base64. */
     String packed(
             List<FaultSpan> faults,
             List<RecordedNodeActivity> nodes,
             NearFailure<SentMessage> messages,
             @Nullable Counterexample why,
             List<DetectedFailure> failures,
-            int concurrency)
+            ClientNames clients)
             throws IOException {
         var bytes = new ByteArrayOutputStream();
         try (JsonGenerator json =
@@ -80,14 +81,17 @@ final class PageData {
                             .reduce(endNanos(), Math::max);
             json.writeNumberProperty("end", endNanos / 1000);
             json.writeBooleanProperty("hasTimes", history.hasTimes());
-            json.writeNumberProperty("concurrency", concurrency);
+            json.writeNumberProperty("lastEvent", history.endNanos() / 1000);
+            json.writePOJOProperty("members", history.header().nodes());
             json.writePOJOProperty("functions", history.functions());
             json.writePOJOProperty("errors", history.errors());
             json.writePOJOProperty("nodeNames", history.nodes());
             json.writeArrayPropertyStart("keys");
             history.keys().forEach(key -> value(json, key));
             json.writeEndArray();
-            operations(json);
+            operations(json, clients);
+            outages(json, startNanos);
+            new KeyOrderData(history, first, last, why).write(json);
             faults(json, faults);
             nodes(json, nodes);
             messages(json, messages, nodes.stream().map(RecordedNodeActivity::id).toList());
@@ -105,7 +109,7 @@ final class PageData {
         return history.timeNanos(Math.clamp(last, 1, history.size()) - 1);
     }
 
-    private void operations(JsonGenerator json) {
+    private void operations(JsonGenerator json, ClientNames names) {
         int count = operationCount();
         int[] numbers = new int[count];
         for (int i = first, at = 0; i < last; i++) {
@@ -135,7 +139,13 @@ final class PageData {
             terms |= ended != null && ended.term() != 0;
         }
         json.writeNumberProperty("longest", longest / 1000 + 1);
+        long[] clientOf =
+                IntStream.of(numbers).mapToLong(i -> names.clientOf(history.process(i))).toArray();
+        long[] clients = Arrays.stream(clientOf).distinct().sorted().toArray();
+        json.writePOJOProperty("clients", Arrays.stream(clients).mapToObj(names::nameOf).toList());
         json.writeObjectPropertyStart("ops");
+        column(json, "client", count, i -> Arrays.binarySearch(clients, clientOf[i]));
+        column(json, "asked", count, i -> history.node(numbers[i]));
         column(json, "t", count, i -> micros(numbers, i) - (i == 0 ? 0 : micros(numbers, i - 1)));
         column(
                 json,
@@ -194,6 +204,19 @@ final class PageData {
         json.writeEndObject();
     }
 
+    /** Leaves out the outages that are too short to be seen in a chart. */
+    private void outages(JsonGenerator json, long startNanos) {
+        long shortestNanos = Math.max(2_000_000, (endNanos() - startNanos) / 4000);
+        json.writeArrayPropertyStart("outages");
+        each(
+                json,
+                Unavailability.of(history, shortestNanos),
+                outage -> {
+                    json.writeNumber(outage.fromNanos() / 1000);
+                    json.writeNumber(outage.toNanos() / 1000);
+                });
+    }
+
     /** The lists of a request to etcd mean nothing to a reader. */
     private static Value shown(HistoryEvent event) {
         return event.f().equals(EtcdTxn.FUNCTION) ? Value.of(event.shownValue()) : event.value();
@@ -235,22 +258,23 @@ final class PageData {
         }
     }
 
-    private static void faults(JsonGenerator json, List<FaultSpan> faults) {
+    private void faults(JsonGenerator json, List<FaultSpan> faults) {
+        List<List<String>> labels = FaultLabels.of(faults);
         json.writeArrayPropertyStart("faults");
-        for (FaultSpan fault : faults) {
+        for (int i = 0; i < faults.size(); i++) {
+            FaultSpan fault = faults.get(i);
             json.writeStartObject();
+            json.writePOJOProperty("labels", labels.get(i));
             json.writeStringProperty("name", fault.name());
             json.writeStringProperty("kind", fault.kind());
             json.writeStringProperty("action", fault.action());
             json.writeStringProperty("status", fault.status());
             json.writeBooleanProperty("proven", fault.isProven());
             json.writeBooleanProperty("healed", fault.healed());
+            json.writeNumberProperty("from", fault.askedNanos() / 1000);
             json.writeNumberProperty(
-                    "from",
-                    (fault.installedNanos() >= 0 ? fault.installedNanos() : fault.askedNanos())
-                            / 1000);
-            json.writeNumberProperty(
-                    "to", fault.healedNanos() < 0 ? -1 : fault.healedNanos() / 1000);
+                    "unprovenUntil", fault.unprovenUntil(history.endNanos()) / 1000);
+            json.writeNumberProperty("to", fault.endNanos(history.endNanos()) / 1000);
             json.writePOJOProperty("evidence", fault.evidence());
             json.writePOJOProperty("healEvidence", fault.healEvidence());
             json.writeEndObject();

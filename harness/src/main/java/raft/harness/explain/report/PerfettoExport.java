@@ -138,10 +138,11 @@ public final class PerfettoExport {
                     fault.status(),
                     2,
                     row,
-                    fault.installedNanos() >= 0 ? fault.installedNanos() : fault.askedNanos(),
+                    fault.askedNanos(),
                     fault.endNanos(end));
             json.writeObjectPropertyStart("args");
             json.writeStringProperty("status", fault.status());
+            json.writeNumberProperty("unprovenUntil", fault.unprovenUntil(end) / 1e3);
             json.writeStringProperty("evidence", String.join("; ", fault.evidence()));
             json.writeEndObject();
             json.writeEndObject();

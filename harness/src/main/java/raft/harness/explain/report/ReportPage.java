@@ -10,6 +10,7 @@ import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryIndex;
+import raft.checker.history.RunTime;
 import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
 import raft.harness.explain.why.DetectedFailure;
@@ -54,7 +55,13 @@ public final class ReportPage {
                     "replay",
                     "details",
                     "lists",
+                    "spelling",
+                    "filter-syntax",
+                    "filter",
+                    "matches",
+                    "order",
                     "search",
+                    "address",
                     "input",
                     "figure",
                     "charts",
@@ -176,8 +183,7 @@ public final class ReportPage {
                         history,
                         new NearFailure<>(failureMicros(), MESSAGES_MAX),
                         problems::add);
-        String packed =
-                data.packed(faults, nodes, messages, why, failures, run.parameters().concurrency());
+        String packed = data.packed(faults, nodes, messages, why, failures, run.clients(history));
         return Html.fill(
                 Html.resource("report.html"),
                 Map.ofEntries(
@@ -321,7 +327,11 @@ public final class ReportPage {
         }
         List<String> more =
                 new ArrayList<>(diagnosedRun == null ? List.of() : diagnosedRun.otherFindings());
-        more.addAll(run.results().otherReasons());
+        if (diagnosedRun == null && !verdictLabel().equals("valid")) {
+            more.addAll(run.results().whyNotValid());
+        } else {
+            more.addAll(run.results().otherReasons());
+        }
         more.addAll(run.results().stuckNodes());
         more.addAll(run.results().selfTest());
         run.results().warnings().forEach(warning -> more.add("Warning: " + warning));
@@ -409,10 +419,7 @@ public final class ReportPage {
             out.append("<tr><td class=\"num\"><button class=\"link\" type=\"button\"");
             out.append(" data-goto=\"").append(event.index()).append("\">");
             out.append(event.index()).append("</button></td><td class=\"num\">");
-            out.append(
-                    history.hasTimes()
-                            ? String.format(Locale.ROOT, "%.3f s", event.timeNanos() / 1e9)
-                            : "–");
+            out.append(history.hasTimes() ? RunTime.millis(event.timeNanos()) : "–");
             out.append("</td><td class=\"num\">").append(event.process());
             cell(out, event.type().name().toLowerCase(Locale.ROOT) + FailedWrites.error(event));
             cell(
@@ -465,7 +472,7 @@ public final class ReportPage {
             latencies(out);
         }
         out.append("</div></div>");
-        faultTable(out);
+        out.append(FaultSection.of(faults, history));
         out.append("<div class=\"two\"><div>");
         if (history.hasTimes()) {
             gaps(out);
@@ -554,62 +561,10 @@ public final class ReportPage {
         out.append("</tbody></table></div>");
     }
 
-    private void faultTable(StringBuilder out) {
-        if (faults.isEmpty()) {
-            out.append("<h3>Faults</h3><p class=\"muted\">No fault was injected.</p>");
-            return;
-        }
-        out.append("<h3 style=\"margin-top:18px\">Faults</h3><div class=\"scroll\">");
-        out.append("<table class=\"stack\"><thead><tr><th>fault</th><th class=\"num\">from</th>");
-        out.append("<th class=\"num\">to</th><th>active</th><th>healed</th></tr></thead>");
-        out.append("<tbody>");
-        for (FaultSpan fault : faults) {
-            out.append("<tr><td><b>").append(Html.text(fault.name())).append("</b><br>");
-            out.append("<span class=\"ev\">").append(Html.text(fault.action())).append("</span>");
-            out.append("</td><td class=\"num\" data-l=\"from\">");
-            out.append(
-                    seconds(
-                            fault.installedNanos() < 0
-                                    ? fault.askedNanos()
-                                    : fault.installedNanos()));
-            out.append("</td><td class=\"num\" data-l=\"to\">")
-                    .append(
-                            seconds(
-                                    fault.healedNanos() < 0
-                                            ? -1
-                                            : fault.endNanos(fault.healedNanos())));
-            out.append("</td><td data-l=\"active\">");
-            proof(out, fault.isProven(), fault.status(), fault.evidence());
-            out.append("</td><td data-l=\"healed\">");
-            String doubt = fault.healAskedNanos() < 0 ? "not healed" : "not proven";
-            proof(out, fault.healed(), doubt, fault.healEvidence());
-            out.append("</td></tr>");
-        }
-        out.append("</tbody></table></div>");
-    }
-
-    private static void proof(
-            StringBuilder out, boolean proven, String otherwise, List<String> evidence) {
-        out.append(
-                proven
-                        ? "<span class=\"yes\">✓ proven</span>"
-                        : "<span class=\"no\">" + Html.text(otherwise) + "</span>");
-        if (!evidence.isEmpty()) {
-            out.append("<details><summary>evidence</summary><span class=\"ev\">");
-            out.append(Html.text(String.join("; ", evidence))).append("</span></details>");
-        }
-    }
-
-    private String seconds(long nanos) {
-        return nanos < 0 || !history.hasTimes()
-                ? "–"
-                : String.format(Locale.ROOT, "%.1f s", nanos / 1e9);
-    }
-
     private void gaps(StringBuilder out) {
-        out.append("<h3 style=\"margin-top:18px\">Longest times without a success</h3>");
+        out.append("<h3 style=\"margin-top:18px\">Longest outages</h3>");
         if (statistics.gaps().isEmpty()) {
-            out.append("<p class=\"muted\">No gap lasted 100 ms or more.</p>");
+            out.append("<p class=\"muted\">No outage lasted 100 ms or more.</p>");
             return;
         }
         out.append("<div class=\"scroll\"><table><tbody>");
@@ -618,8 +573,8 @@ public final class ReportPage {
             out.append("<tr><td class=\"num\"><b>");
             out.append(String.format(Locale.ROOT, "%.2f s", gap.millis() / 1e3));
             out.append("</b></td><td>from ");
-            out.append(String.format(Locale.ROOT, "%.2f s", gap.fromMillis() / 1e3));
-            out.append(" to ").append(String.format(Locale.ROOT, "%.2f s", gap.toMillis() / 1e3));
+            out.append(RunTime.millis(gap.fromMillis() * 1_000_000));
+            out.append(" to ").append(RunTime.millis(gap.toMillis() * 1_000_000));
             out.append("</td></tr>");
         }
         out.append("</tbody></table></div>");

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.history.HistoryIndex;
 import raft.harness.cluster.ClusterKind;
 import raft.harness.explain.earlier.OlderResults;
+import raft.harness.explain.query.ClientNames;
 import raft.harness.explain.why.FaultSpan;
 import raft.harness.faults.FaultPlan;
 import raft.harness.judge.FaultTotals;
@@ -226,6 +227,11 @@ public final class SavedRun {
     /** The same for the results that another process of the lab has printed. */
     public static Results results(JsonNode printed) {
         return RESULT_READER.read(printed, Results.class);
+    }
+
+    /** Returns the names of the clients in this run's history. */
+    public ClientNames clients(HistoryIndex history) {
+        return new ClientNames(history, parameters.concurrency());
     }
 
     /** Returns the faults of this run's history, with their recorded effects. */

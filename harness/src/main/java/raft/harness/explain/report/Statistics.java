@@ -2,9 +2,11 @@ package raft.harness.explain.report;
 
 import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.HistoryIndex;
+import raft.harness.explain.query.Unavailability;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +20,7 @@ import java.util.Map;
  * @param latencies for each kind of operation and outcome that occurred
  * @param errors how often each error occurred, most frequent first
  * @param overlappedShare share of operations that began while another one was running, 0 to 1
- * @param gaps periods of 100 ms or more without any success, longest first, at most ten
+ * @param gaps the outages of 100 ms or more, longest first, at most ten
  * @param keyCount number of different keys
  * @param processCount number of different client processes
  */
@@ -34,6 +36,7 @@ public record Statistics(
         long processCount) {
 
     private static final int GAPS_MAX = 10;
+    private static final long SHORTEST_GAP_NANOS = 100_000_000;
 
     /**
      * Outcomes of one kind of operation.
@@ -47,7 +50,7 @@ public record Statistics(
     public record Latency(
             String f, String outcome, long count, double p50, double p90, double p99, double max) {}
 
-    /** A time without any success, in milliseconds since the start of the run. */
+    /** An {@link Unavailability}, in milliseconds since the start of the run. */
     public record Gap(long fromMillis, long toMillis) {
         public long millis() {
             return toMillis - fromMillis;
@@ -64,7 +67,6 @@ public record Statistics(
         private final long[][] counts;
         private final Doubles[] latencies;
         private final long[] errors;
-        private final List<Gap> gaps = new ArrayList<>();
         private final java.util.BitSet keys = new java.util.BitSet();
         // A history of Porcupine has one process per operation, too many for a HashSet.
         private final java.util.BitSet lowProcesses = new java.util.BitSet();
@@ -72,7 +74,6 @@ public record Statistics(
         private long operations;
         private long overlapped;
         private long open;
-        private long lastOkNanos;
 
         Counting(HistoryIndex history) {
             this.history = history;
@@ -89,17 +90,14 @@ public record Statistics(
                     event(i);
                 }
             }
-            long end = history.size() == 0 ? 0 : history.timeNanos(history.size() - 1);
-            gap(end);
-            gaps.sort((a, b) -> Long.compare(b.millis(), a.millis()));
             return new Statistics(
                     operations,
-                    end / 1e9,
+                    history.endNanos() / 1e9,
                     functions(),
                     quantiles(),
                     sortedErrors(),
                     operations == 0 ? 0 : (double) overlapped / operations,
-                    List.copyOf(gaps.subList(0, Math.min(GAPS_MAX, gaps.size()))),
+                    gaps(),
                     keys.cardinality(),
                     (long) lowProcesses.cardinality() + highProcesses.size());
         }
@@ -135,16 +133,14 @@ public record Statistics(
                 latencies[function * 4 + type.ordinal()].add(
                         (history.timeNanos(i) - history.timeNanos(invocation)) / 1e6);
             }
-            if (type == Type.OK) {
-                gap(history.timeNanos(i));
-                lastOkNanos = history.timeNanos(i);
-            }
         }
 
-        private void gap(long untilNanos) {
-            if (untilNanos - lastOkNanos >= 100_000_000) {
-                gaps.add(new Gap(lastOkNanos / 1_000_000, untilNanos / 1_000_000));
-            }
+        private List<Gap> gaps() {
+            return Unavailability.of(history, SHORTEST_GAP_NANOS).stream()
+                    .map(one -> new Gap(one.fromNanos() / 1_000_000, one.toNanos() / 1_000_000))
+                    .sorted(Comparator.comparingLong(Gap::millis).reversed())
+                    .limit(GAPS_MAX)
+                    .toList();
         }
 
         private Map<String, Counts> functions() {

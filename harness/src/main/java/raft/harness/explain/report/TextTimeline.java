@@ -7,6 +7,7 @@ import raft.checker.history.HistoryIndex;
 import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
 import raft.checker.txn.Anomaly;
+import raft.harness.explain.query.ClientNames;
 import raft.harness.explain.why.FaultSpan;
 
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ import java.util.stream.Collectors;
 /**
  * Draws a time range of a history for a terminal.
  *
- * <p>Faults are drawn as bars. Below them, each process has a row with its operations. If there are
+ * <p>Faults are drawn as bars. Below them, each client has a row with its operations. If there are
  * too many operations for that, a histogram shows how many operations ended at each time.
  */
 public final class TextTimeline {
@@ -52,7 +53,12 @@ public final class TextTimeline {
      * @param width columns of the terminal
      */
     public static List<String> draw(
-            HistoryIndex history, int[] events, long fromNanos, long toNanos, int width) {
+            HistoryIndex history,
+            ClientNames clients,
+            int[] events,
+            long fromNanos,
+            long toNanos,
+            int width) {
         var timeline = new TextTimeline(history, fromNanos, toNanos, width);
         timeline.axis();
         timeline.faults();
@@ -61,7 +67,8 @@ public final class TextTimeline {
         for (int number : events) {
             if (history.isOperation(number)) {
                 operations++;
-                lanes.computeIfAbsent(history.process(number), p -> new ArrayList<>()).add(number);
+                long client = clients.clientOf(history.process(number));
+                lanes.computeIfAbsent(client, _ -> new ArrayList<>()).add(number);
             }
         }
         boolean oneByOne =
@@ -69,7 +76,7 @@ public final class TextTimeline {
         if (oneByOne) {
             lanes.entrySet().stream()
                     .sorted(Map.Entry.comparingByKey())
-                    .forEach(lane -> timeline.lane(lane.getKey(), lane.getValue()));
+                    .forEach(lane -> timeline.lane(clients.nameOf(lane.getKey()), lane.getValue()));
             timeline.lines.add("");
             timeline.lines.add(LEGEND);
         } else {
@@ -123,25 +130,30 @@ public final class TextTimeline {
     }
 
     private void faults() {
-        long end = history.size() == 0 ? 0 : history.timeNanos(history.size() - 1);
+        long end = history.endNanos();
         boolean any = false;
         for (FaultSpan fault : FaultSpan.of(history)) {
-            long from = fault.installedNanos() >= 0 ? fault.installedNanos() : fault.askedNanos();
+            long from = fault.askedNanos();
             long to = fault.endNanos(end);
             if (to < fromNanos || from > toNanos) {
                 continue;
             }
             any = true;
             char[] row = blank();
-            Arrays.fill(row, column(from), column(to) + 1, fault.isProven() ? '▒' : '·');
+            Arrays.fill(row, column(from), column(to) + 1, '·');
+            long proven = fault.unprovenUntil(end);
+            if (fault.isProven() && proven <= toNanos) {
+                Arrays.fill(row, column(proven), column(to) + 1, '▒');
+            }
             lines.add(label(fault.kind()) + new String(row).stripTrailing());
         }
         if (any) {
+            lines.add("  ··· requested   ▒▒▒ proven");
             lines.add("");
         }
     }
 
-    private void lane(long process, List<Integer> operations) {
+    private void lane(String client, List<Integer> operations) {
         char[] row = blank();
         for (int number : operations) {
             HistoryEvent asked = history.event(number);
@@ -162,7 +174,7 @@ public final class TextTimeline {
                 words.getChars(0, words.length(), row, at);
             }
         }
-        lines.add(label("process " + process) + new String(row).stripTrailing());
+        lines.add(label("client " + client) + new String(row).stripTrailing());
     }
 
     static char close(@org.jspecify.annotations.Nullable HistoryEvent ended) {
@@ -212,7 +224,7 @@ public final class TextTimeline {
                         Locale.ROOT,
                         "  each column covers %s; the number on the left is the row's maximum",
                         time((toNanos - fromNanos) / columns)));
-        lines.add("  to see operations one by one: --since, --until, --key or --process");
+        lines.add("  to see operations one by one: --filter, --since, --until or --client");
     }
 
     private void bars(String name, int[] counts) {

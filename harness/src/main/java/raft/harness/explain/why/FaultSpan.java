@@ -93,7 +93,7 @@ public record FaultSpan(
      * Returns whether the fault may have had an effect between two moments, with or without proof.
      */
     boolean mayBeActive(long fromNanos, long toNanos) {
-        return askedNanos <= toNanos && !isHealedAt(fromNanos) && !status.equals("skipped");
+        return askedNanos <= toNanos && !isHealedAt(fromNanos) && !isSkipped();
     }
 
     boolean isOf(FaultKind.Family family) {
@@ -125,6 +125,12 @@ public record FaultSpan(
     /** Returns whether the fault was proven to be active. */
     public boolean isProven() {
         return status.equals("installed");
+    }
+
+    /** Returns whether nothing was done, for example because no node could take the fault. */
+    @JsonIgnore
+    public boolean isSkipped() {
+        return status.equals("skipped");
     }
 
     /** Returns whether the fault's action was proven by a time, even if it hit the wrong node. */
@@ -159,7 +165,23 @@ public record FaultSpan(
      * that the fault is gone can take much longer, for example if a node starts slowly.
      */
     public long endNanos(long runEndNanos) {
+        if (isSkipped()) {
+            return installedNanos;
+        }
         return isSingleEvent() ? askedNanos : activeUntil(runEndNanos);
+    }
+
+    /** Returns whether {@link #endNanos} is a moment of the fault, and not the end of the run. */
+    public boolean hasEnded() {
+        return endNanos(Long.MAX_VALUE) != Long.MAX_VALUE;
+    }
+
+    /**
+     * Returns the end of the part that has no proof. A fault begins when it is requested, because
+     * it may have an effect long before the lab has proven that.
+     */
+    public long unprovenUntil(long runEndNanos) {
+        return isProven() ? Math.min(installedNanos, endNanos(runEndNanos)) : endNanos(runEndNanos);
     }
 
     /** Returns the faults of a history, in the order in which they were requested. */

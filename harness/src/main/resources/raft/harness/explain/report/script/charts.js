@@ -35,20 +35,8 @@ function charts() {
   const second = bucket / 1e6,
     rate = k => per[k].map(n => n / second),
     unknown = per[3].map((n, b) => (n + per[0][b]) / second);
-  const oks = [];
-  for (let i = 0; i < N; i++) if (outcome[i] === 1) oks.push(end[i]);
-  oks.sort((m, n) => m - n);
-  const gx = [],
-    gy = [];
-  let last = runStart;
-  for (const ok of [...oks, runEnd]) {
-    const gap = ok - last;
-    if (gap > Math.max(2000, span / 4000)) {
-      gx.push(last / 1e6, ok / 1e6, ok / 1e6 + 1e-6);
-      gy.push(0, gap / 1e3, 0);
-    }
-    last = ok;
-  }
+  const gx = D.outages.flatMap(([from, to]) => [from / 1e6, to / 1e6, to / 1e6 + 1e-7]),
+    gy = D.outages.flatMap(([from, to]) => [0, (to - from) / 1e3, 0]);
   const line = (label, color, extra = {}) => ({
     label,
     stroke: colors[color] || color,
@@ -64,7 +52,7 @@ function charts() {
     [
       line("p50", "ok"),
       line("p95", "leader", { dash: [8, 4] }),
-      line("p99", "fail", { dash: [4, 3] }),
+      line("p99", "info", { dash: [4, 3] }),
       line("max", "accused", { dash: [2, 3] }),
     ],
     { log: true },
@@ -76,7 +64,7 @@ function charts() {
   );
   if (gx.length)
     plot(
-      "Unavailability: time without a success, ms",
+      "Outage: requests, but no success, ms",
       [gx, gy],
       [line("since the last success", "accused", { fill: colors.accused + "22" })],
       { height: 150 },

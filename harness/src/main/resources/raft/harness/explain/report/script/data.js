@@ -50,29 +50,28 @@ for (let i = 0; i < N; i++) {
 }
 const runEnd = Math.max(D.end, 1),
   runStart = D.start;
+const lanePerClient = D.clients.length <= 200;
 const lanes = assignLanes();
 const accused = new Map(D.accused.map(i => [i, true]));
 const accusedOps = [];
 for (let i = 0; i < N; i++) if (accused.has(index[i])) accusedOps.push(i);
 
-/* Each client thread has a lane: a row in the timeline. After an unknown outcome, a thread continues as a new process.
-   If the number of threads is unknown, processes that do not overlap in time share a lane. */
+/* Each client has a lane: a row in the timeline. Some tools record each operation as a new client.
+   If there are that many, clients that do not overlap in time share a lane. */
 function assignLanes() {
   const found = [];
-  if (D.concurrency > 0) {
+  if (lanePerClient) {
     for (let i = 0; i < N; i++) {
-      const l = O.p[i] % D.concurrency;
-      lane[i] = l;
-      (found[l] ||= []).push(i);
+      lane[i] = O.client[i];
+      (found[lane[i]] ||= []).push(i);
     }
-    for (let l = 0; l < D.concurrency; l++) found[l] ||= [];
   } else {
     const last = new Map();
-    for (let i = 0; i < N; i++) last.set(O.p[i], end[i] < 0 ? Infinity : end[i]);
+    for (let i = 0; i < N; i++) last.set(O.client[i], end[i] < 0 ? Infinity : end[i]);
     const of = new Map(),
       free = [];
     for (let i = 0; i < N; i++) {
-      let l = of.get(O.p[i]);
+      let l = of.get(O.client[i]);
       if (l === undefined) {
         l = free.findIndex(until => until < start[i]);
         if (l < 0) {
@@ -80,8 +79,8 @@ function assignLanes() {
           free.push(0);
           found.push([]);
         }
-        of.set(O.p[i], l);
-        free[l] = last.get(O.p[i]);
+        of.set(O.client[i], l);
+        free[l] = last.get(O.client[i]);
       }
       lane[i] = l;
       found[l].push(i);
@@ -97,12 +96,16 @@ function assignLanes() {
 
 const f = i => D.functions[O.f[i]],
   key = i => D.keys[O.k[i]],
+  client = i => D.clients[O.client[i]],
+  askedNode = i => D.nodeNames[O.asked[i]] ?? null,
   node = i => (O.n[i] < 0 ? null : D.nodeNames[O.n[i]]),
   error = i => (O.e[i] < 0 ? null : D.errors[O.e[i]]);
 const show = v => (v === null ? "nil" : Array.isArray(v) ? "[" + v.map(show).join(", ") + "]" : String(v));
 // In a history without times, one millisecond stands for one event.
 const eventCount = us => Math.round(us / 1e3);
-const timeLabel = (us, digits) => (D.hasTimes ? (us / 1e6).toFixed(digits) + " s" : "#" + eventCount(us));
+// A time is rounded down, as in the terminal, so that a filter which begins at that time finds its event.
+const roundedDown = (us, digits) => (Math.floor(Math.round(us) / 10 ** (6 - digits)) / 10 ** digits).toFixed(digits);
+const timeLabel = (us, digits) => (D.hasTimes ? roundedDown(us, digits) + " s" : "#" + eventCount(us));
 function duration(us) {
   if (!D.hasTimes) return eventCount(us) + (eventCount(us) === 1 ? " event" : " events");
   if (us < 1000) return us.toFixed(0) + " µs";

@@ -106,7 +106,7 @@ function select(what, quiet) {
             ", " +
             (O.d[i] < 0 ? "still open" : duration(end[i] - start[i])),
         ],
-        ["process", O.p[i] + (D.concurrency > 0 && O.p[i] >= D.concurrency ? " (client " + lane[i] + ")" : "")],
+        ["client", client(i) + ", as process " + O.p[i]],
         ["value", show(O.v[i]).length > TEXT_MAX ? show(O.v[i]) : null],
         ["node", node(i)],
         ["events", "#" + index[i] + (O.c[i] < 0 ? "" : " and #" + (index[i] + O.c[i]))],
@@ -117,7 +117,7 @@ function select(what, quiet) {
             ? null
             : el(
                 "button",
-                { class: "link", type: "button", onclick: () => search("key:" + show(key(i))) },
+                { class: "link", type: "button", onclick: () => search("key:" + quoted(plain(key(i)))) },
                 shorten(show(key(i))) + " — all operations on it",
               ),
         ],
@@ -141,7 +141,8 @@ function select(what, quiet) {
       el("p", {}, el("b", {}, x.name)),
       kv([
         ["action", x.action],
-        ["status", (x.proven ? "proven, " : x.status + ", ") + at(x.from) + " to " + at(x.to)],
+        ["time", at(x.from) + " to " + at(x.to)],
+        ["status", x.proven ? "proven from " + at(x.unprovenUntil) : x.status],
         ["evidence", x.evidence.join("; ")],
         ["healed", (x.healed ? "proven: " : "not proven. ") + x.healEvidence.join("; ")],
       ]),
@@ -153,6 +154,8 @@ function select(what, quiet) {
           { type: "button", onclick: () => setView(x.from - (x.to - x.from) * 0.1, x.to + (x.to - x.from) * 0.1) },
           "Zoom to this fault",
         ),
+        " ",
+        el("button", { type: "button", onclick: () => search("during:" + quoted(x.labels.at(-1))) }, "Its operations"),
       ),
     );
   } else

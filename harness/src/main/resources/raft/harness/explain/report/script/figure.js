@@ -34,17 +34,10 @@ function figure() {
     room = host.clientWidth - left - 40,
     wide = Math.round(Math.max(28, Math.min(150, room / events.length))),
     width = left + events.length * wide + 40,
-    height = processes.length * 44 + 40,
-    NS = "http://www.w3.org/2000/svg";
-  const original = new Map(accusedOps.map(i => [index[i], O.p[i]])),
-    named = new Map(ops.map(op => [op.process, original.get(op.index) ?? op.process])),
+    height = processes.length * 44 + 40;
+  const original = new Map(accusedOps.map(i => [index[i], i])),
+    named = new Map(ops.map(op => [op.process, original.get(op.index)])),
     every = Math.ceil(62 / wide);
-  const svg = (tag, a, text) => {
-    const n = document.createElementNS(NS, tag);
-    for (const k in a) n.setAttribute(k, a[k]);
-    if (text !== undefined) n.textContent = text;
-    return n;
-  };
   const root = svg("svg", {
     width,
     height,
@@ -58,9 +51,13 @@ function figure() {
     if ((events.length - 1 - col) % every === 0)
       root.append(svg("text", { x: px, y: 14, "text-anchor": "middle", class: "dim", "font-size": 11.5 }, at(e.time)));
   });
-  processes.forEach((p, r) =>
-    root.append(svg("text", { x: 0, y: 30 + r * 44 + 18, class: "dim" }, "process " + named.get(p))),
-  );
+  // The explanation names processes, so a row has both names if they differ.
+  processes.forEach((p, r) => {
+    const name = named.get(p) === undefined ? null : client(named.get(p)),
+      y = 30 + r * 44 + 14;
+    if (name) root.append(svg("text", { x: 0, y: name === String(p) ? y + 4 : y - 2, class: "dim" }, "client " + name));
+    if (name !== String(p)) root.append(svg("text", { x: 0, y: y + 12, class: "dim", "font-size": 10 }, "process " + p));
+  });
   for (const op of ops) {
     const r = processes.indexOf(op.process),
       a = left + op.from * wide + 20,

@@ -11,33 +11,24 @@ function row(i, current) {
     { type: "button", "aria-current": current ? "true" : false, onclick: () => reveal(i) },
     el("span", { class: "mono" }, at(start[i])),
     el("span", {}, el("span", { class: "swatch", style: "background:var(--" + OUT[outcome[i]] + ")" }), title(i)),
-    el("span", { class: "muted" }, "p" + O.p[i] + " · " + OUT_WORDS[outcome[i]]),
+    el("span", { class: "muted" }, "client " + client(i) + " · " + OUT_WORDS[outcome[i]]),
   );
 }
 function fillLists() {
   fillReplay();
+  fillOrder();
   const LIMIT = 120,
     shown = [];
   let count = 0;
-  if (matches) {
-    for (const i of matches)
-      if (end[i] >= view.from && start[i] <= view.to) {
-        if (count++ < LIMIT) shown.push(i);
-      }
-  } else {
-    // Operations are sorted by start time. One that started before the view can still be in it, if it took long enough.
-    for (let i = lowerBound(start, time => time, view.from - D.longest); i < N && start[i] <= view.to; i++)
-      if (end[i] >= view.from && count++ < LIMIT) shown.push(i);
-  }
+  // Operations are sorted by start time. One that started before the view can still be in it, if it took long enough.
+  for (let i = lowerBound(start, time => time, view.from - D.longest); i < N && start[i] <= view.to; i++)
+    if (end[i] >= view.from && count++ < LIMIT) shown.push(i);
   $("list-title").replaceChildren(
-    (matches ? "Matches" : "Operations") + " in view ",
+    "Operations in view ",
     el("span", {}, count.toLocaleString("en") + (count > LIMIT ? ", the first " + LIMIT + " are listed" : "")),
   );
   $("list").replaceChildren(...shown.map(i => row(i, selected?.op === i)));
-  if (!shown.length)
-    $("list").append(
-      el("div", { class: "empty" }, matches ? "No match here. Zoom out, or press n for the next match." : "No operation here."),
-    );
+  if (!shown.length) $("list").append(el("div", { class: "empty" }, "No operation here."));
   const logs = [];
   for (const n of D.nodes)
     for (const l of n.logs)

@@ -100,7 +100,7 @@ function drawChanges(node, row) {
 
 /* The arrow style for each group of messages. The user can hide each group. */
 const PURPOSES = {
-  vote: { name: "votes", color: "info", dash: [], width: 1.8, shown: true },
+  vote: { name: "votes", color: "fail", dash: [], width: 1.8, shown: true },
   append: { name: "appends", color: "ok", dash: [], width: 1.1, shown: true },
   heartbeat: { name: "heartbeats", color: "muted", dash: [2, 3], width: 1, shown: true },
   other: { name: "other messages", color: "text", dash: [7, 3], width: 1, shown: true },

@@ -9,60 +9,30 @@ function search(text) {
 function run() {
   clearTimeout(searching);
   searching = 0;
-  const words = $("search").value.trim().toLowerCase().split(/\s+/).filter(Boolean);
-  logTerms = words.filter(w => !/^(key|process|p|f|node|value|error|outcome):|^#/.test(w));
-  if (!words.length) {
-    matches = matchSet = null;
-    matchAt = -1;
-    logTerms = [];
-  } else {
-    const tests = words.map(test);
-    matches = [];
-    for (let i = 0; i < N; i++) if (tests.every(fits => fits(i))) matches.push(i);
-    matchSet = new Set(matches);
-    matchAt = -1;
+  const filter = $("search").value.trim();
+  matches = null;
+  matchAt = -1;
+  logTerms = [];
+  $("filter-problem").textContent = "";
+  try {
+    const alternatives = parseFilter(filter);
+    const bare = alternatives.flat().filter(term => !term.field && !term.isNegated && !term.values[0].startsWith("#"));
+    logTerms = bare.map(term => term.values.join(",").toLowerCase());
+    if (filter) matches = selectOperations(alternatives);
+  } catch (problem) {
+    if (!(problem instanceof FilterError)) throw problem;
+    $("filter-problem").textContent = problem.message;
   }
+  matchSet = matches && new Set(matches);
   $("matches").textContent = matches
     ? matches.length.toLocaleString("en") + (matches.length === 1 ? " match" : " matches")
     : "";
   $("prev").disabled = $("next").disabled = !matches?.length;
+  // The picture of a key follows the selection, which would hide the answer to the filter.
+  if (matchSet && selected?.op !== undefined && !matchSet.has(selected.op)) select(null);
+  fillMatches();
   redraw();
-}
-const holds = (v, text) =>
-  v !== null &&
-  (Array.isArray(v)
-    ? v.some(part => holds(part, text)) || show(v).toLowerCase() === text
-    : String(v).toLowerCase() === text);
-function test(word) {
-  const m = /^(key|process|p|f|node|value|error|outcome):(.*)$/.exec(word);
-  if (/^#\d+$/.test(word)) {
-    const n = Number(word.slice(1));
-    return i => index[i] === n || (O.c[i] >= 0 && index[i] + O.c[i] === n);
-  }
-  const named = { failed: 2, fail: 2, unknown: 3, info: 3, ok: 1, open: 0 };
-  if (m) {
-    const v = m[2];
-    if (m[1] === "key") return i => key(i) !== null && show(key(i)).toLowerCase() === v;
-    if (m[1] === "process" || m[1] === "p") return i => String(O.p[i]) === v;
-    if (m[1] === "f") {
-      const ok = D.functions.map(n => n.toLowerCase().startsWith(v));
-      return i => ok[O.f[i]];
-    }
-    if (m[1] === "node") return i => node(i) !== null && node(i).toLowerCase() === v;
-    if (m[1] === "value") return i => holds(O.v[i], v);
-    if (m[1] === "outcome") return i => outcome[i] === named[v];
-    const ok = D.errors.map(e => e.toLowerCase().includes(v));
-    return i => O.e[i] >= 0 && ok[O.e[i]];
-  }
-  if (word in named) return i => outcome[i] === named[word];
-  const ef = D.errors.map(e => e.toLowerCase().includes(word)),
-    ff = D.functions.map(n => n.toLowerCase() === word);
-  return i =>
-    ff[O.f[i]] ||
-    (O.e[i] >= 0 && ef[O.e[i]]) ||
-    holds(O.v[i], word) ||
-    (key(i) !== null && show(key(i)).toLowerCase() === word) ||
-    node(i) === word;
+  listeners.forEach(listen => listen());
 }
 function step(by) {
   if (searching) run(); // Enter was pressed before the delayed search ran.

@@ -53,6 +53,7 @@ $("legend").append(
     }),
     "proven fault",
   ),
+  el("span", {}, el("span", { class: "swatch", style: "border:1px dashed var(--fault)" }), "requested, not proven"),
 );
 if (failures.length)
   $("legend").append(
@@ -96,6 +97,7 @@ foldCells();
 layout();
 figure();
 if (failing) showFailure();
+followAddress();
 draw();
 window.raftFirstPicture = performance.now() - started;
 window.raftFirstPictureSinceNavigation = performance.now();
@@ -115,6 +117,7 @@ window.raft = {
   select,
   search,
   step,
+  matches: () => matches?.map(i => index[i]),
   count: N,
   messages: findMessagesInView,
   isVisible: i => end[i] >= view.from && start[i] <= view.to,

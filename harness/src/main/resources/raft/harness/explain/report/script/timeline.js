@@ -11,15 +11,14 @@ const faultRows = packFaults();
 function packFaults() {
   const rowEnds = [];
   return D.faults.map(fault => {
-    const from = fault.from,
-      to = fault.to < 0 ? runEnd : fault.to;
+    const { from, to } = fault;
     let row = rowEnds.findIndex(until => until < from);
     if (row < 0) {
       row = rowEnds.length;
       rowEnds.push(0);
     }
     rowEnds[row] = to;
-    return { ...fault, to, row };
+    return { ...fault, row };
   });
 }
 function layout() {
@@ -181,18 +180,20 @@ function drawFaults() {
     const from = Math.max(LABEL, x(fault.from)),
       to = Math.min(W, x(fault.to)),
       y = rows.faults.y + fault.row * 18,
-      w = Math.max(2, to - from);
+      w = Math.max(2, to - from),
+      proof = Math.max(from, Math.min(to, x(fault.unprovenUntil)));
     c.fillStyle = colors.surface;
     c.fillRect(from, y + 1, w, 16);
     if (fault.proven) {
       c.fillStyle = hatched();
-      c.fillRect(from, y + 1, w, 16);
+      c.fillRect(proof, y + 1, from + w - proof, 16);
     }
     c.strokeStyle = colors.fault;
     c.lineWidth = selected?.fault === fault ? 2.5 : 1;
-    c.setLineDash(fault.proven ? [] : [3, 3]);
+    c.setLineDash([3, 3]);
     c.strokeRect(from + 0.5, y + 1.5, Math.max(1, w - 1), 15);
     c.setLineDash([]);
+    if (fault.proven && proof < from + w) c.strokeRect(proof + 0.5, y + 1.5, Math.max(1, from + w - proof - 1), 15);
     const text = fitText(fault.kind + (fault.proven ? "" : " (" + fault.status + ")"), w - 12);
     if (text && w > 30) {
       c.fillStyle = colors.surface;
@@ -265,13 +266,7 @@ function drawLabels() {
   const every = Math.max(1, Math.ceil(13 / rows.lanes.each));
   for (let l = 0; l < lanes.length; l += every)
     put(
-      D.concurrency > 0
-        ? phone
-          ? "p " + l
-          : "client " + l
-        : lanes[l].length
-          ? (phone ? "p " : "process ") + O.p[lanes[l][0]]
-          : "",
+      lanePerClient ? (phone ? "" : "client ") + D.clients[l] : l ? "" : "clients",
       rows.lanes.y + l * rows.lanes.each + Math.max(5, rows.lanes.each / 2),
     );
   c.textAlign = "left";

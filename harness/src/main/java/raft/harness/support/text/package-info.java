@@ -1,0 +1,5 @@
+/** Reads what people type. */
+@NullMarked
+package raft.harness.support.text;
+
+import org.jspecify.annotations.NullMarked;
