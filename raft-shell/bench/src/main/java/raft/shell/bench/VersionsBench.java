@@ -1,7 +1,5 @@
 package raft.shell.bench;
 
-import com.google.common.base.Splitter;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -161,9 +159,7 @@ final class VersionsBench implements Callable<Integer> {
     /** Counts the whole machine, because the time of a killed node reaches no parent. */
     private static long busyTicks() throws IOException {
         List<String> fields =
-                Splitter.on(' ')
-                        .omitEmptyStrings()
-                        .splitToList(Files.readAllLines(Path.of("/proc/stat")).getFirst());
+                List.of(Files.readAllLines(Path.of("/proc/stat")).getFirst().split(" +", -1));
         return BUSY_FIELDS.stream().map(fields::get).mapToLong(Long::parseLong).sum();
     }
 
