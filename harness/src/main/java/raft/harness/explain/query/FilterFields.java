@@ -8,6 +8,7 @@ import raft.harness.support.text.Spelling;
 
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -95,11 +96,13 @@ final class FilterFields {
     private IntPredicate key(String name) throws FilterException {
         IntPredicate test = hasKey(name);
         if (operations().noneMatch(test)) {
+            // Shorter names come first, so numbers are in their order.
             List<String> keys =
                     operations()
                             .map(history::key)
                             .distinct()
                             .mapToObj(number -> Value.plain(history.keys().get(number)))
+                            .sorted(Comparator.comparing(String::length).thenComparing(key -> key))
                             .toList();
             throw FilterException.unknown("key", name, keys);
         }

@@ -88,7 +88,9 @@ public final class TextTimeline {
     private void axis() {
         char[] row = blank();
         StringBuilder labels = new StringBuilder(" ".repeat(columns));
-        int marks = Math.max(2, columns / 15);
+        // The first and the last label are not centred, so they need half their length more.
+        int distance = Math.max(15, time(toNanos).length() * 3 / 2 + 3);
+        int marks = Math.max(1, columns / distance);
         for (int i = 0; i <= marks; i++) {
             int at = Math.min(columns - 1, i * (columns - 1) / marks);
             row[at] = '┬';

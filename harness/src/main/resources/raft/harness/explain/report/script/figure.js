@@ -1,6 +1,7 @@
 /* The contradiction as a figure. Each event has its own column, so events that are close in time can still be read. */
 
 const CHARACTER_WIDTH = 7.4;
+const FIGURE_ROW = 36;
 
 /* Takes the middle out of a label that is too wide. Its end has the newest elements of a list, and the event's number. */
 function fitLabel(label, width) {
@@ -34,14 +35,11 @@ function figure() {
     room = host.clientWidth - left - 40,
     wide = Math.round(Math.max(28, Math.min(150, room / events.length))),
     width = left + events.length * wide + 40,
-    height = processes.length * 44 + 40;
+    height = ops.length * FIGURE_ROW + 40;
   const original = new Map(accusedOps.map(i => [index[i], i])),
-    named = new Map(ops.map(op => [op.process, original.get(op.index)])),
     every = Math.ceil(62 / wide);
   const root = svg("svg", {
-    width,
     height,
-    viewBox: "0 0 " + width + " " + height,
     role: "img",
     "aria-label": "The operations that contradict each other, in the order of their events",
   });
@@ -51,18 +49,21 @@ function figure() {
     if ((events.length - 1 - col) % every === 0)
       root.append(svg("text", { x: px, y: 14, "text-anchor": "middle", class: "dim", "font-size": 11.5 }, at(e.time)));
   });
+  // Each operation has its own row, because its label may be longer than its bar.
+  const inRows = processes.flatMap(p => ops.filter(op => op.process === p));
   // The explanation names processes, so a row has both names if they differ.
-  processes.forEach((p, r) => {
-    const name = named.get(p) === undefined ? null : client(named.get(p)),
-      y = 30 + r * 44 + 14;
-    if (name) root.append(svg("text", { x: 0, y: name === String(p) ? y + 4 : y - 2, class: "dim" }, "client " + name));
+  inRows.forEach(({ process: p, index: event }, r) => {
+    const name = original.has(event) ? client(original.get(event)) : null,
+      y = 30 + r * FIGURE_ROW + 14;
+    if (name) root.append(svg("text", { x: 0, y: name === String(p) ? y + 4 : y - 3, class: "dim" }, "client " + name));
     if (name !== String(p)) root.append(svg("text", { x: 0, y: y + 12, class: "dim", "font-size": 10 }, "process " + p));
   });
+  let widest = width;
   for (const op of ops) {
-    const r = processes.indexOf(op.process),
+    const r = inRows.indexOf(op),
       a = left + op.from * wide + 20,
       b = op.to < 0 ? width - 14 : left + op.to * wide + 20,
-      y = 30 + r * 44,
+      y = 30 + r * FIGURE_ROW,
       type = op.end ? op.end.type : "info",
       g = svg("g", {});
     const last = op === ops.at(-1),
@@ -91,7 +92,9 @@ function figure() {
           op.index;
     // A label that is longer than its bar is placed beside it, on the side with more room.
     const fits = label.length * CHARACTER_WIDTH < b - a,
-      after = fits || b < width / 2;
+      after = fits || b < width / 2 || fitLabel(label, a - left - 20).length * CHARACTER_WIDTH > a - left,
+      shown = fits ? label : fitLabel(label, (after ? width - b : a - left) - 20);
+    if (after && !fits) widest = Math.max(widest, b + 6 + shown.length * CHARACTER_WIDTH);
     g.append(
       svg(
         "text",
@@ -100,11 +103,13 @@ function figure() {
           : after
             ? { x: b + 6, y: y + 17 }
             : { x: a - 6, y: y + 17, "text-anchor": "end" },
-        fits ? label : fitLabel(label, (after ? width - b : a - left) - 20),
+        shown,
       ),
       svg("title", {}, label),
     );
     root.append(g);
   }
+  root.setAttribute("width", widest);
+  root.setAttribute("viewBox", "0 0 " + widest + " " + height);
   host.append(root);
 }

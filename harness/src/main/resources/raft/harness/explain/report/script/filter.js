@@ -84,8 +84,10 @@ const plain = value => (typeof value === "string" ? value : literal(value));
 
 function keyTest(name) {
   const test = hasKey(name);
-  if (!allOperations.some(test)) throw unknownName("key", name, distinct(O.k).map(number => plain(D.keys[number])));
-  return test;
+  if (allOperations.some(test)) return test;
+  // Shorter names come first, so numbers are in their order.
+  const keys = distinct(O.k).map(number => plain(D.keys[number]));
+  throw unknownName("key", name, keys.sort().sort((one, other) => one.length - other.length));
 }
 
 function hasKey(name) {

@@ -1,6 +1,6 @@
 /* The linearization of one key, as Porcupine draws it: each operation is a bar, with a point where it takes effect.
    Each event and each point has its own column, so the picture shows their order and not their times. */
-/* global $, D, O, start, end, index, outcome, OUT, lowerBound, allOperations, distinct, show, shorten, title, client, at */
+/* global $, D, O, start, end, index, outcome, OUT, lowerBound, allOperations, show, shorten, title, client, at */
 /* global view, matches, selected, select, CHARACTER_WIDTH */
 /* exported fillOrder */
 
@@ -113,6 +113,19 @@ function layOutOrder(points, bars) {
   return x + 8;
 }
 
+/* Returns the row of each operation: the first one that is free when it begins. */
+function packRows(bars) {
+  const rowEnds = [];
+  const rows = new Map();
+  for (const bar of bars.toSorted((one, other) => one.from - other.from)) {
+    const free = rowEnds.findIndex(rowEnd => rowEnd < bar.from);
+    const row = free < 0 ? rowEnds.length : free;
+    rowEnds[row] = bar.to;
+    rows.set(bar.op, row);
+  }
+  return rows;
+}
+
 function drawOrder(first) {
   const all = shownOrder.points;
   const points = all.slice(first, first + ORDER_WINDOW);
@@ -121,9 +134,9 @@ function drawOrder(first) {
   const bars = points.filter(({ op }) => op !== misfit).map(({ op }) => ({ op, label: orderLabel(op) }));
   if (misfit >= 0) bars.push({ op: misfit, label: orderLabel(misfit) + " does not fit", isMisfit: true });
   const width = layOutOrder(points, bars);
-  const clients = distinct(bars.map(bar => O.client[bar.op])).sort((one, other) => one - other);
-  const top = op => clients.indexOf(O.client[op]) * ORDER_ROW + 20;
-  const bottom = clients.length * ORDER_ROW + 14;
+  const rows = packRows(bars);
+  const top = op => rows.get(op) * ORDER_ROW + 20;
+  const bottom = (Math.max(0, ...rows.values()) + 1) * ORDER_ROW + 24;
   const picture = svg(
     "svg",
     { width, height: bottom + 12, role: "img", "aria-label": "The operations of the key, in the order of their effects" },
