@@ -78,6 +78,10 @@ public final class HistoryBench implements Callable<Integer> {
                             "history", "show", "large", "--since", middle, "--until", end, "--key",
                             "3", "--count", "50"));
             commands.put("showValue", List.of("history", "show", "large", "--value", "1234"));
+            commands.put("filterClient", filter("client:3 key:5 time:" + middle + ".." + end));
+            commands.put("filterUnknown", filter("op:write outcome:unknown not client:3"));
+            commands.put("filterSlow", filter("op:read took:5ms"));
+            commands.put("filterValue", filter("value:1234 or 4321"));
             commands.put("stats", List.of("history", "show", "large", "--stats"));
             commands.put(
                     "timeline",
@@ -124,6 +128,10 @@ public final class HistoryBench implements Callable<Integer> {
         } finally {
             FileTools.deleteTree(root);
         }
+    }
+
+    private static List<String> filter(String terms) {
+        return List.of("history", "show", "large", "--filter", terms);
     }
 
     private double median(Path root, List<String> words, int rounds, boolean bare)
