@@ -106,6 +106,10 @@ final class Browser implements AutoCloseable {
         until("document.documentElement.dataset.ready === 'true'");
     }
 
+    void leave() {
+        driver.get("about:blank");
+    }
+
     String url() {
         return driver.getCurrentUrl();
     }

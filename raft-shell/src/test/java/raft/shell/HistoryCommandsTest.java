@@ -284,7 +284,7 @@ final class HistoryCommandsTest {
         assertThat(execute("history", "show", "--stats", "latest")).isZero();
         assertThat(out).contains("latency, ms").contains("write");
         assertThat(execute("history", "show", "--timeline", "latest")).isZero();
-        assertThat(out).contains("process 0");
+        assertThat(out).contains("client 0");
     }
 
     @Test
