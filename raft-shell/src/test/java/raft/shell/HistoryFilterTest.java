@@ -14,7 +14,11 @@ import raft.harness.explain.report.RunList;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -66,6 +70,27 @@ final class HistoryFilterTest {
      20   13.900 s  500.0 ms      1 info    write   5: 4 at n2 (timeout)
      30   21.000 s   50.0 ms      1 ok      read    5: 6 at n2
 """);
+    }
+
+    @Test
+    void theEventsOfJepsensNemesisFormFaults(@TempDir Path folder) throws IOException {
+        String nemesis = "start-partition stop-partition kill start-partition start stop-partition";
+        List<String> lines = new ArrayList<>();
+        for (String f : nemesis.split(" ", -1)) {
+            String fault = ":process :nemesis, :type :info, :f :" + f;
+            String write = ":process 0, :f :write, :value 1, :type ";
+            for (String event : List.of(fault, fault, write + ":invoke", write + ":ok")) {
+                lines.add("{%s, :time %d}".formatted(event, lines.size() * 1_000_000_007L));
+            }
+        }
+        String file = Files.write(folder.resolve("history.edn"), lines).toString();
+
+        Map.of("partition", "2 14 18", "partition:2", "14 18", "kill", "10 14")
+                .forEach(
+                        (fault, events) -> {
+                            var ended = show(file, "--filter", "during:" + fault, "-o", "json");
+                            assertThat(events(ended, "/invoke/index")).as(fault).isEqualTo(events);
+                        });
     }
 
     @Test

@@ -50,7 +50,8 @@ public final class FaultLabels {
         Stream.of(FaultKind.values())
                 .filter(known -> known.label().equals(kind))
                 .forEach(known -> kinds.add(known.family().label()));
-        kinds.add(kind.replaceFirst("-.*", ""));
+        // Jepsen calls a partition "start-partition".
+        kinds.add(kind.replaceFirst("^start-", "").replaceFirst("-.*", ""));
         kinds.add(kind);
         return kinds;
     }

@@ -186,10 +186,13 @@ public record FaultSpan(
 
     /** Returns the faults of a history, in the order in which they were requested. */
     public static List<FaultSpan> of(HistoryIndex history) {
-        return of(history, Map.of());
+        return NemesisIntervals.join(of(history, Map.of()));
     }
 
     /**
+     * Returns the faults for an explanation. The events of another tool stay apart, because their
+     * names are only a hint of what they did.
+     *
      * @param effects what the run has recorded, by the names of the faults
      */
     public static List<FaultSpan> of(HistoryIndex history, Map<String, FaultEffect> effects) {
