@@ -8,6 +8,7 @@ import raft.checker.history.HistoryIndex;
 import raft.checker.history.Value;
 import raft.harness.explain.report.PerfettoExport;
 import raft.shell.history.Export;
+import raft.shell.history.Selection;
 import raft.shell.live.UsageException;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -31,16 +32,16 @@ final class Diagrams {
     @Command(name = "shiviz", mixinStandardHelpOptions = true)
     static final class ShiViz extends Export {
         @Override
-        protected void write(HistoryIndex history, int[] events, Writer out) throws IOException {
-            shiviz(history, events, out);
+        protected void write(Selection selection, Writer out) throws IOException {
+            shiviz(selection.history(), selection.events(), out);
         }
     }
 
     @Command(name = "mermaid", mixinStandardHelpOptions = true)
     static final class Mermaid extends Export {
         @Override
-        protected void write(HistoryIndex history, int[] events, Writer out) throws IOException {
-            mermaid(history, events, out);
+        protected void write(Selection selection, Writer out) throws IOException {
+            mermaid(selection.history(), selection.events(), out);
         }
     }
 

@@ -374,6 +374,9 @@ public final class CheckCommand implements Callable<Integer>, InSession {
         object.put("operations", result.verdict().operationCount());
         object.put("seconds", result.seconds());
         object.put("verdict", result.outcome().label());
+        if (result.isPart()) {
+            object.put("part", true);
+        }
         switch (result.verdict()) {
             case Verdict.Valid ignored -> {}
             case Verdict.Unknown unknown -> object.put("reason", unknown.reason());

@@ -6,7 +6,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryIndex;
+import raft.harness.explain.query.ClientNames;
 import raft.harness.explain.report.PerfettoExport;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -14,9 +16,9 @@ import tools.jackson.databind.json.JsonMapper;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.Writer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.BitSet;
 import java.util.concurrent.Callable;
 
 /** Selects the events of a run, and writes them to a file or to standard output. */
@@ -40,32 +42,45 @@ public abstract class Export implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         try (HistoryIndex history = histories.open(run)) {
-            int[] events =
-                    PerfettoExport.wholeOperations(
-                            history, PerfettoExport.matching(history, filter.filter(histories)));
+            Selection selection = select(history);
             if (file == null) {
                 var out = new BufferedWriter(histories.out());
-                write(history, events, out);
+                write(selection, out);
                 out.flush();
             } else {
-                toFile(history, events, file);
+                toFile(selection, file);
             }
         }
         return 0;
     }
 
-    /** Writes to a new file first, so that an error never leaves half a history. */
-    private void toFile(HistoryIndex history, int[] events, Path target) throws IOException {
-        Path fresh = target.resolveSibling(target.getFileName() + ".new");
+    private Selection select(HistoryIndex history) {
+        ClientNames clients = histories.clients(run, history);
+        HistoryIndex.Filter events = filter.filter(histories);
+        BitSet matching = filter.matching(history, clients, events, histories);
+        if (filter.selectsOperations()) {
+            // --filter and --client choose among operations, which make sense only with the faults.
+            PerfettoExport.matching(history, events).stream()
+                    .filter(event -> history.process(event) == HistoryEvent.NEMESIS)
+                    .forEach(matching::set);
+        }
+        return new Selection(history, PerfettoExport.wholeOperations(history, matching), clients);
+    }
+
+    private void toFile(Selection selection, Path target) throws IOException {
+        if (Files.isDirectory(target)) {
+            throw histories.usage("--file " + target + " is a folder; name a file in it");
+        }
+        if (Files.exists(target) && Files.isSameFile(target, Histories.file(histories.find(run)))) {
+            throw histories.usage(
+                    "--file " + target + " is the history that you export; choose another file");
+        }
         try {
-            try (Writer out = Files.newBufferedWriter(fresh, StandardCharsets.UTF_8)) {
-                write(history, events, out);
-            }
-            Files.move(fresh, target, java.nio.file.StandardCopyOption.REPLACE_EXISTING);
+            ExportFile.write(target, out -> write(selection, out));
         } catch (IOException e) {
-            Files.deleteIfExists(fresh);
             throw Histories.cannotWrite(target, e);
         }
+        int count = selection.events().length;
         if (histories.json()) {
             histories
                     .out()
@@ -73,15 +88,16 @@ public abstract class Export implements Callable<Integer> {
                             JsonMapper.shared()
                                     .createObjectNode()
                                     .put("file", target.toString())
-                                    .put("events", events.length));
+                                    .put("events", count));
         } else {
-            histories.err().println(events.length + " events written to " + target);
+            histories.err().println(summary(selection) + " written to " + target);
         }
     }
 
-    /**
-     * @param events the numbers of the events, in order; they form whole operations
-     */
-    protected abstract void write(HistoryIndex history, int[] events, Writer out)
-            throws IOException;
+    /** Says how much {@link #write} writes, for example "12 events". */
+    protected String summary(Selection selection) {
+        return selection.events().length + " events";
+    }
+
+    protected abstract void write(Selection selection, Writer out) throws IOException;
 }

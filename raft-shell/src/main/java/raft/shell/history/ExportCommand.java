@@ -3,19 +3,12 @@ package raft.shell.history;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-import raft.checker.history.History;
-import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryFormat;
-import raft.checker.history.HistoryIndex;
 import raft.harness.explain.report.PerfettoExport;
 import raft.shell.live.UsageException;
 
 import java.io.IOException;
 import java.io.Writer;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 
 /** {@code history export}: a history for other tools. */
@@ -24,12 +17,15 @@ import java.util.Locale;
         mixinStandardHelpOptions = true,
         description = "Export a history, or part of it, for other tools",
         footer = {
-            "If a request or its answer matches the filters, both are exported.",
+            FilterOptions.HELP,
+            "If a request or its answer matches, both are exported. A part says that it is",
+            "one, so 'check' does not blame the store for what is missing.",
             "Formats:",
             "  jsonl       this lab's own format",
             "  edn         Jepsen's history.edn (Knossos, Elle)",
             "  jepsen-log  Jepsen's log lines",
             "  porcupine   a JSON list of operations",
+            "  csv         one row for each operation, for spreadsheets",
             "  perfetto    trace events for ui.perfetto.dev and chrome://tracing",
             "Example: raft history export latest --format edn --file history.edn"
         })
@@ -40,10 +36,11 @@ final class ExportCommand extends Export {
         EDN,
         JEPSEN_LOG,
         PORCUPINE,
+        CSV,
         PERFETTO;
 
         boolean isJson() {
-            return this != EDN && this != JEPSEN_LOG;
+            return this != EDN && this != JEPSEN_LOG && this != CSV;
         }
 
         @Override
@@ -69,31 +66,23 @@ final class ExportCommand extends Export {
     }
 
     @Override
-    protected void write(HistoryIndex history, int[] events, Writer out) throws IOException {
-        switch (format) {
-            case JSONL -> throughFile(HistoryFormat.JSON_LINES, history, events, out);
-            case EDN -> throughFile(HistoryFormat.EDN, history, events, out);
-            case JEPSEN_LOG -> throughFile(HistoryFormat.JEPSEN_LOG, history, events, out);
-            case PORCUPINE -> throughFile(HistoryFormat.OPERATIONS_JSON, history, events, out);
-            case PERFETTO -> PerfettoExport.chromeTrace(history, events, out);
-        }
+    protected String summary(Selection selection) {
+        return format == Format.CSV
+                ? selection.operations().count() + " operations"
+                : super.summary(selection);
     }
 
-    private static void throughFile(
-            HistoryFormat format, HistoryIndex history, int[] events, Writer out)
-            throws IOException {
-        List<HistoryEvent> chosen = new ArrayList<>(events.length);
-        for (int number : events) {
-            chosen.add(history.event(number));
-        }
-        Path temporary = Files.createTempFile("raft-export", "");
-        try {
-            HistoryFormat.write(temporary, format, new History(history.header(), chosen));
-            try (var in = Files.newBufferedReader(temporary)) {
-                in.transferTo(out);
-            }
-        } finally {
-            Files.delete(temporary);
+    @Override
+    protected void write(Selection selection, Writer out) throws IOException {
+        switch (format) {
+            case JSONL -> selection.export(HistoryFormat.JSON_LINES, out);
+            case EDN -> selection.export(HistoryFormat.EDN, out);
+            case JEPSEN_LOG -> selection.export(HistoryFormat.JEPSEN_LOG, out);
+            case PORCUPINE -> selection.export(HistoryFormat.OPERATIONS_JSON, out);
+            case CSV -> CsvExport.write(selection, out);
+            case PERFETTO ->
+                    PerfettoExport.chromeTrace(
+                            selection.history(), selection.events(), selection.clients(), out);
         }
     }
 }

@@ -233,7 +233,7 @@ public final class Histories implements InSession {
         Path file = file(find(word)).toAbsolutePath();
         return file.endsWith(SavedRun.HISTORY)
                 ? new SavedRun(file.resolveSibling("")).clients(history)
-                : new ClientNames(history, 0);
+                : SavedRun.clients(history, 0);
     }
 
     /**

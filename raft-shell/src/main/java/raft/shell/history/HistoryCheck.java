@@ -4,6 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.Budget;
 import raft.checker.Checker;
+import raft.checker.OwnValues;
+import raft.checker.PartRules;
 import raft.checker.StreamChecker;
 import raft.checker.Successes;
 import raft.checker.Verdict;
@@ -14,6 +16,7 @@ import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryFile;
 import raft.checker.history.HistoryFormat;
 import raft.checker.history.HistoryHeader;
+import raft.checker.history.HistoryPart;
 import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
 import raft.checker.model.Invariant;
@@ -27,8 +30,10 @@ import java.io.IOException;
 import java.io.Serial;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -69,6 +74,7 @@ public final class HistoryCheck {
     private boolean namesNodes;
     private @Nullable Guess guess;
     private @Nullable History held;
+    private @Nullable HistoryPart part;
     private Successes successes = new Successes();
 
     /** Stops the parser if the time is up or the history does not fit into memory. */
@@ -93,6 +99,7 @@ public final class HistoryCheck {
      * @param seed the seed in the history's header; 0 if there is none
      * @param notes the assumptions behind a violation; its explanation has them too. For another
      *     verdict: what it does not cover, and what weaker models say
+     * @param isPart whether the file says that it has only a part of a history
      */
     public record Result(
             Verdict verdict,
@@ -102,7 +109,8 @@ public final class HistoryCheck {
             List<HistoryEvent> order,
             Meaning meaning,
             long seed,
-            List<String> notes) {
+            List<String> notes,
+            boolean isPart) {
         /** Returns what a valid history is, for example "linearizable". */
         public String promise() {
             return Isolation.promiseOf(meaning.reading().ownModel() ? "" : model);
@@ -111,7 +119,7 @@ public final class HistoryCheck {
         /** Returns the end of a verdict's line, for example ": not linearizable". */
         String promiseClause() {
             return switch (verdict) {
-                case Verdict.Valid _ -> ": " + promise();
+                case Verdict.Valid _ -> (isPart ? ": this part is " : ": ") + promise();
                 case Verdict.Violation _ -> ": not " + promise();
                 case Verdict.Unknown _ -> model.isEmpty() ? "" : ": not shown to be " + promise();
             };
@@ -142,7 +150,8 @@ public final class HistoryCheck {
                     order,
                     meaning,
                     seed,
-                    otherNotes);
+                    otherNotes,
+                    isPart);
         }
 
         /**
@@ -186,23 +195,37 @@ public final class HistoryCheck {
      * @throws IllegalArgumentException if the model does not support the operations
      */
     public Result run(boolean linearization) throws IOException {
-        Result result = judged(linearization);
+        Result result = withEvidence(judged(linearization));
+        if (part == null) {
+            return result;
+        }
+        List<String> notes = new ArrayList<>(result.notes());
+        notes.addFirst(PartWords.note(result.verdict()));
+        return result.with(result.verdict(), result.seconds(), notes);
+    }
+
+    private Result withEvidence(Result result) {
         if (result.verdict() instanceof Verdict.Valid(long count) && count == 0) {
             return unread("the history contains no operation of a client");
         }
         String lack = successes.lack();
-        if (lack == null || !(result.verdict() instanceof Verdict.Valid(long count))) {
+        if (lack == null || !(result.verdict() instanceof Verdict.Valid)) {
             return result;
         }
+        return tooLittleEvidence(result, lack, List.of());
+    }
+
+    private Result tooLittleEvidence(Result result, String reason, List<String> notes) {
         return new Result(
-                new Verdict.Unknown(count, lack),
+                new Verdict.Unknown(result.verdict().operationCount(), reason),
                 Outcome.INSUFFICIENT_EVIDENCE,
                 result.model(),
-                result.seconds(),
+                seconds(),
                 List.of(),
                 meant,
                 seed,
-                List.of());
+                notes,
+                part != null);
     }
 
     /** Checks the same file with another meaning, without warnings or progress. */
@@ -224,7 +247,7 @@ public final class HistoryCheck {
         return !namesNodes && HistoryFormat.detect(file) != HistoryFormat.OPERATIONS_JSON;
     }
 
-    /** Returns what the reader guessed. Null if the file has a header or could not be read. */
+    /** Returns what the reader guessed. Null if the file names its model or could not be read. */
     @Nullable Guess guess() {
         return guess;
     }
@@ -243,8 +266,45 @@ public final class HistoryCheck {
 
     private Result judged(boolean linearization) throws IOException {
         try (var source = new HistoryFile(file, HistoryFormat.detect(file), asked.reading())) {
-            return judged(source, linearization);
+            HistoryPart mark = source.part();
+            part = mark;
+            Result result = judged(source, linearization);
+            return mark != null && result.verdict() instanceof Verdict.Violation
+                    ? unlessExplained(result, mark)
+                    : result;
         }
+    }
+
+    /** Returns a violation only if the operations that a part lacks cannot explain it. */
+    private Result unlessExplained(Result violation, HistoryPart mark) {
+        Model model = Objects.requireNonNull(meant.model());
+        if (PartRules.keepsEveryViolation(mark, model)) {
+            return violation;
+        }
+        if (held == null || !PartRules.keepsViolationsOfOwnValues(mark, model, held)) {
+            return tooLittleEvidence(violation, PartWords.INCONCLUSIVE, List.of());
+        }
+        History own = OwnValues.of(held, mark, model);
+        held = own;
+        Verdict verdict =
+                Checker.check(
+                        own,
+                        Models.startingWith(model, meant.initial()),
+                        new Budget(left(), budget.memoryBytes()),
+                        progress);
+        long count = violation.verdict().operationCount();
+        return switch (verdict) {
+            case Verdict.Valid _ ->
+                    tooLittleEvidence(
+                            violation, PartWords.INCONCLUSIVE, List.of(PartWords.OWN_VALUES_FIT));
+            case Verdict.Unknown unknown ->
+                    result(new Verdict.Unknown(count, unknown.reason()), List.of());
+            case Verdict.Violation found ->
+                    violation.with(
+                            new Verdict.Violation(count, found.explanation()),
+                            seconds(),
+                            List.of(PartWords.ONLY_OWN_VALUES));
+        };
     }
 
     private Result judged(HistoryFile source, boolean linearization) throws IOException {
@@ -343,7 +403,8 @@ public final class HistoryCheck {
                 order,
                 meant,
                 seed,
-                List.of());
+                List.of(),
+                part != null);
     }
 
     private Result result(StreamChecker.Result checked) {
@@ -357,7 +418,8 @@ public final class HistoryCheck {
                 List.of(),
                 meant,
                 seed,
-                checked.remarks());
+                checked.remarks(),
+                part != null);
     }
 
     private static Outcome outcomeOf(Verdict verdict) {

@@ -78,7 +78,7 @@ final class Notes {
         notes.add(failedWrite.words() == null ? initialValue() : failedWrite.words());
         Guess guess = check.guess();
         if (guess != null) {
-            notes.add(excerpt(guess));
+            notes.add(result.isPart() ? null : excerpt(guess));
             notes.add(level(guess));
             notes.add(session(guess));
             notes.add(readOfNil());

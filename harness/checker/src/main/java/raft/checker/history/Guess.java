@@ -45,4 +45,9 @@ public record Guess(
         functions = List.copyOf(functions);
         assumed = List.copyOf(assumed);
     }
+
+    /** Returns whether the operations fit the model, and no other. */
+    public boolean isClear() {
+        return rival == null && doubt == null;
+    }
 }

@@ -6,10 +6,12 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.Serial;
 import java.io.UncheckedIOException;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
@@ -43,6 +45,7 @@ public final class HistoryFile implements Closeable {
     private Reading reading;
     private final List<String> warnings = new ArrayList<>();
     private @Nullable Guess guess;
+    private @Nullable ExportLabel label;
     private boolean keyed;
     private @Nullable SortedRuns sorted;
 
@@ -63,9 +66,21 @@ public final class HistoryFile implements Closeable {
         return format;
     }
 
-    /** Returns what was guessed. Null if the file has a header, or has not been read yet. */
+    /** Returns what was guessed. Null if the file names its model, or has not been read yet. */
     public @Nullable Guess guess() {
-        return guess;
+        return label == null || label.model().isEmpty() ? guess : null;
+    }
+
+    /** Returns the file's mark if it has only a part of a history; otherwise null. */
+    public @Nullable HistoryPart part() throws IOException {
+        return label().part();
+    }
+
+    private ExportLabel label() throws IOException {
+        if (label == null) {
+            label = ExportLabel.read(path, format);
+        }
+        return label;
     }
 
     /**
@@ -201,8 +216,8 @@ public final class HistoryFile implements Closeable {
         }
         return new Beginning(
                 first.found,
-                first.model == null ? survey.guess(true).model() : first.model,
-                survey.mayBeKeyed());
+                first.model == null ? header(survey.guess(true).model()).model() : first.model,
+                Objects.requireNonNullElse(label().pairs(), survey.mayBeKeyed()));
     }
 
     /**
@@ -212,12 +227,14 @@ public final class HistoryFile implements Closeable {
      */
     public void copyTo(Path copy, UnaryOperator<HistoryHeader> header, Consumer<String> warned)
             throws IOException {
-        try (var out = new HistoryWriter.Buffered(copy)) {
+        HistoryPart part = part();
+        try (Writer writer = Files.newBufferedWriter(copy)) {
+            var out = new HistoryWriter.Lines(writer);
             stream(
                     new EventSink() {
                         @Override
                         public void header(HistoryHeader read) {
-                            out.header(header.apply(read));
+                            out.header(header.apply(read), part);
                         }
 
                         @Override
@@ -263,7 +280,7 @@ public final class HistoryFile implements Closeable {
             remarks = whole.remarks();
             whole.events().forEach(events.andThen(survey::see));
         }
-        keyed = format.isJepsen() && survey.keyed();
+        keyed = format.isJepsen() && Objects.requireNonNullElse(label().pairs(), survey.keyed());
         warnings.clear();
         remarks.report(path.toString(), warnings::add);
         guess = remarks.added(survey.guess(format.isJepsen()));
@@ -322,8 +339,11 @@ public final class HistoryFile implements Closeable {
         };
     }
 
-    private HistoryHeader header(String model) {
-        return new HistoryHeader(HistoryHeader.SCHEMA, path.toString(), "", model, List.of(), 0);
+    private HistoryHeader header(String guessed) throws IOException {
+        ExportLabel stated = label();
+        String model = stated.model().isEmpty() ? guessed : stated.model();
+        return new HistoryHeader(
+                HistoryHeader.SCHEMA, path.toString(), "", model, List.of(), 0, stated.initial());
     }
 
     /** Deletes the temporary files of the sort. */

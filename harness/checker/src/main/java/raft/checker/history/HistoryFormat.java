@@ -1,10 +1,15 @@
 package raft.checker.history;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -135,14 +140,42 @@ public enum HistoryFormat {
         }
     }
 
-    /** Writes a history in a given format, so that other tools can read it. */
+    /** Writes a history's events in a given format. Only JSON Lines keep the header. */
     public static void write(Path file, HistoryFormat format, History history) throws IOException {
-        switch (format) {
-            case JSON_LINES -> HistoryWriter.write(file, history);
-            case EDN -> Files.writeString(file, JepsenMaps.edn(history));
-            case JEPSEN_JSON -> Files.writeString(file, JepsenMaps.json(history));
-            case JEPSEN_LOG -> Files.writeString(file, JepsenLog.write(history));
-            case OPERATIONS_JSON -> Files.writeString(file, OperationsJson.write(history));
+        try (Writer out = Files.newBufferedWriter(file)) {
+            boolean pairs = KeyPairs.areNeeded(history.events(), format);
+            format.write(out, pairs ? withPairs(history) : history, ExportLabel.NONE);
+        }
+    }
+
+    /**
+     * Writes a history for other tools, so that the lab reads it back with the same meaning; see
+     * {@link ExportLabel}.
+     *
+     * @param part null if the history is whole
+     */
+    public void export(Writer out, History history, @Nullable HistoryPart part) throws IOException {
+        boolean pairs = KeyPairs.areNeeded(history.events(), this);
+        History written = pairs ? withPairs(history) : history;
+        write(out, written, ExportLabel.of(history.header(), written.events(), this, pairs, part));
+    }
+
+    private static History withPairs(History history) {
+        var pairs = new KeyPairs();
+        List<HistoryEvent> events = new ArrayList<>(history.events());
+        events.replaceAll(pairs::with);
+        return new History(history.header(), events);
+    }
+
+    private void write(Writer out, History history, ExportLabel label) throws IOException {
+        switch (this) {
+            case JSON_LINES -> HistoryWriter.write(out, history, label.part());
+            case EDN ->
+                    out.append(label.line(ExportLabel.EDN_PREFIX)).write(JepsenMaps.edn(history));
+            case JEPSEN_JSON -> out.write(JepsenMaps.json(history));
+            case JEPSEN_LOG ->
+                    out.append(label.line(ExportLabel.LOG_PREFIX)).write(JepsenLog.write(history));
+            case OPERATIONS_JSON -> out.write(OperationsJson.write(history, label));
         }
     }
 }

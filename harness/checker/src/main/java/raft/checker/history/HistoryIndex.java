@@ -74,6 +74,9 @@ public final class HistoryIndex implements AutoCloseable {
     private final List<HistoryEvent> events;
     private final boolean fromFile;
     private @Nullable Boolean hasTimes;
+    private @Nullable HistoryPart part;
+    private @Nullable Guess guess;
+    private boolean isLenient;
 
     private HistoryIndex(
             HistoryHeader header,
@@ -109,17 +112,31 @@ public final class HistoryIndex implements AutoCloseable {
     /** As {@link #open(Path)}; {@code reading} applies to the formats of other tools. */
     public static HistoryIndex open(Path history, Reading reading) throws IOException {
         HistoryFormat format = HistoryFormat.detect(history);
-        if (format != HistoryFormat.JSON_LINES || !HistoryReader.hasPlainLines(history)) {
-            Path copy = Files.createTempFile("raft-history-", ".jsonl");
-            try (var file = new HistoryFile(history, format, reading)) {
-                List<String> warnings = new ArrayList<>();
-                file.copyTo(copy, UnaryOperator.identity(), warnings::add);
-                return build(copy, null, stamp(copy), warnings);
-            } finally {
-                // The index keeps the file open, so it can still read it.
-                deleteQuietly(copy);
-            }
+        boolean isPlain =
+                format == HistoryFormat.JSON_LINES && HistoryReader.hasPlainLines(history);
+        try (var source = new HistoryFile(history, format, reading)) {
+            HistoryPart part = source.part();
+            HistoryIndex index = isPlain ? openPlain(history) : openCopy(source);
+            index.part = part;
+            index.guess = source.guess();
+            index.isLenient = isPlain;
+            return index;
         }
+    }
+
+    private static HistoryIndex openCopy(HistoryFile source) throws IOException {
+        Path copy = Files.createTempFile("raft-history-", ".jsonl");
+        try {
+            List<String> warnings = new ArrayList<>();
+            source.copyTo(copy, UnaryOperator.identity(), warnings::add);
+            return build(copy, null, stamp(copy), warnings);
+        } finally {
+            // The index keeps the file open, so it can still read it.
+            deleteQuietly(copy);
+        }
+    }
+
+    private static HistoryIndex openPlain(Path history) throws IOException {
         Path saved = history.resolveSibling(history.getFileName() + ".index");
         long[] stamp = stamp(history);
         if (Files.exists(saved)) {
@@ -571,6 +588,21 @@ public final class HistoryIndex implements AutoCloseable {
 
     public HistoryHeader header() {
         return header;
+    }
+
+    /** Returns the file's mark if it has only a part of a history; otherwise null. */
+    public @Nullable HistoryPart part() {
+        return part;
+    }
+
+    /** Returns what was guessed about the file, or null if the file names its model. */
+    public @Nullable Guess guess() {
+        return guess;
+    }
+
+    /** Returns whether unreadable lines have left a gap in the indexes of the events. */
+    public boolean lacksLines() {
+        return isLenient && !warnings.isEmpty() && size > 0 && event(size - 1).index() >= size;
     }
 
     /** Returns warnings about the file, such as unreadable lines. */

@@ -166,6 +166,9 @@ public final class HistoryReader {
                     }
                 }
                 case "initial" -> initial = value;
+                case HistoryPart.FIELD -> {
+                    // ExportLabel reads this field, as it does in the other formats.
+                }
                 default -> unknownFields.ignore(List.of(name));
             }
         }

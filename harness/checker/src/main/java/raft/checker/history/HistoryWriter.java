@@ -1,5 +1,7 @@
 package raft.checker.history;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.Closeable;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -39,7 +41,7 @@ public final class HistoryWriter implements Closeable {
         }
         out = new FileOutputStream(file.toFile());
         line.setLength(0);
-        appendHeader(line, header);
+        appendHeader(line, header, null);
         writeLine("the header");
     }
 
@@ -68,25 +70,32 @@ public final class HistoryWriter implements Closeable {
 
     /** Writes a whole history at once, which is faster than event by event. */
     public static void write(Path file, History history) throws IOException {
-        try (var out = new Buffered(file)) {
-            out.header(history.header());
-            history.events().forEach(out::event);
+        try (Writer out = Files.newBufferedWriter(file)) {
+            write(out, history, null);
+        }
+    }
+
+    static void write(Writer out, History history, @Nullable HistoryPart part) throws IOException {
+        try {
+            var lines = new Lines(out);
+            lines.header(history.header(), part);
+            history.events().forEach(lines::event);
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
     }
 
-    /** Writes a whole history through a buffer. A failed write is an UncheckedIOException. */
-    static final class Buffered implements Closeable {
+    /** Writes a whole history to a writer. A failed write is an UncheckedIOException. */
+    static final class Lines {
         private final Writer out;
         private final StringBuilder line = new StringBuilder(256);
 
-        Buffered(Path file) throws IOException {
-            out = Files.newBufferedWriter(file, StandardCharsets.UTF_8);
+        Lines(Writer out) {
+            this.out = out;
         }
 
-        void header(HistoryHeader header) {
-            appendHeader(line, header);
+        void header(HistoryHeader header, @Nullable HistoryPart part) {
+            appendHeader(line, header, part);
             endLine();
         }
 
@@ -102,11 +111,6 @@ public final class HistoryWriter implements Closeable {
                 throw new UncheckedIOException(e);
             }
             line.setLength(0);
-        }
-
-        @Override
-        public void close() throws IOException {
-            out.close();
         }
     }
 
@@ -148,7 +152,8 @@ public final class HistoryWriter implements Closeable {
         return out.toString();
     }
 
-    private static void appendHeader(StringBuilder out, HistoryHeader header) {
+    private static void appendHeader(
+            StringBuilder out, HistoryHeader header, @Nullable HistoryPart part) {
         out.append("{\"schema\":").append(header.schema());
         text(out, "run", header.run());
         text(out, "workload", header.workload());
@@ -163,6 +168,9 @@ public final class HistoryWriter implements Closeable {
         out.append("],\"seed\":").append(header.seed());
         if (header.initial() != null) {
             Json.write(out.append(",\"initial\":"), header.initial());
+        }
+        if (part != null) {
+            out.append(',').append(part.json());
         }
         out.append('}');
     }

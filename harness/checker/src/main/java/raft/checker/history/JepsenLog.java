@@ -98,7 +98,7 @@ final class JepsenLog {
         long number = 0;
         for (String text = in.line(); text != null; text = in.line()) {
             number++;
-            if (!text.isBlank()) {
+            if (!text.isBlank() && !text.startsWith(ExportLabel.LOG_PREFIX)) {
                 line(new Line(number, plain(text)));
             }
         }
@@ -231,9 +231,9 @@ final class JepsenLog {
         }
     }
 
+    /** Writes no keys, so they must be in the values already. */
     static String write(History history) {
         var out = new StringBuilder();
-        boolean pairs = KeyPairs.canBeMade(history.events());
         for (HistoryEvent event : history.events()) {
             if (event.isImplied()) {
                 continue; // A line cannot mark an invocation, so the reader must add it again.
@@ -249,9 +249,7 @@ final class JepsenLog {
             if (!nemesis && event.error() != null && !event.isFinal() && !event.refusedCas()) {
                 out.append(':').append(event.error().replaceAll("[^A-Za-z0-9_.-]+", "-"));
             } else {
-                Edn.write(
-                        out,
-                        pairs && !nemesis ? Value.of(event.key(), event.value()) : event.value());
+                Edn.write(out, event.value());
                 out.append(event.refusedCas() ? "\t:" + HistoryEvent.COMPARE_FAILED : "");
             }
             out.append('\n');

@@ -3,10 +3,15 @@ package raft.checker.history;
 import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
-/** Splits the pairs [key value] that jepsen.independent uses as the values of client events. */
+/**
+ * Makes and splits the pairs [key value] that jepsen.independent uses as the values of client
+ * events.
+ */
 final class KeyPairs {
     private final Map<Long, Value> openKeys = new HashMap<>();
 
@@ -39,14 +44,38 @@ final class KeyPairs {
     }
 
     /**
-     * Returns whether all events of clients have keys, so that all values can be written as pairs.
+     * Returns whether the values of these events are written as pairs. A log has no other place for
+     * a key. EDN needs no pairs for a single key, so the models of Knossos can read it as it is.
+     * Transactions have their keys in their steps.
      */
-    static boolean canBeMade(List<HistoryEvent> events) {
-        return events.stream()
-                .allMatch(
-                        event ->
-                                event.process() == HistoryEvent.NEMESIS
-                                        || !(event.key() instanceof Value.Nil));
+    static boolean areNeeded(List<HistoryEvent> events, HistoryFormat format) {
+        Set<Value> keys = new HashSet<>();
+        for (HistoryEvent event : events) {
+            if (event.process() != HistoryEvent.NEMESIS
+                    && event.type() == HistoryEvent.Type.INVOKE) {
+                if (event.f().equals(TxnStep.FUNCTION)) {
+                    return false;
+                }
+                keys.add(event.key());
+            }
+        }
+        return switch (format) {
+            case EDN -> keys.size() > 1;
+            case JEPSEN_LOG -> !Set.of(Value.NIL).containsAll(keys);
+            case JSON_LINES, OPERATIONS_JSON, JEPSEN_JSON -> false;
+        };
+    }
+
+    /** Moves the event's key into its value. Events must be passed in order. */
+    HistoryEvent with(HistoryEvent event) {
+        if (event.process() == HistoryEvent.NEMESIS) {
+            return event;
+        }
+        if (event.type() == HistoryEvent.Type.INVOKE) {
+            openKeys.put(event.process(), event.key());
+        }
+        Value key = openKeys.getOrDefault(event.process(), event.key());
+        return event.as(event.f(), Value.NIL, Value.of(key, event.value()));
     }
 
     /**

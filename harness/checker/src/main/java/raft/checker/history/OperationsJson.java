@@ -230,6 +230,10 @@ final class OperationsJson {
     }
 
     static String write(History history) {
+        return write(history, ExportLabel.NONE);
+    }
+
+    static String write(History history, ExportLabel label) {
         var out = new StringBuilder("[");
         List<HistoryEvent> events = history.events();
         var open = new HashMap<Long, HistoryEvent>();
@@ -250,7 +254,7 @@ final class OperationsJson {
         for (HistoryEvent event : events) {
             if (event.process() != HistoryEvent.NEMESIS
                     && event.type() == HistoryEvent.Type.INVOKE) {
-                write(out, event, ends.get(event.index()));
+                write(out, event, ends.get(event.index()), label);
             }
         }
         return out.append("\n]\n").toString();
@@ -260,12 +264,14 @@ final class OperationsJson {
      * Writes one operation. A cas that found another value is written with "ok": false. All other
      * failed operations are left out.
      */
-    private static void write(StringBuilder out, HistoryEvent call, @Nullable HistoryEvent end) {
+    private static void write(
+            StringBuilder out, HistoryEvent call, @Nullable HistoryEvent end, ExportLabel label) {
         boolean refused = end != null && end.refusedCas();
         if (end != null && end.type() == HistoryEvent.Type.FAIL && !refused) {
             return;
         }
-        out.append(out.length() > 1 ? ",\n" : "\n");
+        boolean isFirst = out.length() == 1;
+        out.append(isFirst ? "\n" : ",\n");
         out.append("{\"clientId\":").append(call.process());
         // Write indexes instead of times: events with equal times would lose their order.
         out.append(",\"call\":").append(call.index());
@@ -298,6 +304,6 @@ final class OperationsJson {
             Json.write(out, noTotal ? Value.NIL : end.value());
             out.append(",\"ok\":").append(!refused).append('}');
         }
-        out.append('}');
+        out.append(isFirst ? label.metadata() : "").append('}');
     }
 }

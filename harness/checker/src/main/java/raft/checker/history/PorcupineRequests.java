@@ -281,6 +281,9 @@ final class PorcupineRequests {
             // A versioned register answers [new version, value].
             case "write" ->
                     argument instanceof Value.Seq && value instanceof Value.Seq ? value : argument;
+            case "generate" -> answered(in, at, value, output);
+            case TxnStep.FUNCTION, EtcdTxn.FUNCTION ->
+                    value instanceof Value.Seq ? value : argument;
             default -> argument;
         };
     }

@@ -4,6 +4,7 @@ import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.HistoryIndex;
 import raft.checker.history.Value;
+import raft.harness.explain.query.ClientNames;
 import raft.harness.explain.why.FaultSpan;
 
 import tools.jackson.core.JsonGenerator;
@@ -36,13 +37,14 @@ public final class PerfettoExport {
 
     /**
      * Writes Chrome trace events, which Perfetto and chrome://tracing can open. The trace has two
-     * processes, "clients" and "faults". Each operation and each fault is a slice. Times are in
+     * processes, "clients" and "faults". Each client and each fault has a row. Times are in
      * microseconds.
      *
      * @param events the numbers of the history events to write, in order. They must form whole
      *     operations
      */
-    public static void chromeTrace(HistoryIndex history, int[] events, Writer out)
+    public static void chromeTrace(
+            HistoryIndex history, int[] events, ClientNames clients, Writer out)
             throws IOException {
         // The caller owns the writer, which may be standard output, so it stays open.
         try (JsonGenerator json = OPEN_ENDED.createGenerator(out)) {
@@ -51,15 +53,16 @@ public final class PerfettoExport {
             json.writeArrayPropertyStart("traceEvents");
             name(json, "process_name", 1, 0, "clients");
             name(json, "process_name", 2, 0, "faults");
-            TreeSet<Long> processes = new TreeSet<>();
+            TreeSet<Long> rows = new TreeSet<>();
             for (int number : events) {
                 if (history.isOperation(number)) {
-                    processes.add(history.process(number));
-                    operation(json, history, number);
+                    long row = clients.clientOf(history.process(number));
+                    rows.add(row);
+                    operation(json, history, number, row);
                 }
             }
-            for (long process : processes) {
-                name(json, "thread_name", 1, process, "process " + process);
+            for (long row : rows) {
+                name(json, "thread_name", 1, row, "client " + clients.nameOf(row));
             }
             faults(json, history);
             json.writeEndArray();
@@ -79,7 +82,7 @@ public final class PerfettoExport {
         json.writeEndObject();
     }
 
-    private static void operation(JsonGenerator json, HistoryIndex history, int number) {
+    private static void operation(JsonGenerator json, HistoryIndex history, int number, long row) {
         HistoryEvent asked = history.event(number);
         int partner = history.partner(number);
         HistoryEvent ended = partner < 0 ? null : history.event(partner);
@@ -90,11 +93,12 @@ public final class PerfettoExport {
                 words(asked, ended),
                 asked.f() + "," + outcome,
                 1,
-                asked.process(),
+                row,
                 asked.timeNanos(),
                 endNanos);
         json.writeObjectPropertyStart("args");
         json.writeNumberProperty("index", asked.index());
+        json.writeNumberProperty("process", asked.process());
         json.writeStringProperty("outcome", outcome);
         json.writeStringProperty("key", Value.plain(asked.key()));
         json.writeStringProperty("value", (ended == null ? asked : ended).value().toString());

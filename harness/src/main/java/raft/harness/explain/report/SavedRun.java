@@ -3,6 +3,7 @@ package raft.harness.explain.report;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryIndex;
+import raft.checker.history.HistoryPart;
 import raft.harness.cluster.ClusterKind;
 import raft.harness.explain.earlier.OlderResults;
 import raft.harness.explain.query.ClientNames;
@@ -231,7 +232,18 @@ public final class SavedRun {
 
     /** Returns the names of the clients in this run's history. */
     public ClientNames clients(HistoryIndex history) {
-        return new ClientNames(history, parameters.concurrency());
+        return clients(history, parameters.concurrency());
+    }
+
+    /**
+     * Returns the names of the clients in any history. A part has the names of its whole history.
+     *
+     * @param concurrency the number of clients; 0 if no run has recorded it
+     */
+    public static ClientNames clients(HistoryIndex history, int concurrency) {
+        HistoryPart part = history.part();
+        return new ClientNames(
+                history, concurrency == 0 && part != null ? part.clients() : concurrency);
     }
 
     /** Returns the faults of this run's history, with their recorded effects. */
