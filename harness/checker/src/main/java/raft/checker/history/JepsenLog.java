@@ -98,7 +98,9 @@ final class JepsenLog {
         long number = 0;
         for (String text = in.line(); text != null; text = in.line()) {
             number++;
-            if (!text.isBlank() && !text.startsWith(ExportLabel.LOG_PREFIX)) {
+            if (text.startsWith(ExportLabel.LOG_PREFIX)) {
+                namesJepsen = true;
+            } else if (!text.isBlank()) {
                 line(new Line(number, plain(text)));
             }
         }
