@@ -12,6 +12,7 @@ import raft.checker.Verdict;
 import raft.checker.history.History;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryIndex;
+import raft.checker.history.HistoryPart;
 import raft.checker.history.HistoryWriter;
 import raft.checker.history.Reading;
 import raft.checker.model.Isolation;
@@ -305,6 +306,7 @@ public final class WhyCommand implements Callable<Integer> {
                         diagnosedRun.diagnosis(),
                         files,
                         why.standingAlone(header, history),
+                        history.part(),
                         save);
             } else if (save != null) {
                 histories
@@ -396,14 +398,19 @@ public final class WhyCommand implements Callable<Integer> {
     }
 
     private static void keep(
-            Counterexample why, Diagnosis diagnosis, SavedRun files, History proof, String prefix)
+            Counterexample why,
+            Diagnosis diagnosis,
+            SavedRun files,
+            History proof,
+            @Nullable HistoryPart part,
+            String prefix)
             throws IOException {
         Path file = Path.of(prefix + ".jsonl");
         Path folder = file.toAbsolutePath().getParent();
         if (folder != null) {
             Files.createDirectories(folder);
         }
-        HistoryWriter.write(file, proof);
+        HistoryWriter.write(file, proof, part);
         StringBuilder words = new StringBuilder();
         words.append("# ").append(Path.of(prefix).getFileName()).append("\n\n");
         words.append(why.summary()).append("\n\n## Its events\n\n```\n");

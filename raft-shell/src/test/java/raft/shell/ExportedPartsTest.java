@@ -126,6 +126,20 @@ final class ExportedPartsTest {
         }
     }
 
+    @Test
+    void whyBlamesNoValueFromBeforeThePart() throws IOException {
+        Path whole = history("cas-register", "x write 1; x cas [1,2]; x write 3; x read null 2");
+        String part = export(whole, "jsonl", "--since 1s").toString();
+        String kept = folder.resolve("kept").toString();
+        assertThat(commands().run("history", "import", part).status()).isEqualTo(VIOLATION);
+        for (String name : List.of(part, "latest")) {
+            assertThat(commands().run("why", name, "--save", kept).out())
+                    .contains("Stale read")
+                    .doesNotContain("Invented");
+            assertThat(said(VIOLATION, Path.of(kept + ".jsonl"))).contains("Stale read", PART);
+        }
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

@@ -12,7 +12,7 @@ final class PartWords {
 
     static final String ONLY_OWN_VALUES =
             "Values that only missing operations wrote were left out of reads, and a cas of such a"
-                    + " value is shown as a write.";
+                    + " value counts as a write.";
 
     private PartWords() {}
 

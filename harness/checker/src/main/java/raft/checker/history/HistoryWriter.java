@@ -70,8 +70,14 @@ public final class HistoryWriter implements Closeable {
 
     /** Writes a whole history at once, which is faster than event by event. */
     public static void write(Path file, History history) throws IOException {
+        write(file, history, null);
+    }
+
+    /** As {@link #write(Path, History)}, with the mark of a part unless that is null. */
+    public static void write(Path file, History history, @Nullable HistoryPart part)
+            throws IOException {
         try (Writer out = Files.newBufferedWriter(file)) {
-            write(out, history, null);
+            write(out, history, part);
         }
     }
 

@@ -245,10 +245,12 @@ public record DiagnosedRun(
         var raw =
                 new TrafficAndDiskRecords(
                         run.folder(), RecordedNodeActivity.beginUtcMicros(run.folder()));
+        // In a part, an answer that looks wrong may come from a missing write.
+        boolean seeksWrongAnswers = example != null && history.part() == null;
         return new RecordedFacts(
                 failures,
                 events,
-                example == null ? List.of() : wrongAnswers(run, events, header),
+                seeksWrongAnswers ? wrongAnswers(run, events, header) : List.of(),
                 example == null ? null : example.wrongAnswer(),
                 run.faults(history),
                 withoutLeader(run),
