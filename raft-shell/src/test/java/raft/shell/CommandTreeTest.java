@@ -57,6 +57,7 @@ final class CommandTreeTest {
                     "HZ",
                     "IMAGE",
                     "TEXT",
+                    "TERMS",
                     "PATH",
                     "PORT",
                     "HOST",

@@ -29,6 +29,7 @@ final class FilterOptions {
     @Option(
             names = "--filter",
             paramLabel = "TERMS",
+            parameterConsumer = FilterParameter.class,
             description = "only the operations that match, as in the report's search field")
     private List<String> filters = new ArrayList<>();
 
