@@ -109,7 +109,9 @@ final class OldCommands {
                 .option("--time-budget", "--timeout");
         switch (line.word(1)) {
             case "stats" -> line.rename("history stats", "history show --stats");
-            case "timeline" -> line.rename("history timeline", "history show --timeline");
+            case "timeline" ->
+                    line.rename("history timeline", "history show --timeline")
+                            .replaceStart("history show", "history show --by-process");
             case "explain" -> {
                 // Inside the shell, 'why' alone would be the verb.
                 line.rename("history explain", "why").runBy(WhyCommand.class);

@@ -1,7 +1,6 @@
 package raft.shell.history;
 
 import raft.checker.history.HistoryIndex;
-import raft.harness.explain.query.ClientNames;
 import raft.harness.explain.report.NodeLogLines;
 import raft.harness.explain.report.PerfettoExport;
 import raft.harness.explain.report.TextTimeline;
@@ -35,7 +34,7 @@ final class TimelineView {
      */
     void show(
             HistoryIndex history,
-            ClientNames clients,
+            TextTimeline.Rows rows,
             BitSet matching,
             long fromNanos,
             long toNanos) {
@@ -55,7 +54,7 @@ final class TimelineView {
         }
         TextTimeline.draw(
                         history,
-                        clients,
+                        rows,
                         PerfettoExport.wholeOperations(history, matching),
                         fromNanos,
                         end,

@@ -16,6 +16,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.LongFunction;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -46,6 +48,20 @@ public final class TextTimeline {
     }
 
     /**
+     * How operations share rows.
+     *
+     * @param first maps a process to the first process of its row
+     * @param label names the row of a process
+     */
+    public record Rows(LongUnaryOperator first, LongFunction<String> label) {
+        public static final Rows PROCESSES = new Rows(p -> p, p -> "process " + p);
+
+        public static Rows of(ClientNames clients) {
+            return new Rows(clients::clientOf, p -> "client " + clients.nameOf(p));
+        }
+    }
+
+    /**
      * Returns the lines of the drawing.
      *
      * @param events numbers of the events to show, in order; must include the completion of each
@@ -54,7 +70,7 @@ public final class TextTimeline {
      */
     public static List<String> draw(
             HistoryIndex history,
-            ClientNames clients,
+            Rows rows,
             int[] events,
             long fromNanos,
             long toNanos,
@@ -67,8 +83,8 @@ public final class TextTimeline {
         for (int number : events) {
             if (history.isOperation(number)) {
                 operations++;
-                long client = clients.clientOf(history.process(number));
-                lanes.computeIfAbsent(client, _ -> new ArrayList<>()).add(number);
+                long first = rows.first().applyAsLong(history.process(number));
+                lanes.computeIfAbsent(first, _ -> new ArrayList<>()).add(number);
             }
         }
         boolean oneByOne =
@@ -76,7 +92,10 @@ public final class TextTimeline {
         if (oneByOne) {
             lanes.entrySet().stream()
                     .sorted(Map.Entry.comparingByKey())
-                    .forEach(lane -> timeline.lane(clients.nameOf(lane.getKey()), lane.getValue()));
+                    .forEach(
+                            lane ->
+                                    timeline.lane(
+                                            rows.label().apply(lane.getKey()), lane.getValue()));
             timeline.lines.add("");
             timeline.lines.add(LEGEND);
         } else {
@@ -155,7 +174,7 @@ public final class TextTimeline {
         }
     }
 
-    private void lane(String client, List<Integer> operations) {
+    private void lane(String name, List<Integer> operations) {
         char[] row = blank();
         for (int number : operations) {
             HistoryEvent asked = history.event(number);
@@ -176,7 +195,7 @@ public final class TextTimeline {
                 words.getChars(0, words.length(), row, at);
             }
         }
-        lines.add(label("client " + client) + new String(row).stripTrailing());
+        lines.add(label(name) + new String(row).stripTrailing());
     }
 
     static char close(@org.jspecify.annotations.Nullable HistoryEvent ended) {
