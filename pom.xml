@@ -222,6 +222,24 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <executions>
+          <execution>
+            <goals><goal>enforce</goal></goals>
+            <configuration>
+              <rules>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                  <message>Maven ${maven.version} is too old; install Maven 3.10, or build with ./raft, which downloads it</message>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Failsafe adds its results to those of earlier builds. Without this step, one failed test would fail all later builds. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

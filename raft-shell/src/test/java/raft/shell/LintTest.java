@@ -32,6 +32,7 @@ final class LintTest {
     void makeRepository() throws Exception {
         write(".ci/exempt", ".ci/lint\nraft\nold\nold.c\nold.py\nm/src/test/java/OldTest.java\n");
         Files.copy(CommandRun.HOME.resolve(".ci/lint"), clone.resolve(".ci/lint"));
+        Files.copy(CommandRun.HOME.resolve(".ci/system"), clone.resolve(".ci/system"));
         Files.copy(CommandRun.HOME.resolve(".clang-format"), clone.resolve(".clang-format"));
         write("old.c", BAD_C);
         FakeMac.program(clone.resolve("old"), BAD_SHELL);

@@ -9,6 +9,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import raft.testing.NeedsPrograms;
 
@@ -26,14 +28,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Tests {@code .ci/get}, which downloads a missing JDK or Maven. A local HTTP server provides the
- * files.
+ * Tests {@code .ci/get}, which downloads a missing JDK or Maven, and when {@code ./raft} calls it.
+ * A local HTTP server provides the files.
  */
 @NeedsPrograms("curl")
 @Tag("slow")
 final class MissingToolsTest {
     private static final String MAVEN =
-            "/org/apache/maven/apache-maven/3.9.16/apache-maven-3.9.16-bin.tar.gz";
+            "/org/apache/maven/apache-maven/3.10.3/apache-maven-3.10.3-bin.tar.gz";
 
     private final Map<String, byte[]> files = new ConcurrentHashMap<>();
 
@@ -41,6 +43,7 @@ final class MissingToolsTest {
     private HttpServer server;
     private String address;
     private String path = System.getenv("PATH");
+    private String javaHome = System.getProperty("java.home");
     private final List<String> queries = new CopyOnWriteArrayList<>();
 
     @BeforeEach
@@ -84,15 +87,49 @@ final class MissingToolsTest {
 
     @Test
     void mavenIsDownloadedAndUnpacked() throws Exception {
-        byte[] archive = archive("apache-maven-3.9.16/bin/mvn");
-        files.put(MAVEN, archive);
-        files.put(
-                MAVEN + ".sha512",
-                checksum("SHA-512", archive).getBytes(StandardCharsets.US_ASCII));
+        offerMaven();
 
         get("maven");
 
         assertThat(folder.resolve("raft-lab/maven/bin/mvn")).isExecutable();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"bin/mvn", "raft-lab/maven/bin/mvn"})
+    void olderMavenIsReplacedOnce(String place) throws Exception {
+        path = FakeMac.path(folder);
+        FakeMac.program(folder.resolve(place), maven("3.9.16"));
+        offerMaven();
+
+        assertThat(verify()).contains("downloading").endsWith("3.10.3 -B verify --version");
+        assertThat(verify()).isEqualTo("Apache Maven 3.10.3 -B verify --version");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"3.10.0", "4.0.0"})
+    void mavenThatIsNewEnoughIsUsed(String version) throws Exception {
+        FakeMac.program(folder.resolve("bin/mvn"), maven(version));
+
+        assertThat(verify()).isEqualTo("Apache Maven " + version + " -B verify --version");
+    }
+
+    @Test
+    void olderMavenDoesNotBuildIfTheDownloadFails() throws Exception {
+        FakeMac.program(folder.resolve("bin/mvn"), maven("3.9.16"));
+
+        assertThat(verify()).endsWith("install Maven 3.10 yourself, then try again");
+    }
+
+    @Test
+    void commandThatDoesNotBuildStartsNoMaven() throws Exception {
+        FakeMac.program(folder.resolve("bin/mvn"), "touch \"$XDG_CACHE_HOME/started\"");
+        FakeMac.program(folder.resolve("jdk/bin/java"), "echo lab");
+        FakeMac.program(folder.resolve("jdk/bin/javac"), "");
+        Files.writeString(folder.resolve("jdk/release"), "JAVA_VERSION=\"25\"");
+        javaHome = folder.resolve("jdk").toString();
+
+        assertThat(run("raft", "--version")).isEqualTo("lab");
+        assertThat(folder.resolve("started")).doesNotExist();
     }
 
     @Test
@@ -128,6 +165,19 @@ final class MissingToolsTest {
                 .containsExactly("architecture=x64&image_type=jre&os=linux&vendor=eclipse");
     }
 
+    /** Returns a script that prints its version and its arguments. */
+    private static String maven(String version) {
+        return "echo Apache Maven " + version + " \"$@\"";
+    }
+
+    private void offerMaven() throws Exception {
+        byte[] archive = archive("apache-maven-3.10.3/bin/mvn", maven("3.10.3"));
+        files.put(MAVEN, archive);
+        files.put(
+                MAVEN + ".sha512",
+                checksum("SHA-512", archive).getBytes(StandardCharsets.US_ASCII));
+    }
+
     private void offerJdk(byte[] archive, String checksum) {
         files.put("/jdk.tar.gz", archive);
         files.put(
@@ -143,13 +193,14 @@ final class MissingToolsTest {
                         .getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Returns an archive that contains one program. */
     private byte[] archive(String program) throws Exception {
+        return archive(program, "");
+    }
+
+    /** Returns an archive that contains one program. */
+    private byte[] archive(String program, String script) throws Exception {
         Path content = folder.resolve("content");
-        Path file = content.resolve(program);
-        Files.createDirectories(file.getParent());
-        Files.writeString(file, "#!/bin/sh\n");
-        assertThat(file.toFile().setExecutable(true)).isTrue();
+        FakeMac.program(content.resolve(program), script);
         Path archive = folder.resolve("archive.tar.gz");
         String top = Path.of(program).getName(0).toString();
         CommandRun.lines("tar", "-C", content.toString(), "-czf", archive.toString(), top);
@@ -160,11 +211,24 @@ final class MissingToolsTest {
         return HexFormat.of().formatHex(MessageDigest.getInstance(algorithm).digest(bytes));
     }
 
-    /** Runs the script and returns its output. */
     private String get(String tool) throws Exception {
+        return run(".ci/get", tool);
+    }
+
+    /** Runs a command that only calls Maven once. */
+    private String verify() throws Exception {
+        return run("raft", "dev", "verify", "--version");
+    }
+
+    /** Runs a script of the lab and returns its output. */
+    private String run(String script, String... arguments) throws Exception {
         ProcessBuilder builder =
-                new ProcessBuilder(CommandRun.HOME.resolve(".ci/get").toString(), tool)
+                new ProcessBuilder(CommandRun.HOME.resolve(script).toString())
                         .redirectErrorStream(true);
+        builder.command().addAll(List.of(arguments));
+        builder.environment().keySet().removeAll(List.of("RAFT_NOT_PACKAGED", "SUDO_UID"));
+        builder.environment().put("RAFT_NO_BUILD", "1");
+        builder.environment().put("JAVA_HOME", javaHome);
         builder.environment().put("PATH", folder.resolve("bin") + ":" + path);
         builder.environment().put("XDG_CACHE_HOME", folder.toString());
         builder.environment().put("RAFT_JDK_API", address);

@@ -93,7 +93,10 @@ final class VerifyScriptTest {
         program("bin/chrt", "shift 2; exec \"$@\"");
         program(
                 "bin/mvn",
-                "echo \"$*\" >>maven.log; mkdir -p %s && cp report.xml %s/TEST-x.xml"
+                """
+                [ "$1" != --version ] || exec echo Apache Maven 3.10.0
+                echo "$*" >>maven.log; mkdir -p %s && cp report.xml %s/TEST-x.xml
+                """
                         .formatted(REPORTS, REPORTS));
         report("");
     }

@@ -136,7 +136,7 @@ public final class DoctorCommand implements Callable<Integer>, InSession {
                                         built
                                                 ? "not found; needed to rebuild after a change"
                                                 : "not found, and nothing is built yet",
-                                        "apt-get install maven"));
+                                        "install Maven 3.10, or run .ci/get maven"));
     }
 
     /** Namespaces are needed only for {@code --run} without containers. */
