@@ -8,9 +8,13 @@ updates:
       libraries:
         patterns: ["*"]
     ignore:
-      # The tests stay on JUnit 5.
+      # raft-checker-junit stays on JUnit 5.
       - dependency-name: "org.junit*"
         update-types: ["version-update:semver-major"]
+  - package-ecosystem: npm
+    directory: /.ci
+    schedule:
+      interval: weekly
   - package-ecosystem: github-actions
     directory: /
     schedule:

@@ -22,6 +22,9 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
+      - uses: actions/setup-node@v7
+        with:
+          node-version: "26"
       - name: Allow the user namespaces that --run needs
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - name: Get the histories of Elle

@@ -22,6 +22,7 @@ import java.util.regex.Pattern;
 @Tag("slow")
 final class LintTest {
     private static final String BAD_SHELL = "rm $1";
+    private static final String LINT_JS = "PATH=$PWD/bin:$PATH bash .ci/lint js";
     private static final String BAD_C =
             "int last(void) {\n  int two[2] = {0};\n  return two[2];\n}\n";
     private static final String UNTYPED = "def twice(number):\n    return 2 * number\n";
@@ -89,6 +90,30 @@ final class LintTest {
         assertThat(run("bash .ci/lint c"))
                 .contains("tools/new.c", "-Werror=unused-parameter")
                 .endsWith("status 1");
+    }
+
+    @Test
+    void olderNodeIsNamed() throws Exception {
+        write("new.js", "");
+        FakeMac.program(clone.resolve("bin/node"), "echo v24.1.0");
+        assertThat(run(LINT_JS)).contains("needs Node.js 26", "v24.1.0").endsWith("status 1");
+    }
+
+    @Test
+    void eslintIsInstalledOnlyAfterItsLockFileHasChanged() throws Exception {
+        write("new.js", "");
+        write(".ci/package-lock.json", "");
+        write(".gitignore", "node_modules/");
+        FakeMac.program(clone.resolve("bin/node"), "echo v26.0.0");
+        FakeMac.program(
+                clone.resolve("bin/npm"), "echo npm $1; touch .ci/node_modules/.package-lock.json");
+        FakeMac.program(clone.resolve(".ci/node_modules/.bin/eslint"), "echo \"$@\"; exit 1");
+
+        assertThat(run("touch -t 202001010000 .ci/package-lock.json; " + LINT_JS))
+                .startsWith("npm ci")
+                .endsWith(" new.js\nstatus 1");
+        assertThat(run(LINT_JS)).doesNotContain("npm").endsWith(" new.js\nstatus 1");
+        assertThat(run("touch .ci/package-lock.json; " + LINT_JS)).startsWith("npm ci");
     }
 
     @Test

@@ -1,4 +1,3 @@
-/* eslint-env browser */
 // A page that was moved with its runs corrects the paths in its commands.
 (() => {
   if (location.protocol !== "file:") {
