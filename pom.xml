@@ -49,7 +49,7 @@
     <docker-java.version>3.7.1</docker-java.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
-    <zookeeper.version>3.8.6</zookeeper.version>
+    <zookeeper.version>3.10.0</zookeeper.version>
     <jmh.version>1.37</jmh.version>
     <picocli.version>4.7.7</picocli.version>
     <asm.version>9.10.1</asm.version>

@@ -56,7 +56,13 @@ final class JuteZnodes implements Znodes {
         try {
             link.awaitConnection();
             link.send(
-                    new ConnectRequest(0, 0, SESSION_TIMEOUT_MILLIS, 0, new byte[PASSWORD_BYTES]));
+                    new ConnectRequest(
+                            0,
+                            0,
+                            SESSION_TIMEOUT_MILLIS,
+                            0,
+                            new byte[PASSWORD_BYTES],
+                            /* readOnly= */ false));
             ConnectResponse response = new ConnectResponse();
             response.deserialize(link.receive(), "");
             if (response.getTimeOut() <= 0) {
