@@ -20,8 +20,8 @@ jobs:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: "25"
@@ -38,7 +38,7 @@ jobs:
       - name: Check that no program outlives the lab
         if: runner.os == 'macOS'
         run: ./raft dev test MacOsTest
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: archive-${{ matrix.name }}
           path: target/raftlab-*-${{ matrix.name }}.tar.gz

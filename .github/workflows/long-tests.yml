@@ -16,8 +16,8 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: "25"
@@ -28,7 +28,7 @@ jobs:
       - name: Allow the user namespaces that --run needs
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - name: Get the histories of Elle
-        uses: actions/checkout@v4
+        uses: actions/checkout@v7
         with:
           repository: jepsen-io/elle
           ref: ccdee6fab6c816a605ed24f72723747af054adf8
@@ -36,7 +36,7 @@ jobs:
           path: target/elle
           persist-credentials: false
       - name: Get the histories of elle-cli
-        uses: actions/checkout@v4
+        uses: actions/checkout@v7
         with:
           repository: ligurio/elle-cli
           ref: 0e3fd6ea923f8c2f1ee89f153e0e413530b1fa43
@@ -50,7 +50,7 @@ jobs:
           ELLE_CLI: ${{ github.workspace }}/target/elle-cli
       - name: Keep the test reports
         if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: test-reports
           path: "**/target/*-reports"
@@ -63,13 +63,13 @@ jobs:
       matrix:
         store: [consul, dqlite, microraft, mongodb, postgresql, ratis, sofajraft]
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: "25"
           cache: maven
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         if: contains(fromJSON('["consul", "mongodb", "postgresql"]'), matrix.store)
       - name: Install dqlite, whose script needs Debian
         if: matrix.store == 'dqlite'
@@ -78,7 +78,7 @@ jobs:
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" examples/stores/try ${{ matrix.store }}
       - name: Keep the runs
         if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: store-${{ matrix.store }}
           path: examples/stores/*/histories
@@ -87,8 +87,8 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: "25"
@@ -100,7 +100,7 @@ jobs:
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" KEYRING=/tmp/debian.gpg docker/platforms
       - name: Keep the runs
         if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: platforms
           path: target/platforms

@@ -16,8 +16,8 @@ jobs:
       matrix:
         shard: [1, 2, 3]
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: "25"
@@ -28,7 +28,7 @@ jobs:
           status=0
           ./raft nightly --budget=4h --cluster=docker,sim --score --seed ${{ github.run_number }}000000 --shard ${{ matrix.shard }}/3 --store "$RUNNER_TEMP/shard" || status=$?
           [ "$status" -le 2 ] || exit "$status"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: shard-${{ matrix.shard }}
@@ -41,8 +41,8 @@ jobs:
     needs: shard
     if: always()
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: "25"
@@ -50,12 +50,12 @@ jobs:
       # Earlier results show which failures are already known.
       # Restoring and saving are separate steps, because actions/cache saves nothing after a failure.
       - name: Get the results of earlier runs
-        uses: actions/cache/restore@v4
+        uses: actions/cache/restore@v6
         with:
           path: raft-results/nightly/*/*.json*
           key: nightly-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: nightly-
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           pattern: shard-*
           path: raft-shards
@@ -65,13 +65,13 @@ jobs:
           ./raft nightly --merge raft-shards --store raft-results
       - name: Save the results for later runs
         if: always()
-        uses: actions/cache/save@v4
+        uses: actions/cache/save@v6
         with:
           path: raft-results/nightly/*/*.json*
           key: nightly-${{ github.run_id }}-${{ github.run_attempt }}
       - name: Keep the HTML reports and the failed runs
         if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: results
           path: raft-results

@@ -1,10 +1,10 @@
-- uses: actions/checkout@v4
+- uses: actions/checkout@v7
 @if submodules
   with:
     submodules: recursive
 @end
 @if java
-- uses: actions/setup-java@v4
+- uses: actions/setup-java@v6
   with:
     distribution: temurin
     java-version: "25"

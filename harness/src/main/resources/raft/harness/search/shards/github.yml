@@ -46,7 +46,7 @@ jobs:
           status=0
           @SHARD_COMMAND@ --store "$RUNNER_TEMP/shard" || status=$?
           [ "$status" -le 2 ] || exit "$status"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: shard-${{ matrix.shard }}
@@ -78,13 +78,13 @@ jobs:
       # Earlier results show which failures are already known.
       # Restoring and saving are separate steps, because actions/cache saves nothing after a failure.
       - name: Get the results of earlier runs
-        uses: actions/cache/restore@v4
+        uses: actions/cache/restore@v6
         with:
           path: raft-results/nightly/*/*.json*
           key: @NAME@-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: @NAME@-
 @end
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           pattern: shard-*
           path: raft-shards
@@ -97,14 +97,14 @@ jobs:
 @if nights
       - name: Save the results for later runs
         if: always()
-        uses: actions/cache/save@v4
+        uses: actions/cache/save@v6
         with:
           path: raft-results/nightly/*/*.json*
           key: @NAME@-${{ github.run_id }}-${{ github.run_attempt }}
 @end
       - name: Keep the HTML reports and the failed runs
         if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: results
           path: raft-results
