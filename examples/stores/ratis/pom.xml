@@ -27,10 +27,16 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
-      <version>2.0.7</version>
+      <version>2.0.20</version>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+      <version>2.0.20</version>
     </dependency>
   </dependencies>
   <properties>
+    <!-- The README and the track record describe the bugs of this release. -->
     <ratis.version>3.3.0</ratis.version>
   </properties>
 </project>
