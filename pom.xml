@@ -52,18 +52,18 @@
     <zookeeper.version>3.10.0</zookeeper.version>
     <jmh.version>1.37</jmh.version>
     <picocli.version>4.7.7</picocli.version>
-    <asm.version>9.10.1</asm.version>
-    <jline.version>4.7.0</jline.version>
+    <asm.version>9.11.1</asm.version>
+    <jline.version>4.7.1</jline.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <grpc.version>1.86.0</grpc.version>
-    <junit.version>5.14.4</junit.version>
+    <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.1</archunit.version>
     <selenium.version>4.55.0</selenium.version>
-    <axe.version>4.11.1</axe.version>
+    <axe.version>4.14.1</axe.version>
     <snakeyaml.version>3.2</snakeyaml.version>
     <protobuf.version>4.37.1</protobuf.version>
-    <msgpack.version>0.9.12</msgpack.version>
+    <msgpack.version>0.9.15</msgpack.version>
     <httpcore.version>5.5.1</httpcore.version>
     <!-- docker-java 3.7.1 calls a constructor that HttpClient 5.7 has removed. -->
     <httpclient.version>5.6.6</httpclient.version>
@@ -166,12 +166,12 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <properties>
               <configurationParameters>
@@ -194,7 +194,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <forkCount>${test.forks}</forkCount>
             <trimStackTrace>false</trimStackTrace>
@@ -217,7 +217,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.1</version>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -393,7 +393,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <executions><execution><goals><goal>jar-no-fork</goal></goals></execution></executions>
           </plugin>
           <plugin>
@@ -413,7 +413,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>flatten-maven-plugin</artifactId>
-            <version>1.7.3</version>
+            <version>1.10.2</version>
             <configuration><flattenMode>ossrh</flattenMode><outputDirectory>${project.build.directory}</outputDirectory></configuration>
             <executions><execution><phase>process-resources</phase><goals><goal>flatten</goal></goals></execution></executions>
           </plugin>
@@ -486,7 +486,7 @@
                       <version>${googlejavaformat.version}</version>
                       <classifier>all-deps</classifier>
                       <outputDirectory>${project.basedir}/target/tools</outputDirectory>
-                      <destFileName>google-java-format.jar</destFileName>
+                      <destFileName>google-java-format-${googlejavaformat.version}.jar</destFileName>
                     </artifactItem>
                   </artifactItems>
                 </configuration>

@@ -15,7 +15,7 @@
   <description>Turns a few Java functions into a client of the Raft lab.</description>
 
   <properties>
-    <!-- The kit runs in the user's Java. -->
+    <!-- The kit runs in the Java of the user's store, which may be 17. -->
     <maven.compiler.release>17</maven.compiler.release>
   </properties>
 
