@@ -36,7 +36,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- A fixed timestamp makes the jars reproducible, so images are rebuilt only when code changes. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <errorprone.version>2.53.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <!-- Turned off: style checks (names, summaries, nested imports), and the warning about arrays in records. The inner loops of the
          checker use such records and never compare them. -->
     <errorprone.off>-Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:BadImport:OFF -Xep:EnumOrdinal:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:ArrayRecordComponent:OFF</errorprone.off>

@@ -100,7 +100,7 @@ final class Snapshots {
             }
         }
         indexes.forEach(onDisk::remove);
-        return indexes;
+        return List.copyOf(indexes);
     }
 
     // ---- Taking a snapshot ----

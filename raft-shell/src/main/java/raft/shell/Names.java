@@ -139,6 +139,6 @@ public final class Names {
             // Without a readable folder there is nothing to complete.
             return List.of();
         }
-        return names;
+        return List.copyOf(names);
     }
 }

@@ -111,7 +111,7 @@ public final class WrongAnswers {
             }
         }
         all.sort(Comparator.comparingLong(one -> one.answer.first().end().index()));
-        return all;
+        return List.copyOf(all);
     }
 
     private IntStream operations() {

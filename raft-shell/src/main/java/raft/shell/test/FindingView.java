@@ -91,7 +91,7 @@ final class FindingView {
             TestOutput.debugLine(saved.evidence()).forEach(line -> lines.add("  " + line));
         }
         lines.add("  To repeat: " + saved.repeat());
-        return lines;
+        return List.copyOf(lines);
     }
 
     private static List<String> plan(Finding finding) {

@@ -272,7 +272,7 @@ final class MatrixOptions {
             }
         }
         if (!supported.isEmpty()) {
-            return supported;
+            return List.copyOf(supported);
         }
         // A driver without compare-and-set.
         String plain = "register:cas=off";

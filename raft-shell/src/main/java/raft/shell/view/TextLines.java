@@ -56,7 +56,7 @@ public final class TextLines {
         if (!rest.isEmpty() || lines.isEmpty()) {
             lines.add(before + rest);
         }
-        return lines;
+        return List.copyOf(lines);
     }
 
     /** Breaks each line between words, and keeps its indent. */

@@ -159,7 +159,7 @@ public final class ProcessGuard {
                     }
                 });
         if (nodes.isEmpty()) {
-            return Map.of();
+            return new TreeMap<>();
         }
         Map<String, List<ProcessHandle>> left = new TreeMap<>();
         new TreeMap<>(system.marks(prefix))

@@ -87,7 +87,7 @@ final class DeadCodeFilter {
         Set<String> files = new HashSet<>();
         try (InputStream in = Files.newInputStream(binary)) {
             if (!new String(in.readNBytes(4), StandardCharsets.ISO_8859_1).endsWith("ELF")) {
-                return files;
+                return Set.of();
             }
             String tail = "";
             for (byte[] chunk = in.readNBytes(CHUNK_BYTES);
@@ -112,7 +112,9 @@ final class DeadCodeFilter {
             return Set.of();
         }
         // The go command is such a binary too, but builds other files.
-        return files.contains("runtime/proc.go") && !binary.endsWith("go") ? files : Set.of();
+        return files.contains("runtime/proc.go") && !binary.endsWith("go")
+                ? Set.copyOf(files)
+                : Set.of();
     }
 
     private static boolean isScript(Path file) {

@@ -364,6 +364,6 @@ public final class FailureDiagnoser {
                     "If the nodes printed their decisions, the lines around this moment would be"
                             + " here.");
         }
-        return hints;
+        return List.copyOf(hints);
     }
 }

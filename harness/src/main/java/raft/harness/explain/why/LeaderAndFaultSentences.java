@@ -27,7 +27,7 @@ final class LeaderAndFaultSentences {
                             facts.roles(), failure.fromNanos() / 1000, failure.toNanos() / 1000));
         }
         words.addAll(activeFaults(facts, failure.fromNanos(), failure.toNanos(), behind));
-        return words;
+        return List.copyOf(words);
     }
 
     private static List<String> activeFaults(

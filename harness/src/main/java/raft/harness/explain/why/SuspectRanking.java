@@ -172,7 +172,7 @@ final class SuspectRanking {
                 places.add(guess.place().because("probably " + guess.place().reason()));
             }
         }
-        return places;
+        return List.copyOf(places);
     }
 
     /**

@@ -57,7 +57,7 @@ final class CoverageGuidedMixer {
         while (episodes.size() < EPISODES) {
             episodes.add(anyOf(chosen));
         }
-        return episodes;
+        return List.copyOf(episodes);
     }
 
     /**

@@ -215,7 +215,7 @@ final class Shaping {
                         .filter(one -> rate.links().contains(new Link(sender.node(), one.node())))
                         .toList();
         if (receivers.isEmpty()) {
-            return Map.of();
+            return new HashMap<>();
         }
         int kbit = rate.kbitPerSecond();
         long packets = (kbit * 125L * MEASURE_MILLIS / 1000 + 20_000) / 1_000 + 1;

@@ -108,7 +108,7 @@ final class RealTimeConfirmation {
                 all.add(all.getLast().with(PlanParts.delayed(plan)));
             }
         }
-        return all;
+        return List.copyOf(all);
     }
 
     /** Starts the next run if there is room. Returns whether no more runs will matter. */

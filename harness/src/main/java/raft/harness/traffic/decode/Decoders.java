@@ -100,7 +100,7 @@ public final class Decoders {
         if (side == Side.CALLER) {
             readers.add(new TypedCallReader(inputs.get(), side, link));
         }
-        return readers;
+        return List.copyOf(readers);
     }
 
     private List<Reader> valueReaders(Supplier<Input> inputs, Link link) {

@@ -228,7 +228,7 @@ public final class Cleaner {
     public static List<Report> removeCache(Path cache, boolean whole) throws IOException {
         List<Report> said = new ArrayList<>();
         if (!Files.isDirectory(cache)) {
-            return said;
+            return List.copyOf(said);
         }
         try (FileChannel channel =
                         FileChannel.open(
@@ -258,7 +258,7 @@ public final class Cleaner {
                 }
             }
         }
-        return said;
+        return List.copyOf(said);
     }
 
     /**
