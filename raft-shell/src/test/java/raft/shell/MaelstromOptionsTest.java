@@ -188,7 +188,7 @@ final class MaelstromOptionsTest {
                     --nemesis-interval 0     | must be more than 0
                     --test-count 0           | must be at least 1
                     --key-count 0            | a number from 1 to 1000
-                    --nodes a,c1             | 'c1' cannot name a node
+                    --nodes a,c1             | '''c1'' cannot name a node'
                     --nodes-file nowhere     | cannot read nowhere
                     """)
     void badValueIsRefused(String option, String words) {
