@@ -133,6 +133,21 @@ final class MissingToolsTest {
     }
 
     @Test
+    void rootGetsTheJdkFromAptButDownloadsMaven() throws Exception {
+        FakeMac.program(folder.resolve("bin/id"), "echo 0");
+        FakeMac.program(folder.resolve("bin/apt-get"), "true");
+        FakeMac.program(folder.resolve("bin/apt-cache"), "echo openjdk-25-jdk-headless");
+        offerMaven();
+
+        assertThat(get("jdk"))
+                .hasLineCount(2)
+                .endsWith("installed the package openjdk-25-jdk-headless");
+        assertThat(get("maven"))
+                .hasLineCount(2)
+                .endsWith("Maven 3.10 is in " + folder.resolve("raft-lab/maven"));
+    }
+
+    @Test
     void damagedDownloadIsNotUsed() throws Exception {
         byte[] archive = archive("jdk-25/bin/javac");
         offerJdk(archive, checksum("SHA-256", new byte[] {1}));
