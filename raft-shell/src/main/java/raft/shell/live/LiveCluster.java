@@ -14,6 +14,7 @@ import raft.harness.cluster.LogWindow;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Outcomes;
 import raft.harness.cluster.Transition;
+import raft.harness.explain.query.ClientNames;
 import raft.harness.explain.report.Results;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultAction;
@@ -55,12 +56,6 @@ public final class LiveCluster implements AutoCloseable {
     /** Number of clients for operations that the user types. */
     public static final long TYPED_PROCESSES = Decision.TYPED_PROCESSES;
 
-    /**
-     * First process number of the user's clients if the run was opened with 'load'. The clients
-     * recorded in that run have lower numbers.
-     */
-    private static final long BESIDE_LOADED = 100_000;
-
     private final Driver driver;
     private final OwnerThread owner;
     private final Cluster cluster;
@@ -91,8 +86,8 @@ public final class LiveCluster implements AutoCloseable {
             boolean loaded) {
         this.folder = folder;
         this.loaded = loaded;
-        this.driver =
-                new Driver(maker, folder, header, announce, speed, loaded ? BESIDE_LOADED : 0);
+        long firstProcess = loaded ? ClientNames.BESIDE_LOADED : 0;
+        this.driver = new Driver(maker, folder, header, announce, speed, firstProcess);
         this.cluster = driver.cluster;
         this.owner = driver.owner;
         owner.start();

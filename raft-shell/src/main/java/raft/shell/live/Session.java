@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.history.HistoryHeader;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.ClusterKind;
+import raft.harness.explain.query.ClientNames;
 import raft.harness.explain.report.RepeatCommand;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.run.SessionWaivers;
@@ -255,7 +256,12 @@ public final class Session implements AutoCloseable {
         secrets = files.secrets();
         var header =
                 new HistoryHeader(
-                        HistoryHeader.SCHEMA, files.runId(), "shell", "store", nodes, seed);
+                        HistoryHeader.SCHEMA,
+                        files.runId(),
+                        ClientNames.SESSION,
+                        "store",
+                        nodes,
+                        seed);
         LiveCluster taken = make(maker, files, header);
         files.setRunning(true);
         files.note(began.command());

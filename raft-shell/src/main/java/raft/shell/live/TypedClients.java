@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryEvent.Type;
 import raft.harness.cluster.Completion;
+import raft.harness.explain.query.ClientNames;
 import raft.harness.virtual.sim.travel.Decision;
 
 import java.util.Comparator;
@@ -17,9 +18,6 @@ import java.util.concurrent.CompletableFuture;
  * wait for. Only the {@link OwnerThread} may use this class.
  */
 final class TypedClients {
-    /** Distance between two successive process numbers of one client. */
-    private static final long NEXT_PROCESS = 1_000_000;
-
     private final long firstProcess;
     private final TreeSet<Long> free = new TreeSet<>();
     private final Map<Long, CompletableFuture<Completion.Operation>> awaited = new HashMap<>();
@@ -69,7 +67,7 @@ final class TypedClients {
 
     boolean owns(long process) {
         return process >= firstProcess
-                && process < firstProcess + WorkloadRunner.PROCESSES
+                && process < firstProcess + ClientNames.WORKLOAD_DISTANCE
                 && clientOf(process) < Decision.TYPED_PROCESSES;
     }
 
@@ -78,7 +76,7 @@ final class TypedClients {
         long process = ended.invocation().process();
         // An operation with an unknown outcome may still take effect, so the client continues
         // as a new process.
-        free.add(ended.type() == Type.INFO ? process + NEXT_PROCESS : process);
+        free.add(ended.type() == Type.INFO ? process + ClientNames.TYPED_STRIDE : process);
         CompletableFuture<Completion.Operation> waiting = awaited.remove(process);
         if (waiting != null) {
             waiting.complete(ended);
@@ -86,7 +84,7 @@ final class TypedClients {
     }
 
     private long clientOf(long process) {
-        return (process - firstProcess) % NEXT_PROCESS;
+        return (process - firstProcess) % ClientNames.TYPED_STRIDE;
     }
 
     boolean isAwaited() {

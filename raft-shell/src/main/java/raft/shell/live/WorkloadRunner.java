@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.history.HistoryEvent;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Invocation;
+import raft.harness.explain.query.ClientNames;
 import raft.harness.workload.Workload;
 
 import java.time.Duration;
@@ -15,9 +16,6 @@ import java.util.function.Consumer;
  * for the {@link OwnerThread}.
  */
 final class WorkloadRunner {
-    /** Distance between the first process numbers of two workloads. */
-    static final long PROCESSES = 1_000_000_000;
-
     private final long firstProcess;
     private int count;
     private @Nullable Background running;
@@ -50,7 +48,7 @@ final class WorkloadRunner {
                         workload,
                         concurrency,
                         prefix,
-                        firstProcess + count * PROCESSES,
+                        firstProcess + count * ClientNames.WORKLOAD_DISTANCE,
                         nowNanos,
                         timeout.toNanos());
         tally = running.tally();
