@@ -93,7 +93,7 @@ public final class Names {
         LiveCluster up = session.clusterOrNull();
         List<String> names = new ArrayList<>(nodes(session));
         if (up != null) {
-            up.faults().forEach(fault -> names.add(Long.toString(fault.fault().id())));
+            up.activeFaults().forEach(fault -> names.add(Long.toString(fault.id())));
         }
         return names;
     }

@@ -129,7 +129,7 @@ final class ShellTest {
             })
     void nodesAndAmountsCanBeWrittenAsUsersExpect(String line, String active) {
         assertThat(script("up sim --seed 7", line)).as("%s", out).isZero();
-        assertThat(session.cluster().faultActions().stream().map(Object::toString))
+        assertThat(session.cluster().activeFaults().stream().map(one -> one.span().action()))
                 .containsExactlyElementsOf(Splitter.on("; ").omitEmptyStrings().split(active));
     }
 

@@ -18,7 +18,8 @@ public interface Guest {
                     ? "this run is over, and is only played from its files"
                     : "process "
                             + pid
-                            + " started this cluster and controls its faults; inject them there";
+                            + " started this cluster and controls its faults; inject and heal them"
+                            + " there";
         }
     }
 

@@ -60,10 +60,23 @@ final class TransitionWatch implements AutoCloseable {
      */
     void look(RunRecord record, long nowNanos) throws IOException {
         if (asked.isDone()) {
-            take(asked.join(), record, nowNanos);
-            askedNanos = nowNanos;
-            asked = nodes.transitions(last, TIMEOUT_MILLIS);
+            var _ = ask(record, nowNanos, TIMEOUT_MILLIS);
         }
+    }
+
+    /**
+     * Like {@link #look}, but replaces a request that is still open.
+     *
+     * @return completes when the next look will find the answers
+     */
+    CompletableFuture<?> ask(RunRecord record, long nowNanos, long timeoutMillis)
+            throws IOException {
+        if (asked.isDone()) {
+            take(asked.join(), record, nowNanos);
+        }
+        askedNanos = nowNanos;
+        asked = nodes.transitions(Map.copyOf(last), timeoutMillis);
+        return asked;
     }
 
     /**

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Saves what the nodes tell about themselves during a run, and collects the rules that they break.
@@ -52,9 +53,26 @@ public final class Witness implements AutoCloseable {
     public void observed(RunRecord record, long timeNanos, List<NodeStatus> statuses)
             throws IOException {
         samples.observed(timeNanos, statuses);
+        saveTransitions(record, timeNanos);
+    }
+
+    /** Saves the changes that the nodes have reported since the last call. Never blocks. */
+    public void saveTransitions(RunRecord record, long timeNanos) throws IOException {
         if (transitions != null) {
             transitions.look(record, timeNanos);
         }
+    }
+
+    /**
+     * Asks the nodes for their changes now.
+     *
+     * @return completes when {@link #saveTransitions} can save the answers
+     */
+    public CompletableFuture<?> askForTransitions(
+            RunRecord record, long timeNanos, long timeoutMillis) throws IOException {
+        return transitions == null
+                ? CompletableFuture.completedFuture(true)
+                : transitions.ask(record, timeNanos, timeoutMillis);
     }
 
     /** Returns whether a rule is known to be broken, so that later results would mean nothing. */

@@ -211,10 +211,6 @@ public abstract class Verb implements Callable<Integer>, InSession {
         return leader.node();
     }
 
-    public static String seconds(long nanos) {
-        return String.format(Locale.ROOT, "%.3f s", nanos / 1e9);
-    }
-
     protected static String millis(long nanos) {
         return String.format(Locale.ROOT, nanos < 10_000_000 ? "%.1f ms" : "%.0f ms", nanos / 1e6);
     }

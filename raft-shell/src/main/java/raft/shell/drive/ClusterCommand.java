@@ -231,6 +231,10 @@ public final class ClusterCommand {
                     up.await(
                             nodes -> nodes.stream().anyMatch(NodeStatus::reachable),
                             Duration.ofSeconds(5));
+            if (seen) {
+                // The first answers may lack the leader, because connecting to it takes time.
+                up.await(nodes -> LiveCluster.leaderOf(nodes) != null, Duration.ofSeconds(1));
+            }
             NodeStatus leader = up.leader();
             if (isJson()) {
                 Map<String, Object> object = new LinkedHashMap<>();

@@ -6,15 +6,18 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import raft.checker.history.RunTime;
 import raft.harness.cluster.Guest;
 import raft.harness.cluster.LogLine;
 import raft.harness.cluster.LogWindow;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Transition;
+import raft.harness.faults.FaultEffect;
 import raft.harness.subject.follow.FollowedCluster;
 import raft.shell.command.DurationOption;
 import raft.shell.command.Verb;
 import raft.shell.live.LiveCluster;
+import raft.shell.live.RecordedFault;
 import raft.shell.live.UsageException;
 import raft.shell.view.LogView;
 import raft.shell.view.StatusView;
@@ -26,14 +29,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -41,21 +40,11 @@ import java.util.stream.Stream;
 
 /** Shell commands that show the cluster, and {@code wait}. */
 public final class LookCommands {
-    private static final DateTimeFormatter CLOCK =
-            DateTimeFormatter.ofPattern("HH:mm:ss.SSS").withZone(ZoneOffset.UTC);
-
     private LookCommands() {}
 
-    /** Shows the time of a {@link Transition}. */
+    /** Shows the time of a {@link Transition} on the run's clock. */
     public static String time(LiveCluster up, long millis) {
-        FollowedCluster played = up.played();
-        if (played == null && !up.isSimulated()) {
-            return CLOCK.format(Instant.ofEpochMilli(millis));
-        }
-        return String.format(
-                Locale.ROOT,
-                "%9.3f s",
-                played == null ? millis / 1e3 : played.sinceBegin(millis) / 1e9);
+        return "%11s".formatted(RunTime.millis(up.nanosOf(millis)));
     }
 
     @Command(
@@ -64,7 +53,8 @@ public final class LookCommands {
             footer = {
                 "",
                 "A node that does not answer shows as killed, stopped, paused or 'no power' if a"
-                        + " fault of this shell explains that, and otherwise as 'no answer'.",
+                    + " fault explains that, and otherwise as 'no answer'. The active faults follow"
+                    + " the table.",
                 "",
                 "Examples:",
                 "  status",
@@ -74,10 +64,14 @@ public final class LookCommands {
         @Override
         public Integer call() throws InterruptedException {
             List<NodeStatus> nodes = cluster().statuses();
+            List<FaultEffect> effects = cluster().faultEffects();
             if (isJson()) {
-                json(StatusView.objects(nodes));
-            } else {
-                say(StatusView.lines(nodes, cluster().faultActions(), width(), paint()));
+                json(StatusView.objects(nodes, effects));
+                return 0;
+            }
+            say(StatusView.lines(nodes, effects, width(), paint()));
+            for (RecordedFault fault : cluster().activeFaults()) {
+                say(TextLines.wrap("", fault.line(), width()));
             }
             return 0;
         }

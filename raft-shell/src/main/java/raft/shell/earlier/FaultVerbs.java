@@ -95,7 +95,7 @@ final class FaultVerbs {
     static final class HealIfAny extends FaultCommands.Heal {
         @Override
         public Integer call() throws InterruptedException {
-            if (!cluster().faults().isEmpty()) {
+            if (!healable().isEmpty()) {
                 return super.call();
             }
             if (!isJson()) {

@@ -1,5 +1,6 @@
 package raft.shell.faults;
 
+import raft.harness.cluster.Guest;
 import raft.harness.faults.EvidenceLines;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultEffect;
@@ -10,6 +11,7 @@ import raft.harness.faults.FaultWords;
 import raft.harness.faults.Link;
 import raft.shell.command.Verb;
 import raft.shell.live.FaultInForce;
+import raft.shell.live.UsageException;
 import raft.shell.view.Paint;
 import raft.shell.view.TextLines;
 
@@ -51,7 +53,7 @@ public abstract class FaultCommand extends Verb {
             FaultOutcome outcome = cluster().heal(fault.fault());
             boolean gone = outcome.status() == Status.INSTALLED;
             if (isJson()) {
-                json(object(new FaultInForce(fault.words(), fault.fault(), outcome, 0)));
+                json(object(new FaultInForce(fault.words(), fault.fault(), outcome)));
             } else {
                 say(
                         "fault "
@@ -73,9 +75,22 @@ public abstract class FaultCommand extends Verb {
         return Stream.concat(Stream.of(first), more).toList();
     }
 
+    /**
+     * Returns the faults that this shell can heal.
+     *
+     * @throws UsageException if the active faults belong to another process
+     */
+    protected final List<FaultInForce> healable() {
+        Guest.Host host = cluster().host();
+        if (host != null && !cluster().activeFaults().isEmpty()) {
+            throw new UsageException("this shell cannot heal faults: " + host.whyNoFaults());
+        }
+        return cluster().healable();
+    }
+
     /** Returns the active faults of a node's process or disk that match {@code sort}. */
     protected final List<FaultInForce> active(String node, Predicate<FaultAction> sort) {
-        return cluster().faults().stream()
+        return healable().stream()
                 .filter(fault -> sort.test(fault.fault().action()))
                 .filter(fault -> processes(fault.fault().action()).contains(node))
                 .toList();
@@ -92,18 +107,22 @@ public abstract class FaultCommand extends Verb {
     }
 
     protected final void evidence(FaultInForce fault, FaultOutcome outcome, boolean isHealed) {
-        Paint paint = paint();
-        // A firewall's proof lists all links, for each version of IP.
         boolean isProvenCut =
                 fault.fault().action() instanceof FaultAction.Cut
-                        && outcome.status() == Status.INSTALLED
-                        && outcome.evidence().size() > 1;
+                        && outcome.status() == Status.INSTALLED;
+        evidence(outcome.evidence(), isProvenCut, isHealed);
+    }
+
+    protected final void evidence(List<String> lines, boolean isProvenCut, boolean isHealed) {
+        Paint paint = paint();
+        // A firewall's proof lists all links, for each version of IP.
+        boolean isFirewall = isProvenCut && lines.size() > 1;
         String proof =
                 isHealed
                         ? "proven: test packets pass on every link that is not cut"
                         : "proven: test packets are dropped on the cut links, and pass on all"
                                 + " others";
-        for (String line : isProvenCut ? List.of(proof) : EvidenceLines.brief(outcome.evidence())) {
+        for (String line : isFirewall ? List.of(proof) : EvidenceLines.brief(lines)) {
             say(TextLines.wrap("  ", line, width()).stream().map(paint::dim).toList());
         }
     }

@@ -6,12 +6,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 import raft.harness.explain.why.FaultSpan;
+import raft.harness.faults.FaultEffect;
 import raft.harness.faults.FaultKind;
-import raft.harness.faults.FaultWords;
-import raft.harness.subject.follow.FollowedCluster;
 import raft.shell.live.FaultInForce;
+import raft.shell.live.RecordedFault;
 import raft.shell.live.UsageException;
 import raft.shell.view.TextLines;
+
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 import java.util.List;
 import java.util.regex.Pattern;
@@ -77,13 +80,17 @@ public final class FaultCommands {
         @Override
         public Integer call() throws InterruptedException {
             List<String> which = selectors(words);
+            List<FaultInForce> healable = healable();
+            List<RecordedFault> active = cluster().activeFaults();
             for (String one : which) {
-                if (matching(cluster().faults(), List.of(one)).isEmpty()) {
+                if (matching(active, List.of(one)).isEmpty()) {
                     throw new UsageException(
                             none(List.of(one)) + "; 'faults' lists the active ones");
                 }
             }
-            List<FaultInForce> faults = matching(cluster().faults(), which);
+            List<Long> ids = matching(active, which).stream().map(RecordedFault::id).toList();
+            List<FaultInForce> faults =
+                    healable.stream().filter(fault -> ids.contains(fault.fault().id())).toList();
             if (faults.isEmpty() && !isJson()) {
                 say(none(which));
             }
@@ -102,56 +109,41 @@ public final class FaultCommands {
                 description = "numbers of faults, nodes, or kinds or families of faults")
         List<String> words = List.of();
 
-        private void sayRecorded(List<FaultSpan> active) {
-            if (isJson()) {
-                json(active);
-            } else if (active.isEmpty()) {
-                say(none(List.of()));
-            } else {
-                active.forEach(
-                        fault ->
-                                say(
-                                        TextLines.wrap(
-                                                "",
-                                                fault.name()
-                                                        + ": "
-                                                        + FaultWords.action(fault.effect()),
-                                                width())));
-            }
-        }
-
         @Override
         public Integer call() {
-            FollowedCluster played = cluster().played();
-            if (played != null) {
-                sayRecorded(played.activeFaults());
-                return 0;
-            }
             List<String> which = selectors(words);
-            List<FaultInForce> faults = matching(cluster().faults(), which);
+            List<RecordedFault> faults = matching(cluster().activeFaults(), which);
             if (isJson()) {
-                json(faults.stream().map(FaultCommand::object).toList());
+                json(faults.stream().map(Faults::fields).toList());
                 return 0;
             }
             if (faults.isEmpty()) {
                 say(none(which));
             }
-            for (FaultInForce fault : faults) {
-                say(
-                        "fault "
-                                + fault.fault().id()
-                                + ": "
-                                + fault.words()
-                                + ", since "
-                                + seconds(fault.sinceNanos())
-                                + doubt(fault.outcome()));
-                if (which.isEmpty()) {
-                    evidence(fault, fault.outcome(), false);
-                } else {
-                    fault.outcome().evidence().forEach(line -> say(paint().dim("  " + line)));
-                }
-            }
+            faults.forEach(fault -> show(fault, which.isEmpty()));
             return 0;
+        }
+
+        private void show(RecordedFault fault, boolean isBrief) {
+            FaultSpan span = fault.span();
+            say(TextLines.wrap("", fault.line(), width()));
+            if (!fault.action().equals(fault.words())) {
+                say(TextLines.wrap("  ", fault.action(), width()));
+            }
+            if (isBrief) {
+                boolean isCut = fault.effect().sort() == FaultEffect.Sort.CUT;
+                evidence(span.evidence(), isCut && span.isProven(), false);
+            } else {
+                span.evidence().forEach(line -> say(paint().dim("  " + line)));
+            }
+        }
+
+        /** Returns the fields of 'history show', and those of the verb that injects a fault. */
+        private static ObjectNode fields(RecordedFault fault) {
+            ObjectNode object = JsonMapper.shared().createObjectNode();
+            object.put("fault", fault.id()).put("kind", fault.span().kind());
+            ObjectNode recorded = JsonMapper.shared().valueToTree(fault.span());
+            return object.setAll(recorded);
         }
     }
 
@@ -171,7 +163,7 @@ public final class FaultCommands {
     /**
      * @param which numbers of faults, nodes, kinds or families; without any, all faults match
      */
-    private static List<FaultInForce> matching(List<FaultInForce> faults, List<String> which) {
+    private static List<RecordedFault> matching(List<RecordedFault> faults, List<String> which) {
         return faults.stream()
                 .filter(
                         fault ->
@@ -180,22 +172,22 @@ public final class FaultCommands {
                 .toList();
     }
 
-    private static boolean matches(FaultInForce fault, String which) {
+    private static boolean matches(RecordedFault fault, String which) {
         if (which.matches("[0-9]+")) {
-            return which.equals(Long.toString(fault.fault().id()));
+            return which.equals(Long.toString(fault.id()));
         }
         Pattern word = Pattern.compile("\\b" + Pattern.quote(which) + "\\b");
-        return fault.fault().kind().startsWith(which)
+        return fault.span().kind().startsWith(which)
                 || isOfFamily(fault, which)
                 || word.matcher(fault.words()).find()
-                || word.matcher(fault.fault().action().toString()).find();
+                || word.matcher(fault.span().action()).find();
     }
 
-    private static boolean isOfFamily(FaultInForce fault, String family) {
+    private static boolean isOfFamily(RecordedFault fault, String family) {
         return Stream.of(FaultKind.values())
                 .anyMatch(
                         kind ->
-                                kind.label().equals(fault.fault().kind())
+                                kind.label().equals(fault.span().kind())
                                         && kind.family().label().equals(family));
     }
 }

@@ -200,7 +200,7 @@ public final class NodeFaultCommands {
 
         private int reset(List<String> affected) throws InterruptedException {
             List<FaultInForce> wrong =
-                    cluster().faults().stream()
+                    healable().stream()
                             .filter(
                                     fault ->
                                             fault.fault().action()

@@ -133,7 +133,7 @@ public final class OperatorCommands {
                 if (isJson()) {
                     json(ConfigView.objects(nodes));
                 } else {
-                    say(ConfigView.lines(nodes, cluster().faultActions(), width(), paint()));
+                    say(ConfigView.lines(nodes, cluster().faultEffects(), width(), paint()));
                 }
                 return 0;
             }

@@ -43,9 +43,9 @@ final class Driver implements OwnerThread.Job {
     final @Nullable Travel travel;
     final Pacer pacer;
     final Lookout lookout;
+    final StateFiles states;
     private final Consumer<News> announce;
     private final Observer observer = new Observer();
-    private final StateFiles states;
     private final Path folder;
     private final @Nullable SimulationEnd simulationEnd;
     private @Nullable RuntimeException failure;
@@ -206,7 +206,7 @@ final class Driver implements OwnerThread.Job {
         ActiveFault fault = faults.withId(change.faultId());
         if (fault != null) {
             recorder.faultChanged(fault, change, nanos);
-            faults.changed(fault, change, nanos);
+            faults.changed(fault, change);
         }
     }
 

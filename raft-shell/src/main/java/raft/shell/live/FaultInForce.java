@@ -4,11 +4,9 @@ import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultOutcome;
 
 /**
- * An active fault.
+ * A fault of the shell's own cluster, as 'heal' needs it.
  *
  * @param words the command that injected it
  * @param outcome evidence for its effect
- * @param sinceNanos when it was injected, on the cluster's clock
  */
-public record FaultInForce(
-        String words, ActiveFault fault, FaultOutcome outcome, long sinceNanos) {}
+public record FaultInForce(String words, ActiveFault fault, FaultOutcome outcome) {}

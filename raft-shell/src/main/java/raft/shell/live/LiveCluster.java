@@ -18,16 +18,20 @@ import raft.harness.explain.query.ClientNames;
 import raft.harness.explain.report.Results;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultAction;
+import raft.harness.faults.FaultEffect;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.judge.Gate;
+import raft.harness.judge.RunRecord;
 import raft.harness.run.SessionRecord;
 import raft.harness.run.SessionResults;
 import raft.harness.subject.follow.FollowedCluster;
+import raft.harness.subject.follow.Playhead;
 import raft.harness.virtual.sim.travel.Decision;
 import raft.harness.virtual.sim.travel.Travel;
 import raft.harness.workload.Workload;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,6 +43,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * A cluster that a user drives by hand. Any thread may call its methods.
@@ -61,6 +66,11 @@ public final class LiveCluster implements AutoCloseable {
     private final Cluster cluster;
     private final Path folder;
     private final boolean loaded;
+    private final RunClock clock;
+    private final SavedTransitions savedTransitions;
+
+    /** The faults of the run that this shell follows; null if the cluster is its own. */
+    private final @Nullable HostFaults hostFaults;
 
     /** Starts a cluster that reports its events to a listener. */
     @FunctionalInterface
@@ -90,6 +100,10 @@ public final class LiveCluster implements AutoCloseable {
         this.driver = new Driver(maker, folder, header, announce, speed, firstProcess);
         this.cluster = driver.cluster;
         this.owner = driver.owner;
+        Path shown = shownRun();
+        this.clock = new RunClock(shown, cluster.utcMillis() - cluster.nowNanos() / 1_000_000);
+        this.savedTransitions = new SavedTransitions(folder);
+        this.hostFaults = shown.equals(folder) ? null : new HostFaults(shown, driver::warn);
         owner.start();
     }
 
@@ -108,18 +122,56 @@ public final class LiveCluster implements AutoCloseable {
         return folder;
     }
 
+    /** Returns the run whose faults and clock the shell shows: that of its host, or its own. */
+    public Path shownRun() {
+        Guest.Host host = host();
+        return host == null || host.record().isEmpty() ? folder : Path.of(host.record());
+    }
+
     /** Returns the last known status of all nodes. */
     public List<NodeStatus> latest() {
         return driver.lookout.latest();
     }
 
-    public List<FaultInForce> faults() {
+    /** Returns the faults that this shell can heal. */
+    public List<FaultInForce> healable() {
         return driver.faults.inForce();
     }
 
-    /** Returns what the active faults do. */
-    public List<FaultAction> faultActions() {
-        return faults().stream().map(active -> active.fault().action()).toList();
+    /** Returns the faults that were requested so far, including those that have ended. */
+    public List<RecordedFault> recordedFaults() {
+        Stream<RecordedFault> all =
+                hostFaults == null
+                        ? driver.recorder.faults().stream().map(driver.faults::described)
+                        : hostFaults.read().stream()
+                                .map(span -> new RecordedFault(span, null, null));
+        long nanos = shownNanos();
+        return all.filter(fault -> fault.span().askedNanos() <= nanos).toList();
+    }
+
+    public List<RecordedFault> activeFaults() {
+        long nanos = shownNanos();
+        return recordedFaults().stream().filter(fault -> fault.isActiveAt(nanos)).toList();
+    }
+
+    /** Returns what the active faults do. A cut counts only after its proof. */
+    public List<FaultEffect> faultEffects() {
+        return activeFaults().stream()
+                .filter(fault -> fault.span().isProven() || fault.effect().links().isEmpty())
+                .map(RecordedFault::effect)
+                .toList();
+    }
+
+    /** Returns the moment of a played run, or Long.MAX_VALUE if all that is recorded is past. */
+    public long shownNanos() {
+        FollowedCluster played = played();
+        Playhead playhead = played == null ? null : played.playhead();
+        return playhead == null ? Long.MAX_VALUE : playhead.nanos();
+    }
+
+    /** Returns the time of a {@link Transition} on the run's clock. */
+    public long nanosOf(long transitionMillis) {
+        return isSimulated() ? transitionMillis * 1_000_000 : clock.nanos(transitionMillis);
     }
 
     /** Returns the results of the newest workload, or null if none has run. */
@@ -211,9 +263,27 @@ public final class LiveCluster implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns what changed in the nodes, see {@link Inspection#transitions}. */
+    /**
+     * Returns what changed in the nodes, see {@link Inspection#transitions}. That includes the past
+     * of nodes that are down.
+     */
     public List<Transition> transitions(Map<String, Transition> after) throws InterruptedException {
+        if (saveTransitions(ASK_MILLIS)) {
+            try {
+                return savedTransitions.after(after);
+            } catch (IOException e) {
+                throw new UncheckedIOException("the files of the run cannot be read", e);
+            }
+        }
         return inspect(nodes -> nodes.transitions(after, ASK_MILLIS), List::of);
+    }
+
+    /** Saves the newest changes of real nodes. Returns false if this shell saves none. */
+    private boolean saveTransitions(long timeoutMillis) throws InterruptedException {
+        StateFiles states = driver.states;
+        Supplier<RunRecord> record = () -> driver.recorder.record().run();
+        OwnerThread.result(owner.ask(() -> states.askForTransitions(record.get(), timeoutMillis)));
+        return owner.ask(() -> states.saveTransitions(record.get()));
     }
 
     /** Asks the nodes a question. The owner thread does not wait for their answers. */
@@ -278,6 +348,10 @@ public final class LiveCluster implements AutoCloseable {
     /** Injects a fault and waits until its effect is proven, or the proof fails. */
     public FaultInForce inject(String typed, String kind, FaultAction action)
             throws InterruptedException {
+        if (!(action instanceof FaultAction.Cut || action instanceof FaultAction.Packets)) {
+            // The fault may end a node, which then cannot report its last changes.
+            saveTransitions(Lookout.STATUS_MILLIS);
+        }
         ActiveFault fault = owner.ask(() -> driver.faults.create(typed, kind, action));
         FaultOutcome outcome =
                 owner.await(
@@ -285,7 +359,7 @@ public final class LiveCluster implements AutoCloseable {
                             driver.faults.await(fault, answer);
                             driver.inject(typed, fault);
                         });
-        return new FaultInForce(typed, fault, outcome, ask(Cluster::nowNanos));
+        return new FaultInForce(typed, fault, outcome);
     }
 
     /** Heals a fault and waits until the fault is proven gone, or the proof fails. */

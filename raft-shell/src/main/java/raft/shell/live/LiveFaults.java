@@ -3,6 +3,7 @@ package raft.shell.live;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Completion;
+import raft.harness.explain.why.FaultSpan;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultOutcome;
@@ -12,14 +13,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The faults of a cluster that a user drives: which ones are active, and which outcomes a command
- * waits for. Any thread may call {@link #inForce}; the rest is for the {@link OwnerThread}.
+ * waits for. Any thread may call {@link #inForce} and {@link #described}; the rest is for the
+ * {@link OwnerThread}.
  */
 final class LiveFaults {
     private final Map<Long, ActiveFault> known = new HashMap<>();
-    private final Map<Long, String> commands = new HashMap<>();
+    private final Map<Long, String> commands = new ConcurrentHashMap<>();
     private final Map<Long, FaultInForce> active = new TreeMap<>();
     private final Map<Long, CompletableFuture<FaultOutcome>> awaited = new HashMap<>();
     private volatile List<FaultInForce> inForce = List.of();
@@ -27,6 +30,11 @@ final class LiveFaults {
 
     List<FaultInForce> inForce() {
         return inForce;
+    }
+
+    /** Adds what only this shell knows of a fault. */
+    RecordedFault described(FaultSpan span) {
+        return new RecordedFault(span, commands.get(span.number()), null);
     }
 
     /** Gives a fault that the user typed its number. */
@@ -61,13 +69,13 @@ final class LiveFaults {
         awaited.put(fault.id(), answer);
     }
 
-    void changed(ActiveFault fault, Completion.FaultChange change, long nanos) {
+    void changed(ActiveFault fault, Completion.FaultChange change) {
         if (!change.injected()) {
             active.remove(fault.id());
             inForce = List.copyOf(active.values());
         } else if (lasts(fault) && change.outcome().status() != FaultOutcome.Status.SKIPPED) {
             String command = commands.getOrDefault(fault.id(), fault.kind());
-            add(new FaultInForce(command, fault, change.outcome(), nanos));
+            add(new FaultInForce(command, fault, change.outcome()));
         }
         CompletableFuture<FaultOutcome> waiting = awaited.remove(fault.id());
         if (waiting != null) {

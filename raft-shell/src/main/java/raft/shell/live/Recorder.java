@@ -11,7 +11,9 @@ import raft.harness.cluster.HistoryEventFactory;
 import raft.harness.cluster.Invocation;
 import raft.harness.explain.report.FaultFile;
 import raft.harness.explain.report.SavedRun;
+import raft.harness.explain.why.FaultSpan;
 import raft.harness.faults.ActiveFault;
+import raft.harness.faults.FaultEffect;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.Findings;
 import raft.harness.run.SessionRecord;
@@ -21,7 +23,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -31,7 +35,7 @@ import java.util.function.Consumer;
  *
  * <p>As in a test, an invocation is recorded before the request is sent, and a completion after the
  * answer has arrived. If the file cannot be written, the user is told once and the session
- * continues. Only the cluster's owner thread may use a recorder.
+ * continues. Any thread may call {@link #faults}; the rest is for the {@link OwnerThread}.
  */
 final class Recorder {
     private static final FaultOutcome NOTHING_LEFT =
@@ -42,6 +46,8 @@ final class Recorder {
     private final Consumer<String> complain;
     private final List<HistoryEvent> events = new ArrayList<>();
     private final Map<String, Long> simulatedTerms = new HashMap<>();
+    private final Map<String, FaultEffect> effects = new HashMap<>();
+    private final Map<String, FaultSpan> spans = Collections.synchronizedMap(new LinkedHashMap<>());
     private SessionRecord record;
     private HistoryEventFactory historyEventFactory = new HistoryEventFactory();
     private @Nullable HistoryWriter writer;
@@ -58,6 +64,7 @@ final class Recorder {
     void restart() {
         close();
         events.clear();
+        spans.clear();
         simulatedTerms.clear();
         record = new SessionRecord(header.nodes());
         historyEventFactory = new HistoryEventFactory();
@@ -95,6 +102,7 @@ final class Recorder {
                 giveUp(e);
             }
         }
+        effects.put(ActiveFault.name(fault.kind(), fault.id()), FaultEffect.of(fault.action()));
         write(historyEventFactory.faultAsked(fault, true, nowNanos));
         record.injectionAsked(fault, isTyped, nowNanos);
     }
@@ -134,6 +142,9 @@ final class Recorder {
 
     private HistoryEvent write(HistoryEvent event) {
         events.add(event);
+        if (event.process() == HistoryEvent.NEMESIS) {
+            FaultSpan.add(spans, event, effects);
+        }
         HistoryWriter out = writer;
         if (out != null) {
             try {
@@ -160,6 +171,11 @@ final class Recorder {
 
     History history() {
         return new History(header, List.copyOf(events));
+    }
+
+    /** Returns the faults of the history. */
+    List<FaultSpan> faults() {
+        return List.copyOf(spans.values());
     }
 
     /** Returns the record of the present history. A {@link #restart} replaces it. */

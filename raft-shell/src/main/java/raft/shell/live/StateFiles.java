@@ -11,6 +11,7 @@ import raft.harness.run.Witness;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -47,6 +48,35 @@ final class StateFiles {
         } catch (IOException e) {
             failed(e);
         }
+    }
+
+    /**
+     * Asks the nodes for their changes now.
+     *
+     * @return completes when {@link #saveTransitions} can save them
+     */
+    CompletableFuture<?> askForTransitions(RunRecord record, long timeoutMillis) {
+        try {
+            if (!ended && witness != null) {
+                return witness.askForTransitions(record, cluster.nowNanos(), timeoutMillis);
+            }
+        } catch (IOException e) {
+            failed(e);
+        }
+        return CompletableFuture.completedFuture(false);
+    }
+
+    /** Returns whether the file has the changes that the nodes have reported. */
+    boolean saveTransitions(RunRecord record) {
+        if (ended || witness == null) {
+            return false;
+        }
+        try {
+            witness.saveTransitions(record, cluster.nowNanos());
+        } catch (IOException e) {
+            failed(e);
+        }
+        return !ended;
     }
 
     /** Returns null if nothing was saved. */

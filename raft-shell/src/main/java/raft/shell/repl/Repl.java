@@ -18,13 +18,12 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine;
 
+import raft.checker.history.RunTime;
 import raft.harness.cluster.NodeStatus;
-import raft.harness.explain.why.FaultSpan;
-import raft.harness.subject.follow.FollowedCluster;
 import raft.shell.command.SafeOutput;
-import raft.shell.live.FaultInForce;
 import raft.shell.live.LiveCluster;
 import raft.shell.live.News;
+import raft.shell.live.RecordedFault;
 import raft.shell.live.Session;
 import raft.shell.live.Tally;
 import raft.shell.view.Paint;
@@ -401,7 +400,7 @@ public final class Repl {
         StringBuilder text = new StringBuilder(" ");
         text.append(up.kind());
         if (up.isSimulated()) {
-            text.append(String.format(Locale.ROOT, " %.3f s", up.seenNanos() / 1e9));
+            text.append(" ").append(RunTime.millis(up.seenNanos()));
             text.append(
                     up.speed() == 0
                             ? " (stopped)"
@@ -417,11 +416,7 @@ public final class Repl {
         if (silent > 0) {
             text.append(" | silent nodes: ").append(silent);
         }
-        FollowedCluster played = up.played();
-        List<String> faults =
-                played == null
-                        ? up.faults().stream().map(FaultInForce::words).toList()
-                        : played.activeFaults().stream().map(FaultSpan::kind).toList();
+        List<String> faults = up.activeFaults().stream().map(RecordedFault::words).toList();
         text.append(" | ")
                 .append(faults.isEmpty() ? "no active faults" : String.join(", ", faults));
         Tally tally = up.tally();

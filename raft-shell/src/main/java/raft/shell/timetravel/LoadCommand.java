@@ -10,6 +10,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import raft.checker.history.HistoryHeader;
+import raft.checker.history.RunTime;
 import raft.checker.model.Isolation;
 import raft.harness.cluster.ClusterKind;
 import raft.harness.explain.report.RunList;
@@ -375,7 +376,7 @@ public final class LoadCommand extends Verb {
                                 + ", "
                                 + run.eventCount()
                                 + " events in "
-                                + seconds(run.endNanos()),
+                                + RunTime.millis(run.endNanos()),
                         width()));
         if (!note.isEmpty()) {
             say(TextLines.wrap("", note, width()));

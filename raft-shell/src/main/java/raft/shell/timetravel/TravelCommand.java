@@ -5,6 +5,7 @@ import com.google.common.collect.ImmutableMap;
 import raft.checker.Budget;
 import raft.checker.Verdict;
 import raft.checker.history.History;
+import raft.checker.history.RunTime;
 import raft.harness.judge.Evidence;
 import raft.harness.judge.Judge;
 import raft.harness.judge.Judges;
@@ -47,7 +48,7 @@ public abstract class TravelCommand extends Verb {
         if (isJson()) {
             json(ImmutableMap.of("event", cursor.eventCount(), "seconds", cursor.nanos() / 1e9));
         } else {
-            say("at #" + cursor.eventCount() + ", " + seconds(cursor.nanos()));
+            say("at #" + cursor.eventCount() + ", " + RunTime.millis(cursor.nanos()));
         }
     }
 
@@ -147,7 +148,7 @@ public abstract class TravelCommand extends Verb {
                         Locale.ROOT,
                         "#%-6d %s  %s",
                         moment.number(),
-                        seconds(moment.occurrence().timeNanos()),
+                        RunTime.millis(moment.occurrence().timeNanos()),
                         moment.occurrence().what()));
         return line.toString();
     }
@@ -211,7 +212,7 @@ public abstract class TravelCommand extends Verb {
                 Locale.ROOT,
                 "at #%d, %s%s",
                 travel.eventCount(),
-                Verb.seconds(travel.nowNanos()),
+                RunTime.millis(travel.nowNanos()),
                 broken.isEmpty() ? "" : ": an invariant is broken");
     }
 }

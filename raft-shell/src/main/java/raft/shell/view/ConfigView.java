@@ -1,7 +1,7 @@
 package raft.shell.view;
 
 import raft.harness.cluster.NodeStatus;
-import raft.harness.faults.FaultAction;
+import raft.harness.faults.FaultEffect;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -22,7 +22,7 @@ public final class ConfigView {
     private ConfigView() {}
 
     public static List<String> lines(
-            List<NodeStatus> nodes, List<FaultAction> faults, int width, Paint paint) {
+            List<NodeStatus> nodes, List<FaultEffect> faults, int width, Paint paint) {
         Table table =
                 new Table()
                         .column("node", false, 100)

@@ -1,8 +1,8 @@
 package raft.shell.view;
 
 import raft.harness.cluster.NodeStatus;
-import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultEffect;
+import raft.harness.faults.Link;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -14,7 +14,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Shows the status of all nodes as a table. Unknown values are "-". */
 public final class StatusView {
@@ -33,13 +35,13 @@ public final class StatusView {
      * @param faults the active faults; a column that shows one is among the last to be left out
      */
     public static List<String> lines(
-            List<NodeStatus> nodes, List<FaultAction> faults, int width, Paint paint) {
-        boolean hasDiskFault = faults.stream().anyMatch(FaultAction.Disk.class::isInstance);
+            List<NodeStatus> nodes, List<FaultEffect> faults, int width, Paint paint) {
+        boolean hasDiskFault = faults.stream().anyMatch(StatusView::isOfDisk);
         boolean hasWrongClock =
-                faults.stream().anyMatch(FaultAction.Clock.class::isInstance)
+                faults.stream().anyMatch(fault -> fault.skew() != null)
                         || nodes.stream().anyMatch(StatusView::isOff);
         boolean hasLinkFault =
-                faults.stream().anyMatch(fault -> !FaultEffect.of(fault).links().isEmpty())
+                faults.stream().anyMatch(fault -> !fault.links().isEmpty())
                         || nodes.stream().anyMatch(StatusView::isCut);
         Table table =
                 new Table()
@@ -78,7 +80,7 @@ public final class StatusView {
             table.cell(word(json, "durableIndex"));
             String clock = clock(node, faults);
             table.cell(clock, text -> clock.equals("ok") ? text : paint.unsure(text));
-            table.cell(links(json));
+            table.cell(links(node, faults));
         }
         List<String> lines = new ArrayList<>(table.lines(width, paint));
         lines.addAll(disagreement(nodes, width, paint));
@@ -92,13 +94,14 @@ public final class StatusView {
         return lines;
     }
 
+    private static boolean isOfDisk(FaultEffect fault) {
+        return !fault.disks().isEmpty() || fault.sort() == FaultEffect.Sort.POWER_LOSS;
+    }
+
     /** Returns the fault that keeps a node from answering, or "no answer". */
-    static String silence(String node, List<FaultAction> faults) {
+    static String silence(String node, List<FaultEffect> faults) {
         List<FaultEffect> effects =
-                faults.stream()
-                        .map(FaultEffect::of)
-                        .filter(effect -> effect.nodes().contains(node))
-                        .toList();
+                faults.stream().filter(effect -> effect.nodes().contains(node)).toList();
         if (effects.stream().anyMatch(effect -> effect.sort() == FaultEffect.Sort.POWER_LOSS)) {
             return "no power";
         }
@@ -197,18 +200,20 @@ public final class StatusView {
     }
 
     /** Shows the offset that the node reports. Faults add what that offset does not show. */
-    private static String clock(NodeStatus node, List<FaultAction> faults) {
+    private static String clock(NodeStatus node, List<FaultEffect> faults) {
         long jumpedMillis = 0;
         List<String> parts = new ArrayList<>();
-        for (FaultAction fault : faults) {
-            if (fault instanceof FaultAction.Clock clock && clock.nodes().contains(node.node())) {
-                switch (clock) {
-                    case FaultAction.ClockJump jump -> jumpedMillis += jump.offsetMillis();
-                    case FaultAction.ClockDrift drift ->
-                            parts.add("×" + drift.ratePercent() / 100.0);
-                    case FaultAction.ClockStrobe _ -> parts.add("jumps");
-                    case FaultAction.ClockReset _ -> {}
-                }
+        for (FaultEffect fault : faults) {
+            FaultEffect.Skew skew = fault.skew();
+            if (skew == null || !skew.nodes().contains(node.node())) {
+                continue;
+            }
+            if (skew.isRepeated()) {
+                parts.add("jumps");
+            } else if (skew.ratePercent() != 100) {
+                parts.add("×" + skew.ratePercent() / 100.0);
+            } else {
+                jumpedMillis += skew.offsetMillis();
             }
         }
         NodeStatus.Clock reported = node.clock();
@@ -237,25 +242,51 @@ public final class StatusView {
     }
 
     private static boolean isCut(NodeStatus node) {
-        return links(parse(node.json())).startsWith(CUT);
+        return links(node, List.of()).startsWith(CUT);
     }
 
-    private static String links(JsonNode json) {
-        JsonNode peers = json.path("peers");
-        if (!peers.isArray() || peers.isEmpty()) {
-            return "-";
-        }
-        List<String> broken = new ArrayList<>();
+    /** Shows the links that a fault cuts, because a node notices that only after a timeout. */
+    private static String links(NodeStatus node, List<FaultEffect> faults) {
+        JsonNode peers = parse(node.json()).path("peers");
+        Map<String, String> broken = new TreeMap<>();
         for (JsonNode peer : peers) {
             if (!peer.path("connected").asBoolean(true)) {
-                broken.add(peer.path("id").asString("?"));
+                String name = peer.path("id").asString("?");
+                broken.put(name, name);
             }
         }
-        return broken.isEmpty() ? "all" : CUT + String.join(",", broken);
+        List<String> cutTo = cutTo(node.node(), faults);
+        cutTo.forEach(peer -> broken.put(peer, "->" + peer));
+        for (String peer : cutFrom(node.node(), faults)) {
+            broken.put(peer, cutTo.contains(peer) ? peer : "<-" + peer);
+        }
+        if (!broken.isEmpty()) {
+            return CUT + String.join(",", broken.values());
+        }
+        boolean isKnown = (peers.isArray() && !peers.isEmpty()) || cutLinks(faults).count() > 0;
+        return isKnown ? "all" : "-";
+    }
+
+    private static Stream<Link> cutLinks(List<FaultEffect> faults) {
+        return faults.stream()
+                .filter(fault -> fault.sort() == FaultEffect.Sort.CUT)
+                .flatMap(fault -> fault.links().stream())
+                .distinct();
+    }
+
+    /** Returns the nodes that get no message of this node. */
+    private static List<String> cutTo(String node, List<FaultEffect> faults) {
+        return cutLinks(faults).filter(link -> link.from().equals(node)).map(Link::to).toList();
+    }
+
+    /** Returns the nodes whose messages do not reach this node. */
+    private static List<String> cutFrom(String node, List<FaultEffect> faults) {
+        return cutLinks(faults).filter(link -> link.to().equals(node)).map(Link::from).toList();
     }
 
     /** Returns one object per node, for JSON. */
-    public static List<Map<String, Object>> objects(List<NodeStatus> nodes) {
+    public static List<Map<String, Object>> objects(
+            List<NodeStatus> nodes, List<FaultEffect> faults) {
         List<Map<String, Object>> all = new ArrayList<>();
         for (NodeStatus node : nodes) {
             Map<String, Object> one = new LinkedHashMap<>();
@@ -270,6 +301,8 @@ public final class StatusView {
                 one.put("appliedIndex", node.appliedIndex());
                 one.put("status", parse(node.json()));
             }
+            one.put("cutTo", cutTo(node.node(), faults));
+            one.put("cutFrom", cutFrom(node.node(), faults));
             all.add(one);
         }
         return all;

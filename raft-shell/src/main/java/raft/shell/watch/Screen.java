@@ -3,6 +3,7 @@ package raft.shell.watch;
 import org.jline.utils.AttributedString;
 import org.jspecify.annotations.Nullable;
 
+import raft.checker.history.RunTime;
 import raft.harness.faults.FaultWords;
 import raft.harness.faults.Link;
 import raft.shell.view.Paint;
@@ -120,10 +121,13 @@ final class Screen {
         int shown = faults.size() > FAULT_LINES_MAX ? FAULT_LINES_MAX - 1 : faults.size();
         for (Fault fault : faults.subList(0, shown)) {
             String what = FaultWords.action(fault.effect());
+            String doubt = fault.isProven() ? "" : paint.unsure(" (not proven)");
             canvas.put(
                     row++,
                     left + 11,
-                    paint.bad(fault.name()) + (what.equals(fault.name()) ? "" : ": " + what));
+                    paint.bad(fault.name())
+                            + doubt
+                            + (what.equals(fault.name()) ? "" : ": " + what));
         }
         if (shown < faults.size()) {
             canvas.put(row++, left + 11, "and " + (faults.size() - shown) + " more");
@@ -323,12 +327,12 @@ final class Screen {
             canvas.put(from + 1, column, "none yet");
         }
         int row = from + 1;
-        for (Event event : events.subList(Math.max(0, events.size() - room), events.size())) {
+        for (Event event : LatestEvents.chosen(events, room)) {
             String words =
                     event.role().isEmpty()
                             ? event.words()
                             : paint.role(event.role(), event.words());
-            canvas.put(row++, column, paint.dim(event.when()) + "  " + words);
+            canvas.put(row++, column, paint.dim(RunTime.millis(event.nanos())) + "  " + words);
         }
     }
 

@@ -12,7 +12,7 @@ import java.util.List;
  * Everything that the screen shows, at one moment.
  *
  * @param title which cluster this is
- * @param clock the event count and time of a simulated cluster; "" for other clusters
+ * @param clock the time of the run, with the event count if it is simulated; "" if unknown
  * @param speed simulated seconds per second; null if the cluster does not run in virtual time
  * @param foreign whether another process started the cluster; if so, only that process can inject
  *     faults
@@ -63,17 +63,19 @@ record Snapshot(
     record Message(String from, String to, String what, double progress) {}
 
     /**
-     * @param when time of day, or simulated time
+     * @param nanos on the run's clock
      * @param role the new role if a node changed its role, otherwise ""
+     * @param isMilestone whether it is the start or end of a fault, or an election that was won
      */
-    record Event(String when, String words, String role) {}
+    record Event(long nanos, String words, String role, boolean isMilestone) {}
 
     /**
      * An active fault.
      *
      * @param name the shell command that injected the fault, or the kind of fault
+     * @param isProven whether its effect is proven
      */
-    record Fault(String name, FaultEffect effect) {
+    record Fault(String name, FaultEffect effect, boolean isProven) {
         /** Returns what the fault does to a node's process. */
         State state(String node) {
             return switch (effect.holds(node)) {

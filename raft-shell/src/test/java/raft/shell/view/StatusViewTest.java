@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 
 import raft.harness.cluster.NodeStatus;
 import raft.harness.faults.FaultAction;
+import raft.harness.faults.FaultEffect;
 import raft.harness.faults.Link;
 
 import java.util.List;
@@ -16,6 +17,10 @@ import java.util.stream.Stream;
 final class StatusViewTest {
     private static NodeStatus node(String name, String role, long term, @Nullable String leader) {
         return new NodeStatus(name, true, role, term, leader, 0, 0, 0, "");
+    }
+
+    private static List<FaultEffect> effects(FaultAction... actions) {
+        return Stream.of(actions).map(FaultEffect::of).toList();
     }
 
     private static String said(NodeStatus... nodes) {
@@ -125,11 +130,27 @@ final class StatusViewTest {
     }
 
     @Test
+    void cutLinksAreShownBeforeTheNodesNoticeThem() {
+        String json = "{\"peers\":[{\"id\":\"other\",\"connected\":true}]}";
+        List<NodeStatus> nodes =
+                Stream.of("n1", "n2", "n3", "n4")
+                        .map(name -> new NodeStatus(name, true, "follower", 1, null, 0, 0, 0, json))
+                        .toList();
+        List<Link> cut = List.of(new Link("n1", "n2"), new Link("n2", "n1"), new Link("n1", "n3"));
+
+        List<String> lines =
+                StatusView.lines(nodes, effects(new FaultAction.Cut(cut)), 80, Paint.of(false));
+
+        assertThat(lines.stream().map(line -> line.replaceFirst(".*  ", "")))
+                .containsExactly("links", "no n2,->n3", "no n1", "no <-n1", "all");
+    }
+
+    @Test
     void aColumnThatShowsAnActiveFaultIsNotLeftOut() {
         String json = "{\"votedFor\":\"n1\",\"durableIndex\":77,\"peers\":[{\"id\":\"n2\"}]}";
         NodeStatus node = new NodeStatus("n1", true, "follower", 2, "n2", 1, 1, 1, json);
-        List<FaultAction> faults =
-                List.of(
+        List<FaultEffect> faults =
+                effects(
                         new FaultAction.ClockJump(List.of("n1"), 5_000),
                         new FaultAction.ClockDrift(List.of("n1"), 150),
                         new FaultAction.SlowDisk(List.of("n1"), 100),
@@ -145,8 +166,8 @@ final class StatusViewTest {
     void aSilentNodeShowsTheFaultThatExplainsIt() {
         List<NodeStatus> nodes =
                 Stream.of("n1", "n2", "n3", "n4", "n5").map(NodeStatus::unreachable).toList();
-        List<FaultAction> faults =
-                List.of(
+        List<FaultEffect> faults =
+                effects(
                         new FaultAction.Pause(List.of("n1", "n3")),
                         new FaultAction.Kill(List.of("n1")),
                         new FaultAction.Stop(List.of("n2")),

@@ -71,14 +71,18 @@ final class ScreenTest {
                         fault("kill n4", "kill [n4]"),
                         fault("pause n5", "pause [n5]")),
                 List.of(
-                        new Event("0.612 s", "n1 became leader in term 1", "leader"),
-                        new Event("1.804 s", "n3 starts an election in term 2", "candidate"),
-                        new Event("1.811 s", "n3 became leader in term 2", "leader")),
+                        new Event(612_000_000, "n1 became leader in term 1", "leader", true),
+                        new Event(
+                                1_804_000_000,
+                                "n3 starts an election in term 2",
+                                "candidate",
+                                false),
+                        new Event(1_811_000_000, "n3 became leader in term 2", "leader", true)),
                 "");
     }
 
     private static Fault fault(String name, String action) {
-        return new Fault(name, OlderActions.effect(name, action));
+        return new Fault(name, OlderActions.effect(name, action), true);
     }
 
     private static Snapshot longNames() {

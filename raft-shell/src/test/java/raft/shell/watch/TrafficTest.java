@@ -10,13 +10,9 @@ import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryWriter;
 import raft.checker.history.Value;
-import raft.harness.explain.earlier.OlderActions;
-import raft.shell.watch.Snapshot.Fault;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -59,29 +55,17 @@ final class TrafficTest {
     @Test
     void aHistoryIsFollowedWhileItGrows() throws IOException {
         Path file = folder.resolve("history.jsonl");
-        HistoryTail tail = new HistoryTail(file);
+        HistoryTail tail = new HistoryTail(folder);
         tail.read(Long.MAX_VALUE);
         assertThat(tail.traffic()).isNull();
         HistoryHeader header =
                 new HistoryHeader(HistoryHeader.SCHEMA, "r1", "register", "", List.of("n1"), 1);
-        Value killed = new Value.Seq(List.of(Value.of("kill [n1]")));
         try (HistoryWriter writer = new HistoryWriter(file, header)) {
             for (HistoryEvent event : requests(0)) {
                 writer.append(event);
             }
-            writer.append(event(1100, HistoryEvent.NEMESIS, Type.INVOKE, "inject", killed));
         }
-        String healed =
-                HistoryWriter.line(event(1200, HistoryEvent.NEMESIS, Type.OK, "heal", killed));
-        Files.writeString(file, healed.substring(0, 30), StandardOpenOption.APPEND);
         tail.read(Long.MAX_VALUE);
-        assertThat(tail.faults())
-                .containsExactly(
-                        new Fault("kill-leader #1", OlderActions.effect("kill", "kill [n1]")));
-        assertThat(tail.faults().getFirst().state("n1")).isEqualTo(Snapshot.State.DEAD);
         assertThat(tail.traffic()).isNotNull();
-        Files.writeString(file, healed.substring(30) + "\n", StandardOpenOption.APPEND);
-        tail.read(Long.MAX_VALUE);
-        assertThat(tail.faults()).isEmpty();
     }
 }

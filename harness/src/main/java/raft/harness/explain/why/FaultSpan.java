@@ -160,6 +160,12 @@ public record FaultSpan(
         return name.replaceFirst(" [#@]\\d+$", "");
     }
 
+    /** Returns the number in the name, for example 3 for "kill-leader #3"; 0 if it has none. */
+    public long number() {
+        String suffix = name.substring(kind().length());
+        return suffix.isEmpty() ? 0 : Long.parseLong(suffix.substring(" #".length()));
+    }
+
     /**
      * Returns when the healing of the fault began, or the end of the run if it never did. The proof
      * that the fault is gone can take much longer, for example if a node starts slowly.
@@ -174,6 +180,11 @@ public record FaultSpan(
     /** Returns whether {@link #endNanos} is a moment of the fault, and not the end of the run. */
     public boolean hasEnded() {
         return endNanos(Long.MAX_VALUE) != Long.MAX_VALUE;
+    }
+
+    /** Returns whether the fault was requested by a time, and had not ended then. */
+    public boolean isActiveAt(long nanos) {
+        return askedNanos <= nanos && (!hasEnded() || nanos < endNanos(Long.MAX_VALUE));
     }
 
     /**
@@ -217,7 +228,8 @@ public record FaultSpan(
         return List.copyOf(spans.values());
     }
 
-    private static void add(
+    /** Adds an event of the nemesis to the faults of a history, which are kept by their names. */
+    public static void add(
             Map<String, FaultSpan> spans, HistoryEvent event, Map<String, FaultEffect> effects) {
         long at = event.timeNanos();
         List<String> words = words(event.value());
@@ -268,7 +280,7 @@ public record FaultSpan(
     }
 
     /** Returns the effect of the fault that this event injects. */
-    public static FaultEffect effectOf(HistoryEvent injection, Map<String, FaultEffect> recorded) {
+    private static FaultEffect effectOf(HistoryEvent injection, Map<String, FaultEffect> recorded) {
         String name = Value.plain(injection.key());
         FaultEffect effect = recorded.get(name);
         return effect != null

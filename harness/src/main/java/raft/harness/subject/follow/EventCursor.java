@@ -7,7 +7,6 @@ import raft.harness.explain.report.Counterexample;
 import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.why.DetectedFailure;
-import raft.harness.explain.why.FaultSpan;
 import raft.harness.explain.why.RecordedFacts;
 import raft.harness.judge.Rules;
 import raft.harness.virtual.sim.travel.Moment;
@@ -106,15 +105,6 @@ public final class EventCursor {
         return facts.failures().stream()
                 .min(Comparator.comparingLong(DetectedFailure::toNanos))
                 .orElse(null);
-    }
-
-    /** Any thread may call this. */
-    List<FaultSpan> activeFaults() {
-        long now = nanos();
-        return facts.faults().stream()
-                .filter(fault -> !fault.status().equals("skipped"))
-                .filter(fault -> fault.askedNanos() <= now && now < fault.endNanos(Long.MAX_VALUE))
-                .toList();
     }
 
     /** Returns the lines that a node has printed so far. */

@@ -6,7 +6,6 @@ import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.Outcomes.Ending;
-import raft.harness.explain.why.FaultSpan;
 import raft.harness.real.docker.GuestCluster;
 import raft.harness.real.docker.engine.RunningCluster;
 import raft.harness.real.host.GuestOfNodes;
@@ -30,7 +29,7 @@ public final class FollowedCluster extends GuestOfNodes {
     private final Recording recording;
     private final @Nullable Playhead playhead;
     private @Nullable SystemClients clients;
-    private volatile @Nullable EventCursor cursor;
+    private @Nullable EventCursor cursor;
 
     private FollowedCluster(
             Host host,
@@ -98,17 +97,6 @@ public final class FollowedCluster extends GuestOfNodes {
             cursor = new EventCursor(Path.of(host.record()), Objects.requireNonNull(playhead));
         }
         return cursor;
-    }
-
-    /** Returns the recorded faults at the {@link #cursor}, once that exists. */
-    public List<FaultSpan> activeFaults() {
-        EventCursor at = cursor;
-        return at == null ? List.of() : at.activeFaults();
-    }
-
-    /** Returns the time of a {@link Transition} as nanoseconds since the run began. */
-    public long sinceBegin(long millis) {
-        return recording.sinceBegin(millis);
     }
 
     @Override

@@ -198,11 +198,6 @@ final class Recording implements Inspection {
                         .next(change.millis()));
     }
 
-    /** Returns a time of the changes as nanoseconds since the run began. */
-    long sinceBegin(long millis) {
-        return beginMillis == null ? 0 : (millis - beginMillis) * 1_000_000;
-    }
-
     @Override
     public CompletableFuture<List<NodeStatus>> statuses(long timeoutMillis) {
         long nanos = update();
