@@ -7,6 +7,7 @@ import raft.harness.faults.FaultAction;
 import raft.shell.faults.FaultCommand;
 import raft.shell.faults.FaultCommands;
 import raft.shell.faults.NodeFaultCommands;
+import raft.shell.faults.TimedFaultCommand;
 import raft.shell.live.UsageException;
 
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ final class FaultVerbs {
     private FaultVerbs() {}
 
     @Command(name = "cut", description = "Cut links: 'cut n1 -> n3' one way, 'cut n1 -- n3' both.")
-    static final class Cut extends FaultCommand {
+    static final class Cut extends TimedFaultCommand {
         @Parameters(paramLabel = "LINK")
         String link = "";
 
@@ -41,7 +42,7 @@ final class FaultVerbs {
     }
 
     @Command(name = "isolate", description = "Cut a node off from all others.")
-    static final class Isolate extends FaultCommand {
+    static final class Isolate extends TimedFaultCommand {
         @Parameters(paramLabel = "NODE")
         String word = "";
 

@@ -98,7 +98,8 @@ final class Line {
     Line joinAround(String arrows) {
         String rest = String.join(" ", words.subList(1, words.size()));
         words.subList(1, words.size()).clear();
-        String joined = rest.replaceFirst(" *(" + arrows + ")(?!output|help|version) *", "$1");
+        String joined =
+                rest.replaceFirst(" *(" + arrows + ")(?!output|help|version|for\\b) *", "$1");
         words.addAll(joined.isEmpty() ? List.of() : List.of(joined.split(" ", -1)));
         return this;
     }

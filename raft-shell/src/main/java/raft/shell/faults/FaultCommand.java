@@ -1,5 +1,8 @@
 package raft.shell.faults;
 
+import org.jspecify.annotations.Nullable;
+
+import raft.checker.history.RunTime;
 import raft.harness.cluster.Guest;
 import raft.harness.faults.EvidenceLines;
 import raft.harness.faults.FaultAction;
@@ -11,10 +14,12 @@ import raft.harness.faults.FaultWords;
 import raft.harness.faults.Link;
 import raft.shell.command.Verb;
 import raft.shell.live.FaultInForce;
+import raft.shell.live.RecordedFault;
 import raft.shell.live.UsageException;
 import raft.shell.view.Paint;
 import raft.shell.view.TextLines;
 
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -24,6 +29,11 @@ import java.util.stream.Stream;
 
 /** Injects and heals faults, and prints the evidence for their effect. */
 public abstract class FaultCommand extends Verb {
+    /** Returns how long the faults of this command last; null if until 'heal'. */
+    protected @Nullable Duration duration() {
+        return null;
+    }
+
     /** Injects a predefined fault; its kind selects the nodes. */
     protected final int inject(String typed, FaultKind kind) throws InterruptedException {
         String leader = kind.target().needsLeader() ? leader() : null;
@@ -32,7 +42,7 @@ public abstract class FaultCommand extends Verb {
 
     protected final int inject(String typed, String kind, FaultAction action)
             throws InterruptedException {
-        FaultInForce fault = cluster().inject(typed, kind, action);
+        FaultInForce fault = cluster().inject(typed, kind, action, duration());
         if (isJson()) {
             json(object(fault));
         } else {
@@ -43,8 +53,18 @@ public abstract class FaultCommand extends Verb {
                             + FaultWords.action(FaultEffect.of(action))
                             + doubt(fault.outcome()));
             evidence(fault, fault.outcome(), false);
+            sayEnd(fault);
         }
         return fault.outcome().status() == Status.INSTALLED ? 0 : 2;
+    }
+
+    private void sayEnd(FaultInForce injected) {
+        for (RecordedFault fault : cluster().activeFaults()) {
+            Long dueNanos = fault.dueNanos();
+            if (fault.id() == injected.fault().id() && dueNanos != null) {
+                say(paint().dim("  it ends at " + RunTime.millis(dueNanos)));
+            }
+        }
     }
 
     protected final int heal(List<FaultInForce> faults) throws InterruptedException {

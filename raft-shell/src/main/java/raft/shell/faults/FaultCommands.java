@@ -33,7 +33,7 @@ public final class FaultCommands {
                 "  inject partition-majorities-ring",
                 "  inject kill-minority"
             })
-    public static final class Inject extends FaultCommand {
+    public static final class Inject extends TimedFaultCommand {
         @Parameters(
                 index = "0",
                 paramLabel = "KIND",
@@ -143,7 +143,8 @@ public final class FaultCommands {
             ObjectNode object = JsonMapper.shared().createObjectNode();
             object.put("fault", fault.id()).put("kind", fault.span().kind());
             ObjectNode recorded = JsonMapper.shared().valueToTree(fault.span());
-            return object.setAll(recorded);
+            object.setAll(recorded);
+            return object.put("dueNanos", fault.dueNanos());
         }
     }
 

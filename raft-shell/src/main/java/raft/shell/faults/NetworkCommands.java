@@ -29,13 +29,14 @@ public final class NetworkCommands {
                 "",
                 "Examples:",
                 "  partition leader              the leader alone",
+                "  partition leader --for 2s     the same, healed after two seconds",
                 "  partition n1,n2 n3,n4,n5      two sides",
                 "  partition n1 n2 | n3 n4 n5    the same",
                 "  partition n1 n3               only the link between n1 and n3",
                 "  partition n1->n3              only what n1 sends to n3",
                 "  partition bridge              two halves, and one node that reaches both"
             })
-    public static final class Partition extends FaultCommand {
+    public static final class Partition extends TimedFaultCommand {
         private static final String ONE_WAY = "->";
 
         @Parameters(
@@ -123,7 +124,7 @@ public final class NetworkCommands {
                 "  packets corrupt 2%%",
                 "  packets rate 500                   at most 500 kbit/s on each link"
             })
-    public static final class Packets extends FaultCommand {
+    public static final class Packets extends TimedFaultCommand {
         private static final Pattern DELAY =
                 Pattern.compile("([0-9]{1,5})(?:ms)?(?:(?:±|\\+-)([0-9]{1,5})(?:ms)?)?");
 

@@ -21,7 +21,7 @@ public final class NodeFaultCommands {
     private NodeFaultCommands() {}
 
     /** Injects a separate fault into each named node, so that each node can be healed alone. */
-    abstract static class OnEach extends FaultCommand {
+    abstract static class OnEach extends TimedFaultCommand {
         @Parameters(arity = "1..*", paramLabel = "NODE", description = NODES)
         List<String> nodes = List.of();
 
@@ -45,7 +45,7 @@ public final class NodeFaultCommands {
                 "",
                 "Examples:",
                 "  kill n3",
-                "  kill leader",
+                "  kill leader --for 5s",
                 "  kill follower",
                 "  kill n1 n2"
             })
@@ -70,7 +70,7 @@ public final class NodeFaultCommands {
     @Command(
             name = "pause",
             description = "Freeze nodes. They keep their connections but do nothing.",
-            footer = {"", "Examples:", "  pause n1", "  pause leader"})
+            footer = {"", "Examples:", "  pause n1", "  pause leader --for 500ms"})
     public static final class Pause extends OnEach {
         @Override
         FaultAction action(List<String> node) {
@@ -135,7 +135,7 @@ public final class NodeFaultCommands {
                 "  clock n2 +5s rate 1.5",
                 "  clock n2 reset"
             })
-    public static final class Clock extends FaultCommand {
+    public static final class Clock extends TimedFaultCommand {
         @Parameters(index = "0", paramLabel = "NODE", description = NODES)
         String word = "";
 
@@ -199,6 +199,9 @@ public final class NodeFaultCommands {
         }
 
         private int reset(List<String> affected) throws InterruptedException {
+            if (duration() != null) {
+                throw new UsageException("'reset' leaves nothing to heal; leave out --for");
+            }
             List<FaultInForce> wrong =
                     healable().stream()
                             .filter(
@@ -253,7 +256,7 @@ public final class NodeFaultCommands {
                 "  disk n1 slow 200",
                 "  disk n1 log-missing"
             })
-    public static final class Disk extends FaultCommand {
+    public static final class Disk extends TimedFaultCommand {
         public static final List<String> KINDS =
                 List.of(
                         "full",

@@ -23,7 +23,7 @@ public final class OperatorCommands {
     /** Sends a request to Raft. Unlike a fault, it does not stay active. */
     abstract static class Request extends FaultCommand {
         final int ask(String typed, String kind, FaultAction action) throws InterruptedException {
-            FaultInForce asked = cluster().inject(typed, kind, action);
+            FaultInForce asked = cluster().inject(typed, kind, action, null);
             boolean done = asked.outcome().status() == Status.INSTALLED;
             if (isJson()) {
                 json(object(asked));

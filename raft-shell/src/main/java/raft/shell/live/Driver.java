@@ -19,7 +19,10 @@ import raft.harness.virtual.sim.travel.Moment;
 import raft.harness.virtual.sim.travel.Travel;
 
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -35,6 +38,7 @@ final class Driver implements OwnerThread.Job {
 
     final OwnerThread owner = new OwnerThread(this);
     final LiveFaults faults = new LiveFaults();
+    final FaultTimers timers = new FaultTimers(faults, this::expire);
     final Waiters waiters = new Waiters();
     final TypedClients clients;
     final WorkloadRunner workloads;
@@ -48,6 +52,10 @@ final class Driver implements OwnerThread.Job {
     private final Observer observer = new Observer();
     private final Path folder;
     private final @Nullable SimulationEnd simulationEnd;
+
+    /** The faults that a timer is healing. */
+    private final Set<Long> expiring = new HashSet<>();
+
     private @Nullable RuntimeException failure;
     private boolean brokenAnnounced;
 
@@ -77,6 +85,9 @@ final class Driver implements OwnerThread.Job {
         this.states = new StateFiles(cluster, folder, announce);
         this.pacer = new Pacer(speed, cluster.nowNanos());
         this.lookout = new Lookout(cluster, this::sampled);
+        if (travel != null) {
+            travel.setAlarm(timers);
+        }
     }
 
     // ---- Requests to the cluster. A simulated cluster has them recorded through its listener ----
@@ -91,9 +102,16 @@ final class Driver implements OwnerThread.Job {
         }
     }
 
-    void inject(String command, ActiveFault fault) {
+    /**
+     * @param duration null if the fault lasts until the user heals it
+     */
+    void inject(String command, ActiveFault fault, @Nullable Duration duration) {
+        long now = cluster.nowNanos();
+        if (duration != null) {
+            timers.start(fault, now, duration);
+        }
         if (travel == null) {
-            recorder.injectionAsked(fault, true, cluster.nowNanos());
+            recorder.injectionAsked(fault, true, now);
             cluster.inject(fault);
         } else {
             boolean begun = travel.decide(command, new Decision.Act.Inject(fault));
@@ -103,12 +121,22 @@ final class Driver implements OwnerThread.Job {
 
     void heal(ActiveFault fault) {
         if (travel == null) {
-            recorder.healAsked(fault, cluster.nowNanos());
+            healAsked(fault, cluster.nowNanos());
             cluster.heal(fault);
         } else {
             boolean begun = travel.decide("heal " + fault.id(), new Decision.Act.Heal(fault));
             assert begun;
         }
+    }
+
+    private void healAsked(ActiveFault fault, long nanos) {
+        faults.healAsked(fault);
+        recorder.healAsked(fault, nanos);
+    }
+
+    private void expire(ActiveFault fault) {
+        expiring.add(fault.id());
+        heal(fault);
     }
 
     /** Catches up with a simulated cluster that a command has moved in time. */
@@ -150,6 +178,9 @@ final class Driver implements OwnerThread.Job {
             noteBrokenRules();
             announceBroken(travel.brokenRules());
         } else {
+            if (timers.dueNanos() <= now) {
+                timers.ring();
+            }
             Completion completion = cluster.poll(Math.min(now + SLICE_NANOS, wakeNanos));
             if (completion != null) {
                 take(completion, cluster.nowNanos());
@@ -206,6 +237,10 @@ final class Driver implements OwnerThread.Job {
         ActiveFault fault = faults.withId(change.faultId());
         if (fault != null) {
             recorder.faultChanged(fault, change, nanos);
+            // If 'heal' waits for this outcome, that command prints it.
+            if (expiring.remove(fault.id()) && !faults.isAwaited(fault)) {
+                announce.accept(News.expired(fault.id(), faults.words(fault), change.outcome()));
+            }
             faults.changed(fault, change);
         }
     }
@@ -284,6 +319,7 @@ final class Driver implements OwnerThread.Job {
                 simulationEnd.wentBack();
             }
             brokenAnnounced = false;
+            expiring.clear();
             faults.clearActive();
             clients.freeAll();
             workloads.forget();
@@ -304,7 +340,7 @@ final class Driver implements OwnerThread.Job {
                     faults.learn(fault);
                     recorder.injectionAsked(fault, decision.byHand(), now);
                 }
-                case Decision.Act.Heal(ActiveFault fault) -> recorder.healAsked(fault, now);
+                case Decision.Act.Heal(ActiveFault fault) -> healAsked(fault, now);
                 case Decision.Act.FailSync(long _, ActiveFault fault) -> {
                     faults.learn(fault, decision.words());
                     recorder.injectionAsked(fault, true, now);

@@ -16,6 +16,7 @@ import raft.harness.cluster.Outcomes;
 import raft.harness.cluster.Transition;
 import raft.harness.explain.query.ClientNames;
 import raft.harness.explain.report.Results;
+import raft.harness.explain.why.FaultSpan;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultEffect;
@@ -142,11 +143,16 @@ public final class LiveCluster implements AutoCloseable {
     public List<RecordedFault> recordedFaults() {
         Stream<RecordedFault> all =
                 hostFaults == null
-                        ? driver.recorder.faults().stream().map(driver.faults::described)
+                        ? driver.recorder.faults().stream().map(this::ownFault)
                         : hostFaults.read().stream()
                                 .map(span -> new RecordedFault(span, null, null));
         long nanos = shownNanos();
         return all.filter(fault -> fault.span().askedNanos() <= nanos).toList();
+    }
+
+    private RecordedFault ownFault(FaultSpan span) {
+        long id = span.number();
+        return new RecordedFault(span, driver.faults.command(id), driver.timers.dueNanos(id));
     }
 
     public List<RecordedFault> activeFaults() {
@@ -345,9 +351,17 @@ public final class LiveCluster implements AutoCloseable {
         }
     }
 
-    /** Injects a fault and waits until its effect is proven, or the proof fails. */
-    public FaultInForce inject(String typed, String kind, FaultAction action)
+    /**
+     * Injects a fault and waits until its effect is proven, or the proof fails.
+     *
+     * @param duration null if the fault lasts until the user heals it
+     */
+    public FaultInForce inject(
+            String typed, String kind, FaultAction action, @Nullable Duration duration)
             throws InterruptedException {
+        if (duration != null && LiveFaults.isInstant(action)) {
+            throw new UsageException("'" + typed + "' leaves nothing to heal; leave out --for");
+        }
         if (!(action instanceof FaultAction.Cut || action instanceof FaultAction.Packets)) {
             // The fault may end a node, which then cannot report its last changes.
             saveTransitions(Lookout.STATUS_MILLIS);
@@ -357,7 +371,7 @@ public final class LiveCluster implements AutoCloseable {
                 owner.await(
                         answer -> {
                             driver.faults.await(fault, answer);
-                            driver.inject(typed, fault);
+                            driver.inject(typed, fault, duration);
                         });
         return new FaultInForce(typed, fault, outcome);
     }
@@ -366,9 +380,15 @@ public final class LiveCluster implements AutoCloseable {
     public FaultOutcome heal(ActiveFault fault) throws InterruptedException {
         return owner.await(
                 answer -> {
+                    // A timer may have come first.
+                    FaultOutcome earlier = driver.faults.healOutcome(fault);
                     if (driver.faults.isActive(fault)) {
                         driver.faults.await(fault, answer);
-                        driver.heal(fault);
+                        if (!driver.faults.isHealing(fault)) {
+                            driver.heal(fault);
+                        }
+                    } else if (earlier != null) {
+                        answer.complete(earlier);
                     } else {
                         answer.completeExceptionally(
                                 new UsageException("fault " + fault.id() + " is not active"));

@@ -3,28 +3,31 @@ package raft.shell.live;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Completion;
-import raft.harness.explain.why.FaultSpan;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultOutcome;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The faults of a cluster that a user drives: which ones are active, and which outcomes a command
- * waits for. Any thread may call {@link #inForce} and {@link #described}; the rest is for the
- * {@link OwnerThread}.
+ * waits for. Any thread may call {@link #inForce} and {@link #command}; the rest is for the {@link
+ * OwnerThread}.
  */
 final class LiveFaults {
     private final Map<Long, ActiveFault> known = new HashMap<>();
     private final Map<Long, String> commands = new ConcurrentHashMap<>();
     private final Map<Long, FaultInForce> active = new TreeMap<>();
     private final Map<Long, CompletableFuture<FaultOutcome>> awaited = new HashMap<>();
+    private final Set<Long> healing = new HashSet<>();
+    private final Map<Long, FaultOutcome> healed = new HashMap<>();
     private volatile List<FaultInForce> inForce = List.of();
     private long nextId = 1;
 
@@ -32,9 +35,13 @@ final class LiveFaults {
         return inForce;
     }
 
-    /** Adds what only this shell knows of a fault. */
-    RecordedFault described(FaultSpan span) {
-        return new RecordedFault(span, commands.get(span.number()), null);
+    /** Returns null unless the user has typed this fault. */
+    @Nullable String command(long id) {
+        return commands.get(id);
+    }
+
+    String words(ActiveFault fault) {
+        return commands.getOrDefault(fault.id(), fault.kind());
     }
 
     /** Gives a fault that the user typed its number. */
@@ -64,6 +71,20 @@ final class LiveFaults {
         return active.containsKey(fault.id());
     }
 
+    void healAsked(ActiveFault fault) {
+        healing.add(fault.id());
+    }
+
+    /** Returns whether the fault's end was requested, and has no outcome yet. */
+    boolean isHealing(ActiveFault fault) {
+        return healing.contains(fault.id());
+    }
+
+    /** Returns the evidence that a fault is gone, or null if it was not healed. */
+    @Nullable FaultOutcome healOutcome(ActiveFault fault) {
+        return healed.get(fault.id());
+    }
+
     /** Completes {@code answer} when the fault is next injected or healed. */
     void await(ActiveFault fault, CompletableFuture<FaultOutcome> answer) {
         awaited.put(fault.id(), answer);
@@ -71,11 +92,12 @@ final class LiveFaults {
 
     void changed(ActiveFault fault, Completion.FaultChange change) {
         if (!change.injected()) {
+            healing.remove(fault.id());
+            healed.put(fault.id(), change.outcome());
             active.remove(fault.id());
             inForce = List.copyOf(active.values());
         } else if (lasts(fault) && change.outcome().status() != FaultOutcome.Status.SKIPPED) {
-            String command = commands.getOrDefault(fault.id(), fault.kind());
-            add(new FaultInForce(command, fault, change.outcome()));
+            add(new FaultInForce(words(fault), fault, change.outcome()));
         }
         CompletableFuture<FaultOutcome> waiting = awaited.remove(fault.id());
         if (waiting != null) {
@@ -84,13 +106,13 @@ final class LiveFaults {
     }
 
     private static boolean lasts(ActiveFault fault) {
-        return !isInstant(fault) && !fault.isPermanent();
+        return !isInstant(fault.action()) && !fault.isPermanent();
     }
 
     /** Returns whether a fault leaves nothing to heal. */
-    static boolean isInstant(ActiveFault fault) {
-        return fault.action() instanceof FaultAction.RaftCommand
-                || fault.action() instanceof FaultAction.ClockReset;
+    static boolean isInstant(FaultAction action) {
+        return action instanceof FaultAction.RaftCommand
+                || action instanceof FaultAction.ClockReset;
     }
 
     private void add(FaultInForce fault) {
@@ -100,7 +122,13 @@ final class LiveFaults {
 
     void clearActive() {
         active.clear();
+        healing.clear();
+        healed.clear();
         inForce = List.of();
+    }
+
+    boolean isAwaited(ActiveFault fault) {
+        return awaited.containsKey(fault.id());
     }
 
     boolean isAwaited() {

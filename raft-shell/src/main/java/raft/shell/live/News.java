@@ -1,5 +1,6 @@
 package raft.shell.live;
 
+import raft.harness.faults.FaultOutcome;
 import raft.harness.judge.Judgment;
 
 /** A line that the shell shows although the user did not ask, for example about a new leader. */
@@ -26,6 +27,15 @@ public record News(Topic topic, String words) {
 
     static News warning(String problem) {
         return new News(Topic.WARNING, "warning: " + problem);
+    }
+
+    /** Tells that '--for' has ended a fault. */
+    static News expired(long faultId, String command, FaultOutcome outcome) {
+        return outcome.status() == FaultOutcome.Status.INSTALLED
+                ? plain("fault %d healed, because its time is over: %s".formatted(faultId, command))
+                : warning(
+                        "fault %d may still be active after its time: %s"
+                                .formatted(faultId, command));
     }
 
     static News broken(Judgment rule) {

@@ -118,7 +118,7 @@ final class Recorder {
                         fault, change.injected(), change.outcome(), nowNanos));
         record.faultChanged(change, nowNanos);
         // The user cannot heal such a fault, so a report would show it as active until the end.
-        if (change.injected() && record.isTyped(fault) && LiveFaults.isInstant(fault)) {
+        if (change.injected() && record.isTyped(fault) && LiveFaults.isInstant(fault.action())) {
             healAsked(fault, nowNanos);
             faultChanged(
                     fault, new Completion.FaultChange(fault.id(), false, NOTHING_LEFT), nowNanos);

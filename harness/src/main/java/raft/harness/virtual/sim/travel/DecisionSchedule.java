@@ -50,6 +50,10 @@ final class DecisionSchedule {
         past.add(decision);
     }
 
+    boolean hasFutureByHand() {
+        return future.stream().anyMatch(Decision::byHand);
+    }
+
     void discardFutureByHand() {
         future.removeIf(Decision::byHand);
     }

@@ -93,6 +93,17 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
         void changed(Moment moment);
     }
 
+    /** Makes a decision by hand at a time that is known before, however the cluster gets there. */
+    public interface Alarm {
+        long NEVER = Long.MAX_VALUE;
+
+        /** Returns the time of the next decision, or {@link #NEVER}. */
+        long dueNanos();
+
+        /** Makes the decision that is due, with {@link Travel#decide}. */
+        void ring();
+    }
+
     /** How long a replay continues after the last decision, if its end is not known. */
     static final long AFTERWARDS_NANOS = 1_000_000_000;
 
@@ -104,6 +115,8 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
 
     /** The event at which this cluster was seen to differ from the loaded run, or -1. */
     private long leftOriginalAt = -1;
+
+    private @Nullable Alarm alarm;
 
     private Steppable world;
     private final PastEvents events;
@@ -237,11 +250,32 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
 
     // ---- Forward ----
 
+    public void setAlarm(Alarm set) {
+        alarm = set;
+    }
+
+    /** Like {@link #advanceRecorded}, but the {@link Alarm} may add a decision. */
+    private boolean advance(long deadlineNanos) {
+        Alarm set = alarm;
+        long dueNanos = set == null ? Alarm.NEVER : Math.max(set.dueNanos(), nowNanos());
+        if (set != null && dueNanos != Alarm.NEVER && dueNanos <= deadlineNanos) {
+            if (advanceRecorded(dueNanos)) {
+                return true;
+            }
+            // After a look at the past, the user's recorded decisions must not be discarded.
+            if (brokenRules().isEmpty() && !schedule.hasFutureByHand()) {
+                set.ring();
+                return true;
+            }
+        }
+        return advanceRecorded(deadlineNanos);
+    }
+
     /**
      * Runs the next event or decision that is due by {@code deadlineNanos}. If there is none, it
      * advances the clock to the deadline and returns false.
      */
-    private boolean advance(long deadlineNanos) {
+    private boolean advanceRecorded(long deadlineNanos) {
         requireOriginal();
         if (!world.brokenRules().isEmpty()) {
             return false;
