@@ -39,10 +39,10 @@ final class HelpVerb implements Callable<Integer> {
              enqueue dequeue     queue                deliver drop dup delay   a message
              acquire release     lock                 branch, save     bookmark; save a run
              workload NAME       background clients  SHELL
-            EXPLAIN                                   tour [NAME]      guided tours
+            EXPLAIN                                   tour, source     run a tour or a file
              why [WHAT]     a violation or a state    wait, speed      wait; set sim speed
-             check          linearizable so far?      try, exit        ignore failure; quit
-            'help VERB' shows options and examples; 'help faults' lists all faults.
+             check, report  verdict; page so far      try, exit        ignore failure; quit
+            'help VERB' has examples; 'help faults' lists all faults. '--for 2s' ends one.
             """;
 
     @Parameters(

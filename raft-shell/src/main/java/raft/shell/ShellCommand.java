@@ -9,8 +9,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 import raft.checker.history.Encodings;
-import raft.harness.support.files.FileFormat;
-import raft.harness.support.files.UserText;
 import raft.harness.support.os.UserHome;
 import raft.shell.command.OutputForm;
 import raft.shell.command.Verb;
@@ -20,12 +18,12 @@ import raft.shell.live.UsageException;
 import raft.shell.repl.Engine;
 import raft.shell.repl.Pager;
 import raft.shell.repl.Repl;
+import raft.shell.repl.Script;
 
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -35,8 +33,8 @@ import java.util.List;
         description = "Drive and break a cluster by hand, or run a script.",
         footer = {
             "",
-            "A script stops at the first command that fails, with that command's exit status."
-                    + " Put 'try' before a command to ignore its errors.",
+            "A script stops at the first command that fails, with that command's exit status, and"
+                    + " names its line. Put 'try' before a command to ignore its errors.",
             "",
             "Examples:",
             "  ./raft shell",
@@ -86,24 +84,12 @@ final class ShellCommand extends Verb {
             return leave(engine().script(List.of(commands.split("\n", -1)), keepGoing, echo));
         }
         if (file != null) {
-            return leave(engine().script(lines(file), keepGoing, echo));
+            return leave(engine().script(Script.read(file), keepGoing, echo));
         }
         if (!Main.isTerminal("in")) {
-            return leave(engine().script(standardInput(), keepGoing, echo));
+            return leave(engine().script(Script.ofStandardInput(standardInput()), keepGoing, echo));
         }
         return prompt();
-    }
-
-    private static List<String> lines(Path script) {
-        try {
-            List<String> lines = UserText.read(script).lines().toList();
-            FileFormat.SCRIPT.requireKnownComment(lines.isEmpty() ? "" : lines.getFirst(), script);
-            return lines;
-        } catch (NoSuchFileException e) {
-            throw new UsageException("the file " + script + " does not exist");
-        } catch (IOException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
-        }
     }
 
     /** Reads standard input line by line, so that a command runs as soon as it arrives. */

@@ -5,6 +5,7 @@ import picocli.CommandLine;
 import raft.shell.drive.ClusterCommand;
 import raft.shell.drive.DataCommands;
 import raft.shell.drive.LookCommands;
+import raft.shell.drive.ReportVerb;
 import raft.shell.drive.UpCommand;
 import raft.shell.drive.WorkloadCommand;
 import raft.shell.faults.FaultCommands;
@@ -13,6 +14,7 @@ import raft.shell.faults.NodeFaultCommands;
 import raft.shell.faults.OperatorCommands;
 import raft.shell.live.Session;
 import raft.shell.repl.Engine;
+import raft.shell.repl.SourceVerb;
 import raft.shell.test.TestCommand;
 import raft.shell.timetravel.BranchCommands;
 import raft.shell.timetravel.LoadCommand;
@@ -59,6 +61,7 @@ public final class Verbs {
                     DataCommands.Release.class,
                     WorkloadCommand.class,
                     WhyVerb.class,
+                    ReportVerb.class,
                     NetworkCommands.Partition.class,
                     NetworkCommands.Packets.class,
                     NodeFaultCommands.Kill.class,
@@ -82,6 +85,7 @@ public final class Verbs {
                     BranchCommands.Branch.class,
                     BranchCommands.Save.class,
                     TourCommand.class,
+                    SourceVerb.class,
                     LookCommands.Wait.class,
                     TravelCommands.Speed.class);
 

@@ -103,6 +103,7 @@ final class EveryCommandTest {
                         "search --count 1 --time-limit 5s --store HERE",
                         "sim run --count 1 --time-limit 5s --store HERE",
                         "check",
+                        "report",
                         "history list",
                         "history show",
                         "history show --stats",

@@ -274,7 +274,7 @@ public final class LiveCluster implements AutoCloseable {
      * of nodes that are down.
      */
     public List<Transition> transitions(Map<String, Transition> after) throws InterruptedException {
-        if (saveTransitions(ASK_MILLIS)) {
+        if (saveTransitions()) {
             try {
                 return savedTransitions.after(after);
             } catch (IOException e) {
@@ -285,6 +285,10 @@ public final class LiveCluster implements AutoCloseable {
     }
 
     /** Saves the newest changes of real nodes. Returns false if this shell saves none. */
+    boolean saveTransitions() throws InterruptedException {
+        return saveTransitions(ASK_MILLIS);
+    }
+
     private boolean saveTransitions(long timeoutMillis) throws InterruptedException {
         StateFiles states = driver.states;
         Supplier<RunRecord> record = () -> driver.recorder.record().run();

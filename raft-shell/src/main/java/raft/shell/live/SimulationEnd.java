@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Ends a simulated cluster in a state that can be judged.
@@ -90,19 +91,23 @@ final class SimulationEnd {
             String words = "the loaded run fails, but this session did not come to that failure";
             record.add(new Gate("failure-reached", false, words));
         }
-        saveNodes(record, folder);
+        saveNodes(travel, folder, violation != null, record::warn);
     }
 
-    private void saveNodes(SessionRecord record, Path folder) {
+    /**
+     * Saves what the nodes did so far, unless that takes too long for a run without a violation.
+     */
+    static void saveNodes(
+            Travel travel, Path folder, boolean hasViolation, Consumer<String> warnings) {
         String missing = "the report lacks the nodes' states and messages: ";
-        if (violation == null && travel.eventCount() > REPLAYED_EVENTS_MAX) {
-            record.warn(missing + "the session was too long to replay at its end");
+        if (!hasViolation && travel.eventCount() > REPLAYED_EVENTS_MAX) {
+            warnings.accept(missing + "the session is too long to replay");
             return;
         }
         try {
             travel.saveNodes(folder);
         } catch (IOException | RuntimeException e) {
-            record.warn(missing + e.getMessage());
+            warnings.accept(missing + e.getMessage());
         }
     }
 }

@@ -11,8 +11,11 @@ import raft.shell.command.Dialect;
 import raft.shell.command.ExitStatus;
 import raft.shell.live.Session;
 import raft.shell.live.UsageException;
+import raft.shell.view.TextLines;
 
 import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
@@ -24,12 +27,23 @@ import java.util.function.Function;
  * the command.
  */
 public final class Engine {
+    /** An error quotes at most this many characters of a command. */
+    private static final int QUOTED_MAX = 60;
+
     private final Function<String, CommandLine> tree;
     private final Session session;
     private final PrintWriter out;
     private final PrintWriter err;
     private final Dialect dialect = Dialect.load();
     private boolean leaving;
+
+    /** The scripts that are running; each has sourced the next one. */
+    private final List<Running> running = new ArrayList<>();
+
+    /** How many of the commands that are running began with 'try'. */
+    private int tryDepth;
+
+    private record Running(Script script, boolean keepGoing, boolean echo) {}
 
     /**
      * @param tree takes a command's first word and creates the picocli parser for that command. A
@@ -50,7 +64,7 @@ public final class Engine {
 
     /** Runs all commands of a line until the first error. */
     public int line(String line) {
-        return line(line, false);
+        return line(line, false, "");
     }
 
     /**
@@ -63,25 +77,55 @@ public final class Engine {
         return typed != null && shown.equals(words) ? typed : ShellWords.line(shown);
     }
 
-    private int line(String line, boolean keepGoing) {
+    /**
+     * @param place the script and the number of the line, for errors; "" to leave that out
+     */
+    private int line(String line, boolean keepGoing, String place) {
         List<List<String>> commands;
         try {
             commands = LineWords.commands(line);
         } catch (UsageException e) {
-            err.println("raft: " + e.getMessage());
-            err.flush();
+            complain(
+                    place.isEmpty()
+                            ? String.valueOf(e.getMessage())
+                            : place + ": " + e.getMessage());
             return ExitStatus.USAGE;
         }
         int worst = 0;
         for (List<String> words : commands) {
             // Each command is noted by itself, because an earlier one may have started the cluster.
-            session.note(noted(words, commands.size() == 1 ? line.strip() : null));
-            worst = ExitStatus.worse(worst, command(words));
+            String command = noted(words, commands.size() == 1 ? line.strip() : null);
+            note(words, command);
+            int status = command(words);
+            if (status != 0 && !place.isEmpty()) {
+                complain(place + ": " + failure(words, status));
+            }
+            worst = ExitStatus.worse(worst, status);
             if (leaving || (worst != 0 && !keepGoing)) {
                 break;
             }
         }
         return worst;
+    }
+
+    /** Adds a command to the session's script. That gets the lines of a sourced file instead. */
+    private void note(List<String> words, String command) {
+        boolean isTried = words.getFirst().equals("try");
+        if (words.indexOf(SourceVerb.NAME) != (isTried ? 1 : 0)) {
+            session.note(tryDepth > 0 && !isTried ? "try " + command : command);
+        }
+    }
+
+    private static String failure(List<String> words, int status) {
+        String command = TextLines.fit(noted(words, null).replace('\n', ' '), QUOTED_MAX);
+        return status == ExitStatus.VIOLATION
+                ? "'" + command + "' found a violation"
+                : "'" + command + "' failed with status " + status;
+    }
+
+    private void complain(String sentence) {
+        err.println("raft: " + sentence);
+        err.flush();
     }
 
     private int command(List<String> words) {
@@ -91,7 +135,9 @@ public final class Engine {
                 yield 0;
             }
             case "try" -> {
+                tryDepth++;
                 int status = words.size() > 1 ? execute(words.subList(1, words.size())) : 0;
+                tryDepth--;
                 // 'try' allows errors, but never hides a violation.
                 yield status == 1 ? 1 : 0;
             }
@@ -109,10 +155,12 @@ public final class Engine {
 
     private int execute(List<String> words) {
         try {
-            return Dialect.Translation.of(words, this::translated).execute(out, err);
+            Dialect.Translation command = Dialect.Translation.of(words, this::translated);
+            SourceVerb.connect(command.parser(), this);
+            return command.execute(out, err);
         } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
             // A failing command must not end the shell.
-            err.println("raft: " + Crashes.sentence(e));
+            complain(Crashes.sentence(e));
             return ExitStatus.FAILURE;
         } finally {
             out.flush();
@@ -122,16 +170,61 @@ public final class Engine {
         }
     }
 
+    /** Runs a file with the options of the script that names it. */
+    int source(Path path) {
+        if (running.isEmpty()) {
+            return script(Script.read(path), false, false);
+        }
+        Running outer = running.getLast();
+        Script script = Script.read(outer.script.resolve(path));
+        List<String> cycle =
+                running.stream()
+                        .map(Running::script)
+                        .dropWhile(
+                                open -> open.file() == null || !open.file().equals(script.file()))
+                        .map(Script::name)
+                        .toList();
+        if (!cycle.isEmpty()) {
+            String others = String.join(" and ", cycle.subList(1, cycle.size()));
+            throw new UsageException(
+                    "%s sources itself%s, so it would never end; remove that 'source'"
+                            .formatted(
+                                    cycle.getFirst(),
+                                    others.isEmpty() ? "" : " through " + others));
+        }
+        return script(script, outer.keepGoing, outer.echo);
+    }
+
+    /** Like {@link #script(Script, boolean, boolean)}, for lines that have no file. */
+    public int script(Iterable<String> lines, boolean keepGoing, boolean echo) {
+        return script(Script.typed(lines), keepGoing, echo);
+    }
+
     /**
      * Runs the lines of a script.
      *
      * @param keepGoing whether to continue after an error and return the worst status
      * @param echo whether to print each line before its answer
      */
-    public int script(Iterable<String> lines, boolean keepGoing, boolean echo) {
+    public int script(Script script, boolean keepGoing, boolean echo) {
+        running.add(new Running(script, keepGoing, echo));
+        try {
+            return lines(script, keepGoing, echo);
+        } finally {
+            running.removeLast();
+        }
+    }
+
+    private int lines(Script script, boolean keepGoing, boolean echo) {
         int worst = 0;
+        int number = 0;
+        String place = "";
         StringBuilder pending = new StringBuilder();
-        for (String part : lines) {
+        for (String part : script.lines()) {
+            number++;
+            if (pending.isEmpty() && !script.name().isEmpty()) {
+                place = script.name() + ", line " + number;
+            }
             pending.append(part);
             String line = pending.toString();
             if (LineWords.isOpen(line)) {
@@ -143,7 +236,7 @@ public final class Engine {
                 out.println(line.strip().startsWith("#") ? line.strip() : "raft> " + line.strip());
                 out.flush();
             }
-            int status = line(line, keepGoing);
+            int status = line(line, keepGoing, place);
             worst = ExitStatus.worse(worst, status);
             if (leaving || (status != 0 && !keepGoing)) {
                 return worst;
@@ -151,6 +244,6 @@ public final class Engine {
         }
         return pending.isEmpty()
                 ? worst
-                : ExitStatus.worse(worst, line(pending.toString(), keepGoing));
+                : ExitStatus.worse(worst, line(pending.toString(), keepGoing, place));
     }
 }
