@@ -9,6 +9,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import raft.harness.cluster.NodeStatus;
+import raft.harness.real.docker.engine.RunningCluster;
 import raft.shell.drive.ClusterCommand;
 import raft.shell.live.Session;
 
@@ -150,6 +152,62 @@ final class ShellContainersTest {
         List<JsonNode> rows = new ArrayList<>();
         (status.isArray() ? status : status.get("nodes")).forEach(rows::add);
         return rows;
+    }
+
+    /** Returns only the answer to a line. */
+    private static String answer(Session session, String line) {
+        String said = typed(session, line);
+        return said.substring(said.indexOf('\n') + 1);
+    }
+
+    @Test
+    void theShellShowsTheRecordOfItsRun() throws Exception {
+        Session person = session();
+        typed(person, "up docker --nodes 3", "wait leader");
+        NodeStatus first = Objects.requireNonNull(person.cluster().leader());
+        PrintedFaults printed = new PrintedFaults(line -> answer(person, line));
+
+        assertThat(typed(person, "partition n1 --for 1h", "status"))
+                .doesNotContainPattern("(?m) all$");
+        printed.look(person.cluster());
+        typed(person, "heal", "kill " + first.node());
+        printed.look(person.cluster());
+        assertThat(typed(person, "trace --topics role --count 1000 --node " + first.node()))
+                .containsPattern(
+                        "\\d\\.\\d{3} s .* term " + first.term() + ": candidate -> leader");
+
+        typed(person, "heal", "pause n2 --for 100ms");
+        await(person, "faults", said -> said.contains("no active faults"));
+        await(person, "status", said -> !said.contains("no answer"));
+        assertThat(Path.of(answer(person, "report").strip())).content().contains("UNFINISHED");
+        Path run = person.cluster().folder();
+        typed(person, "kill n3 --for 1h", "down");
+        printed.assertSavedIn(run);
+    }
+
+    @Test
+    void anAttachedShellShowsTheFaultsOfTheOwner() throws Exception {
+        CommandRun owner = shell("owner", List.of());
+        owner.type("up docker --nodes 3\npartition n1\nkill n1");
+        owner.await("faults", () -> owner.said().contains("fault 2"));
+        Session guest = session();
+        RunningCluster running =
+                ClusterCommand.others().stream()
+                        .filter(one -> one.pid() == owner.pid())
+                        .findFirst()
+                        .orElseThrow();
+        PrintedFaults printed = new PrintedFaults(line -> answer(guest, line));
+        for (String name : List.of(running.run(), running.record())) {
+            typed(guest, "attach " + name);
+            await(guest, "status", Pattern.compile("n1 +killed").asPredicate());
+            printed.look(guest.cluster());
+            assertThat(typed(guest, "try heal")).contains("this shell cannot heal faults");
+        }
+        owner.type("heal");
+        await(guest, "faults", said -> said.contains("no active faults"));
+        owner.type("exit");
+        assertThat(owner.awaitEnd()).as(owner.err()).isZero();
+        printed.assertSavedIn(Path.of(running.record()));
     }
 
     @Test

@@ -89,8 +89,11 @@ public final class FaultCommands {
                 }
             }
             List<Long> ids = matching(active, which).stream().map(RecordedFault::id).toList();
+            // A plain 'heal' also waits for the faults that '--for' has begun to heal.
             List<FaultInForce> faults =
-                    healable.stream().filter(fault -> ids.contains(fault.fault().id())).toList();
+                    healable.stream()
+                            .filter(fault -> which.isEmpty() || ids.contains(fault.fault().id()))
+                            .toList();
             if (faults.isEmpty() && !isJson()) {
                 say(none(which));
             }

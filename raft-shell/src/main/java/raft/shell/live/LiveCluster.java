@@ -1,9 +1,12 @@
 package raft.shell.live;
 
+import com.google.common.base.Suppliers;
+
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.History;
 import raft.checker.history.HistoryHeader;
+import raft.checker.history.HistoryIndex;
 import raft.checker.history.Value;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Completion;
@@ -42,6 +45,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -474,6 +478,15 @@ public final class LiveCluster implements AutoCloseable {
     /** Returns the history recorded so far. */
     public History history() throws InterruptedException {
         return ask(ignored -> driver.recorder.history());
+    }
+
+    /** Returns the clients' names by their processes, as 'history show' has them now. */
+    public LongFunction<String> clientNames() throws InterruptedException {
+        History history = history();
+        // Most events name no client, so the history is indexed only on demand.
+        Supplier<ClientNames> names =
+                Suppliers.memoize(() -> new ClientNames(HistoryIndex.of(history, List.of()), 0));
+        return process -> names.get().nameOf(process);
     }
 
     /** Tells a simulated cluster that its history is wrong. Going back does not undo that. */

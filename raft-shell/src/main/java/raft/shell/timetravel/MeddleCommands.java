@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -75,8 +76,9 @@ public final class MeddleCommands {
                                                     && (all || !isClientTimeout(event)))
                             .toList();
             long now = cluster().travel(Travel::nowNanos);
+            LongFunction<String> clients = cluster().clientNames();
             if (isJson()) {
-                json(pending.stream().map(event -> object(event, now)).toList());
+                json(pending.stream().map(event -> object(event, now, clients)).toList());
                 return 0;
             }
             for (Occurrence event : pending.subList(0, Math.min(count, pending.size()))) {
@@ -87,7 +89,7 @@ public final class MeddleCommands {
                                         "%-8s +%-9s %s",
                                         label(event),
                                         millis(event.timeNanos() - now),
-                                        event.what())));
+                                        event.what(clients))));
             }
             if (pending.size() > count) {
                 say(paint().dim("… and " + (pending.size() - count) + " more"));
@@ -96,13 +98,14 @@ public final class MeddleCommands {
         }
     }
 
-    private static Map<String, Object> object(Occurrence event, long nowNanos) {
+    private static Map<String, Object> object(
+            Occurrence event, long nowNanos, LongFunction<String> clients) {
         Map<String, Object> object = new LinkedHashMap<>();
         object.put("pending", label(event));
         object.put("inMillis", (event.timeNanos() - nowNanos) / 1e6);
         object.put("node", event.node());
         object.put("from", event.from());
-        object.put("what", event.what());
+        object.put("what", event.what(clients));
         return object;
     }
 
@@ -164,9 +167,9 @@ public final class MeddleCommands {
                                         return found;
                                     });
             if (isJson()) {
-                json(Map.of("done", done(event), "what", event.what()));
+                json(Map.of("done", done(event), "what", what(event)));
             } else {
-                say(fit(done(event) + ": " + event.what()));
+                say(fit(done(event) + ": " + what(event)));
             }
             return tellBroken() ? 1 : 0;
         }

@@ -13,6 +13,7 @@ import raft.harness.judge.Judgment;
 import raft.harness.judge.RunRecord;
 import raft.harness.subject.follow.EventCursor;
 import raft.harness.subject.follow.FollowedCluster;
+import raft.harness.virtual.sim.Steppable.Occurrence;
 import raft.harness.virtual.sim.travel.Moment;
 import raft.harness.virtual.sim.travel.Travel;
 import raft.shell.command.Verb;
@@ -64,12 +65,13 @@ public abstract class TravelCommand extends Verb {
      *
      * @param before text to print before the event; ignored if the output format is JSON
      */
-    protected final void tell(String before, Moment moment) {
+    protected final void tell(String before, Moment moment) throws InterruptedException {
+        String what = what(moment.occurrence());
         if (isJson()) {
-            json(eventObject(moment, moment.occurrence().what()));
+            json(eventObject(moment, what));
             return;
         }
-        say(wrap(before + event(moment)));
+        say(wrap(before + event(moment, what)));
         changes(moment);
     }
 
@@ -141,7 +143,12 @@ public abstract class TravelCommand extends Verb {
         return object;
     }
 
-    private String event(Moment moment) {
+    /** Describes an event, with the name of its client. */
+    protected final String what(Occurrence event) throws InterruptedException {
+        return event.process() == null ? event.what() : event.what(cluster().clientNames());
+    }
+
+    private String event(Moment moment, String what) {
         StringBuilder line = new StringBuilder();
         line.append(
                 String.format(
@@ -149,7 +156,7 @@ public abstract class TravelCommand extends Verb {
                         "#%-6d %s  %s",
                         moment.number(),
                         RunTime.millis(moment.occurrence().timeNanos()),
-                        moment.occurrence().what()));
+                        what));
         return line.toString();
     }
 

@@ -51,7 +51,7 @@ public final class TravelCommands {
         }
 
         @Override
-        protected int goInRecord(EventCursor cursor) {
+        protected int goInRecord(EventCursor cursor) throws InterruptedException {
             for (int i = 0; i < count; i++) {
                 if (!cursor.goTo(cursor.eventCount() + 1L)) {
                     sayInText("no more events");

@@ -24,6 +24,7 @@ import raft.shell.view.TextLines;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongFunction;
 
 /** {@code why [NODE.FIELD]} inside the shell. */
 @Command(
@@ -182,7 +183,9 @@ public final class WhyVerb extends TravelCommand {
         }
     }
 
-    private void tell(List<Story.Line> story) {
+    private void tell(List<Story.Line> lines) throws InterruptedException {
+        LongFunction<String> clients = cluster().clientNames();
+        List<Story.Line> story = lines.stream().map(line -> line.named(clients)).toList();
         if (isJson()) {
             story.forEach(line -> json(eventObject(line.moment(), line.words())));
         } else {

@@ -1,5 +1,6 @@
 package raft.shell.view;
 
+import raft.checker.history.RunTime;
 import raft.harness.virtual.sim.travel.Story;
 
 import java.util.ArrayList;
@@ -16,8 +17,8 @@ public final class StoryView {
             String when =
                     String.format(
                             Locale.ROOT,
-                            "%9.3f s  #%-6d ",
-                            line.moment().occurrence().timeNanos() / 1e9,
+                            "%11s  #%-6d ",
+                            RunTime.millis(line.moment().occurrence().timeNanos()),
                             line.moment().number());
             lines.addAll(TextLines.beside(when, line.words(), width));
         }

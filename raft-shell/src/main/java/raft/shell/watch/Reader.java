@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 
 /** Reads from a cluster everything that the screen shows. Not thread-safe. */
 final class Reader {
@@ -181,6 +182,7 @@ final class Reader {
         double speed = up.speed();
         List<Fault> faults = activeFaults();
         Traffic traffic = ownTraffic();
+        LongFunction<String> clients = up.clientNames();
         String title =
                 (up.isLoaded() ? "recorded run" : up.nodes().size() + " simulated nodes")
                         + ", seed "
@@ -204,7 +206,7 @@ final class Reader {
                                 messages(travel, speed),
                                 traffic,
                                 faults,
-                                events(travel, speed == 0),
+                                events(travel, speed == 0, clients),
                                 travel.brokenRules().isEmpty()
                                         ? ""
                                         : travel.brokenRules().getFirst().words()));
@@ -268,12 +270,12 @@ final class Reader {
      * Returns the latest faults and changes of the nodes. If time is stopped, the list ends with
      * the simulation's last event.
      */
-    private List<Event> events(Travel travel, boolean stopped) {
+    private List<Event> events(Travel travel, boolean stopped, LongFunction<String> clients) {
         readChanges(travel);
         List<Event> found = new ArrayList<>(events.with(up.recordedFaults(), Long.MAX_VALUE));
         if (stopped && lastMoment != null) {
             Occurrence happened = lastMoment.occurrence();
-            found.add(new Event(happened.timeNanos(), brief(happened.what()), "", false));
+            found.add(new Event(happened.timeNanos(), brief(happened.what(clients)), "", false));
         }
         return found;
     }

@@ -63,7 +63,16 @@ final class RecordedEvents {
                     new Moment(
                             0,
                             new Occurrence(
-                                    0, nanos, sort, node, from, 0, harmless, "", Errand.OTHER),
+                                    0,
+                                    nanos,
+                                    sort,
+                                    node,
+                                    from,
+                                    0,
+                                    harmless,
+                                    "",
+                                    Errand.OTHER,
+                                    null),
                             List.of(changes)));
         }
     }

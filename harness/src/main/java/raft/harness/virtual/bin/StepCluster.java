@@ -531,7 +531,8 @@ public class StepCluster extends ProgramCluster implements Steppable {
                 what instanceof Event.Delivery delivery ? delivery.message().body().toString() : "",
                 what instanceof Event.GiveUp
                         ? Steppable.Errand.CLIENT_TIMEOUT
-                        : Steppable.Errand.OTHER);
+                        : Steppable.Errand.OTHER,
+                null);
     }
 
     private static String words(Event.What what) {

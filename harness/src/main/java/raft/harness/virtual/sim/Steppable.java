@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.cluster.LogWindow;
 
 import java.util.List;
+import java.util.function.LongFunction;
 
 /**
  * A simulated cluster that can be inspected and changed between two events. Time travel is built on
@@ -35,6 +36,7 @@ public interface Steppable extends SimulatedCluster {
      * @param what description in words
      * @param content for a message between nodes, its type and fields; otherwise ""
      * @param errand marks the events that need a treatment of their own
+     * @param process the client process that {@code what} names; null if it names none
      */
     record Occurrence(
             long sequence,
@@ -45,7 +47,20 @@ public interface Steppable extends SimulatedCluster {
             long cause,
             String what,
             String content,
-            Errand errand) {}
+            Errand errand,
+            @Nullable Long process) {
+        /** Returns the part of a description that names a client's process. */
+        public static String ofProcess(long process) {
+            return " of process " + process;
+        }
+
+        /** Returns the description with a client's name, which only the history can tell. */
+        public String what(LongFunction<String> clientNames) {
+            return process == null
+                    ? what
+                    : what.replace(ofProcess(process), " of client " + clientNames.apply(process));
+        }
+    }
 
     /** What an event is for. */
     enum Errand {

@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -28,7 +29,13 @@ import java.util.stream.Stream;
  */
 public final class Story {
     /** One sentence, without a full stop, and the event that it describes. */
-    public record Line(Moment moment, String words) {}
+    public record Line(Moment moment, String words) {
+        /** Returns this line with the names of the clients instead of their processes. */
+        public Line named(LongFunction<String> clientNames) {
+            boolean isPlain = words.equals(moment.occurrence().what());
+            return isPlain ? new Line(moment, moment.occurrence().what(clientNames)) : this;
+        }
+    }
 
     private final Travel travel;
 

@@ -19,6 +19,7 @@ import raft.harness.judge.Rules;
 import raft.harness.plan.Keyed;
 import raft.harness.plan.Keyed.Purpose;
 import raft.harness.plan.coverage.Sometimes;
+import raft.harness.virtual.sim.Steppable.Occurrence;
 import raft.harness.workload.Retry;
 
 import java.util.HashMap;
@@ -366,6 +367,15 @@ final class SimClients {
                         op.invocation, ending, value, detail, node, term, logIndex));
     }
 
+    /** Returns the process of a request or a reply; null for other events. */
+    static @Nullable Long processOf(Happening happening) {
+        return switch (happening.payload()) {
+            case Asked asked -> asked.op.invocation.process();
+            case Back back -> back.asked.op.invocation.process();
+            case null, default -> null;
+        };
+    }
+
     /** Describes a reply for traces. */
     static String describe(@Nullable Object payload) {
         if (!(payload instanceof Back back)) {
@@ -373,8 +383,7 @@ final class SimClients {
         }
         Invocation invocation = back.asked.op.invocation;
         return invocation.f()
-                + " of process "
-                + invocation.process()
+                + Occurrence.ofProcess(invocation.process())
                 + ": "
                 + (back.ending != null ? back.ending : back.reply);
     }

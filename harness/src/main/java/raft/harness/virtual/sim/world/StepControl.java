@@ -79,7 +79,8 @@ final class StepControl {
                         ? Steppable.Errand.HANDOVER
                         : happening.kind() == Happening.Kind.CLIENT_TIMEOUT
                                 ? Steppable.Errand.CLIENT_TIMEOUT
-                                : Steppable.Errand.OTHER);
+                                : Steppable.Errand.OTHER,
+                SimClients.processOf(happening));
     }
 
     private static Sort sort(Happening.Kind kind) {

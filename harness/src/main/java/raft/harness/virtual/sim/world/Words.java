@@ -2,6 +2,7 @@ package raft.harness.virtual.sim.world;
 
 import raft.core.Effect.RoleName;
 import raft.core.Message;
+import raft.harness.virtual.sim.Steppable.Occurrence;
 
 /** Events and roles in words, for traces and views. */
 final class Words {
@@ -81,8 +82,7 @@ final class Words {
                         + asked.op().invocation.key()
                         + " "
                         + asked.op().invocation.value()
-                        + " of process "
-                        + asked.op().invocation.process()
+                        + Occurrence.ofProcess(asked.op().invocation.process())
                 : "";
     }
 }
