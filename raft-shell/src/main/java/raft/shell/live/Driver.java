@@ -337,7 +337,7 @@ final class Driver implements OwnerThread.Job {
                     recorder.invoked(asked, now);
                 }
                 case Decision.Act.Inject(ActiveFault fault) -> {
-                    faults.learn(fault);
+                    faults.learn(fault, decision.words());
                     recorder.injectionAsked(fault, decision.byHand(), now);
                 }
                 case Decision.Act.Heal(ActiveFault fault) -> healAsked(fault, now);

@@ -1,7 +1,10 @@
 package raft.shell.live;
 
+import com.google.common.html.HtmlEscapers;
+
 import raft.harness.explain.report.ReportPage;
 import raft.harness.explain.report.SavedRun;
+import raft.harness.explain.report.ShortPath;
 import raft.harness.support.files.FileTools;
 import raft.harness.support.files.Scrubber;
 import raft.harness.virtual.sim.travel.Travel;
@@ -46,11 +49,17 @@ public final class InterimReport {
             Scrubber.scrub(
                     copy, SavedRun.EXACT, session.secrets(), problem -> warn(session, problem));
             Path page = run.resolve(ReportPage.FILE);
-            ReportPage.write(copy, page, 0, Long.MAX_VALUE);
+            String html = ReportPage.html(copy, 0, Long.MAX_VALUE, "");
+            FileTools.replace(page, html.replace(inCommands(copy), inCommands(run)));
             return page;
         } finally {
             FileTools.deleteTree(root);
         }
+    }
+
+    /** Returns a folder as the commands on the page name it. */
+    private static String inCommands(Path folder) {
+        return HtmlEscapers.htmlEscaper().escape(ShortPath.argument(folder));
     }
 
     /** Runs in the owner thread, so that the history and the nodes' files end at the same event. */

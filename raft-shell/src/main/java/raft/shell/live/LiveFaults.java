@@ -51,16 +51,17 @@ final class LiveFaults {
         return fault;
     }
 
-    /** Remembers a fault with the command that injected it. */
+    /**
+     * Remembers a fault, which may come from the past of a simulated run.
+     *
+     * @param command the command that injected it; "" if it comes from a plan
+     */
     void learn(ActiveFault fault, String command) {
-        learn(fault);
-        commands.put(fault.id(), command);
-    }
-
-    /** Remembers a fault, which may come from the past of a simulated run. */
-    void learn(ActiveFault fault) {
         known.put(fault.id(), fault);
         nextId = Math.max(nextId, fault.id() + 1);
+        if (!command.isEmpty()) {
+            commands.put(fault.id(), command);
+        }
     }
 
     @Nullable ActiveFault withId(long id) {

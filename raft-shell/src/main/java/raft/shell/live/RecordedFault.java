@@ -12,7 +12,7 @@ import raft.harness.faults.FaultWords;
  * A fault as the run's history has it, so that the shell shows what 'history show' and the report
  * show.
  *
- * @param command the command that injected it; null if the user of this shell did not type it
+ * @param command the command that injected it; null if this shell does not know one
  * @param dueNanos when '--for' ends it, on the run's clock; null if it lasts until 'heal'
  */
 public record RecordedFault(FaultSpan span, @Nullable String command, @Nullable Long dueNanos) {
