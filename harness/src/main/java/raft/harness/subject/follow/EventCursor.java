@@ -3,6 +3,7 @@ package raft.harness.subject.follow;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryIndex;
+import raft.harness.explain.query.ClientNames;
 import raft.harness.explain.report.Counterexample;
 import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.explain.report.SavedRun;
@@ -32,7 +33,9 @@ public final class EventCursor {
         this.folder = folder;
         this.playhead = playhead;
         SavedRun run = new SavedRun(folder);
+        ClientNames clients;
         try (HistoryIndex history = HistoryIndex.open(run.history())) {
+            clients = run.clients(history);
             Counterexample example = Counterexample.of(run, history);
             this.facts =
                     DiagnosedRun.facts(
@@ -43,7 +46,7 @@ public final class EventCursor {
                             DiagnosedRun.failures(run, history, example));
         }
         this.moments =
-                RecordedEvents.of(facts).stream()
+                RecordedEvents.of(facts, clients).stream()
                         .takeWhile(moment -> moment.occurrence().timeNanos() <= playhead.endNanos())
                         .toList();
     }

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.Value;
+import raft.harness.explain.query.ClientNames;
 import raft.harness.explain.why.FaultSpan;
 import raft.harness.explain.why.ObservedRole;
 import raft.harness.explain.why.RecordedFacts;
@@ -30,7 +31,7 @@ final class RecordedEvents {
     private RecordedEvents() {}
 
     /** Leaves out what happened before the workload began. */
-    static List<Moment> of(RecordedFacts facts) {
+    static List<Moment> of(RecordedFacts facts, ClientNames clients) {
         RecordedEvents events = new RecordedEvents();
         facts.output()
                 .forEach(
@@ -46,7 +47,7 @@ final class RecordedEvents {
         facts.faults().forEach(events::addFault);
         facts.events().stream()
                 .filter(event -> event.process() != HistoryEvent.NEMESIS)
-                .forEach(events::addOperation);
+                .forEach(event -> events.addOperation(event, clients));
         return events.numbered();
     }
 
@@ -133,11 +134,11 @@ final class RecordedEvents {
         }
     }
 
-    private void addOperation(HistoryEvent event) {
+    private void addOperation(HistoryEvent event, ClientNames clients) {
         String words =
-                "process %d: %s %s, key %s, value %s"
+                "client %s: %s %s, key %s, value %s"
                         .formatted(
-                                event.process(),
+                                clients.nameOf(event.process()),
                                 event.type().name().toLowerCase(Locale.ROOT),
                                 event.f(),
                                 Value.plain(event.key()),
