@@ -20,11 +20,6 @@
       <version>${project.version}</version>
       <scope>provided</scope>
     </dependency>
-    <!-- Without this entry, gRPC's Guava wins, and it is missing at compile time. -->
-    <dependency>
-      <groupId>com.google.guava</groupId>
-      <artifactId>guava</artifactId>
-    </dependency>
     <!-- The command `dev bench checker` uses JMH. -->
     <dependency>
       <groupId>org.openjdk.jmh</groupId>
