@@ -136,11 +136,11 @@ public final class ClientNames {
         if (isSession && group == (hasLoadedRun ? BESIDE_LOADED : 0)) {
             return TYPED_STRIDE;
         }
-        long highest = processes.lastKey();
+        Map.Entry<Long, Lifetime> highest = processes.lastEntry();
         List<Long> candidates =
                 processes.descendingMap().entrySet().stream()
-                        .filter(one -> one.getValue().isFollowedBy(processes.get(highest)))
-                        .map(one -> highest - one.getKey())
+                        .filter(one -> one.getValue().isFollowedBy(highest.getValue()))
+                        .map(one -> highest.getKey() - one.getKey())
                         .toList();
         for (long stride : candidates) {
             if (allHavePredecessors(processes, group + stride, stride)) {

@@ -82,7 +82,9 @@ final class KeyOrderData {
             return null;
         }
         Model model = Models.named(header.model());
-        if (Isolation.of(model) != null || Invariant.of(model) != null || model == Models.ECHO) {
+        if (Isolation.of(model) != null
+                || Invariant.of(model) != null
+                || model.equals(Models.ECHO)) {
             return null;
         }
         return Models.hasInitialValue(model) ? Models.startingWith(model, header.initial()) : model;
