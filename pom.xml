@@ -69,7 +69,7 @@
     <httpclient.version>5.6.6</httpclient.version>
     <autoservice.version>1.1.1</autoservice.version>
     <jacoco.version>0.8.16</jacoco.version>
-    <googlejavaformat.version>1.37.0</googlejavaformat.version>
+    <googlejavaformat.version>2.0.0</googlejavaformat.version>
     <!-- Runs in virtual time start on this date, so that the tests' seeds hold on any day. -->
     <test.date>2027-01-15T08:00:00Z</test.date>
     <!-- How much the tests try: quick, full or nightly. Tests read it through raft.testing.Size. -->

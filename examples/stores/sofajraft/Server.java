@@ -141,16 +141,15 @@ public class Server extends StateMachineAdapter {
     }
 
     private String read(Supplier<String> state) {
-        await(
-                done ->
-                        node.readIndex(
-                                new byte[0],
-                                new ReadIndexClosure() {
-                                    @Override
-                                    public void run(Status status, long index, byte[] context) {
-                                        done.run(status);
-                                    }
-                                }));
+        await(done ->
+                node.readIndex(
+                        new byte[0],
+                        new ReadIndexClosure() {
+                            @Override
+                            public void run(Status status, long index, byte[] context) {
+                                done.run(status);
+                            }
+                        }));
         return state.get();
     }
 

@@ -100,15 +100,13 @@ final class ArchitectureTest {
                                             || seen.getPackageName().equals("java.nio")
                                             || READ_FROM.contains(seen.getFullName())
                                             || java.util.Arrays.stream(PLAIN_JAVA)
-                                                    .anyMatch(
-                                                            plain ->
-                                                                    seen.getPackageName()
-                                                                            .startsWith(
-                                                                                    plain.substring(
-                                                                                            0,
-                                                                                            plain
-                                                                                                            .length()
-                                                                                                    - 2)));
+                                                    .anyMatch(plain ->
+                                                            seen.getPackageName()
+                                                                    .startsWith(
+                                                                            plain.substring(
+                                                                                    0,
+                                                                                    plain.length()
+                                                                                            - 2)));
                                 }
                             })
                     .check(NODE);

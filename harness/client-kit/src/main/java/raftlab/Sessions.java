@@ -59,14 +59,13 @@ final class Sessions {
         } else if (type.equals("decode")) {
             reply(message, request, session.decode(handler, request));
         } else {
-            threads.execute(
-                    () -> {
-                        try {
-                            reply(message, request, session.answer(handler, request));
-                        } catch (Error | RuntimeException | InterruptedException mistake) {
-                            crash(mistake);
-                        }
-                    });
+            threads.execute(() -> {
+                try {
+                    reply(message, request, session.answer(handler, request));
+                } catch (Error | RuntimeException | InterruptedException mistake) {
+                    crash(mistake);
+                }
+            });
         }
     }
 

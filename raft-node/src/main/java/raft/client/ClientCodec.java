@@ -47,15 +47,14 @@ public final class ClientCodec {
 
     /** Encodes the server's first frame. */
     public static ByteBuffer encodeServerHello(ServerHello hello) {
-        return Output.frame(
-                out -> {
-                    switch (hello) {
-                        case ServerHello.Accepted(int version, String nodeId, String clusterId) ->
-                                out.u32(MAGIC).u16(version).u8(0).id(nodeId).id(clusterId);
-                        case ServerHello.Refused(int version, String reason) ->
-                                out.u32(MAGIC).u16(version).u8(1).message(reason);
-                    }
-                });
+        return Output.frame(out -> {
+            switch (hello) {
+                case ServerHello.Accepted(int version, String nodeId, String clusterId) ->
+                        out.u32(MAGIC).u16(version).u8(0).id(nodeId).id(clusterId);
+                case ServerHello.Refused(int version, String reason) ->
+                        out.u32(MAGIC).u16(version).u8(1).message(reason);
+            }
+        });
     }
 
     /** Reads a server's first frame. */
@@ -137,20 +136,19 @@ public final class ClientCodec {
 
     /** Encodes a reply as a frame. Long error messages are truncated. */
     public static ByteBuffer encodeAnswer(long id, Reply reply) {
-        return Output.frame(
-                out -> {
-                    out.u64(id);
-                    switch (reply) {
-                        case Reply.Ok(Result result, long term, long logIndex) ->
-                                ResultCodec.write(out.u8(OK).u64(term).u64(logIndex), result);
-                        case Reply.Refused(Refusal reason, String leader, String text) ->
-                                out.u8(REFUSED)
-                                        .u8(reason.code())
-                                        .id(leader == null ? "" : leader)
-                                        .message(text);
-                        case Reply.Unknown(String text) -> out.u8(UNKNOWN).message(text);
-                    }
-                });
+        return Output.frame(out -> {
+            out.u64(id);
+            switch (reply) {
+                case Reply.Ok(Result result, long term, long logIndex) ->
+                        ResultCodec.write(out.u8(OK).u64(term).u64(logIndex), result);
+                case Reply.Refused(Refusal reason, String leader, String text) ->
+                        out.u8(REFUSED)
+                                .u8(reason.code())
+                                .id(leader == null ? "" : leader)
+                                .message(text);
+                case Reply.Unknown(String text) -> out.u8(UNKNOWN).message(text);
+            }
+        });
     }
 
     /**

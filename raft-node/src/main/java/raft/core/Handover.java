@@ -89,11 +89,10 @@ final class Handover {
     private @Nullable NodeId furthestVoter(Role.Leader leader) {
         boolean anySpace =
                 leader.progress.entrySet().stream()
-                        .anyMatch(
-                                peer ->
-                                        membership.isVoter(peer.getKey())
-                                                && answers(peer.getValue())
-                                                && !peer.getValue().isDiskFull());
+                        .anyMatch(peer ->
+                                membership.isVoter(peer.getKey())
+                                        && answers(peer.getValue())
+                                        && !peer.getValue().isDiskFull());
         NodeId furthest = null;
         long matchIndex = -1;
         for (Map.Entry<NodeId, Progress> peer : leader.progress.entrySet()) {

@@ -21,16 +21,14 @@ final class Heartbeats {
         if (config.leaseDriftPercent() != RaftConfig.NO_LEASE) {
             leader.unconfirmedRounds.addLast(new Role.Round(leader.round, state.nowNanos()));
         }
-        leader.progress.forEach(
-                (peer, progress) ->
-                        state.emit(
-                                new Effect.Send(
-                                        peer,
-                                        new Message.Heartbeat(
-                                                state.term(),
-                                                Math.min(
-                                                        state.commitIndex(), progress.matchIndex()),
-                                                leader.round))));
+        leader.progress.forEach((peer, progress) ->
+                state.emit(
+                        new Effect.Send(
+                                peer,
+                                new Message.Heartbeat(
+                                        state.term(),
+                                        Math.min(state.commitIndex(), progress.matchIndex()),
+                                        leader.round))));
         int readCount = leader.reads.size();
         for (int i = 0; i < readCount; i++) {
             Role.PendingRead read = leader.reads.removeFirst();

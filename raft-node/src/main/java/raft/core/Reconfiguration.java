@@ -87,14 +87,13 @@ final class Reconfiguration {
         List<NodeId> voters = after.voters();
         long answering =
                 voters.stream()
-                        .filter(
-                                id -> {
-                                    Progress peer = leader.progress.get(id);
-                                    return id.equals(config.self())
-                                            || (peer != null
-                                                    && state.nowNanos() - peer.lastAckNanos()
-                                                            < 2 * config.electionTimeoutNanos());
-                                })
+                        .filter(id -> {
+                            Progress peer = leader.progress.get(id);
+                            return id.equals(config.self())
+                                    || (peer != null
+                                            && state.nowNanos() - peer.lastAckNanos()
+                                                    < 2 * config.electionTimeoutNanos());
+                        })
                         .count();
         return answering >= Quorum.size(voters.size());
     }

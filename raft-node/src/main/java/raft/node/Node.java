@@ -712,12 +712,9 @@ public final class Node implements Closeable {
                 index,
                 committed,
                 members.members().stream()
-                        .map(
-                                member ->
-                                        new Status.Member(
-                                                member.id().name(),
-                                                member.address(),
-                                                member.voter()))
+                        .map(member ->
+                                new Status.Member(
+                                        member.id().name(), member.address(), member.voter()))
                         .toList());
     }
 
@@ -741,11 +738,10 @@ public final class Node implements Closeable {
                 help,
                 tally.counts().entrySet().stream()
                         .filter(count -> count.getKey().name().startsWith(prefix))
-                        .map(
-                                count ->
-                                        new Status.Count(
-                                                camel(count.getKey().name(), prefix.length()),
-                                                count.getValue()))
+                        .map(count ->
+                                new Status.Count(
+                                        camel(count.getKey().name(), prefix.length()),
+                                        count.getValue()))
                         .toList());
     }
 

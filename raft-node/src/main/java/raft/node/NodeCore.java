@@ -374,12 +374,8 @@ public final class NodeCore {
                 raft.configurationIndex(),
                 raft.configurationIndex() <= raft.commitIndex(),
                 raft.configuration().members().stream()
-                        .map(
-                                member ->
-                                        new Member(
-                                                member.id().name(),
-                                                member.address(),
-                                                member.voter()))
+                        .map(member ->
+                                new Member(member.id().name(), member.address(), member.voter()))
                         .toList());
     }
 

@@ -165,14 +165,13 @@ public final class PeerIdentities {
     private void save() throws IOException {
         known.keySet().removeIf(id -> addedIndex(id) == NO_MEMBER);
         StringBuilder text = new StringBuilder();
-        known.forEach(
-                (id, now) ->
-                        text.append(id)
-                                .append(' ')
-                                .append(HexFormat.of().toHexDigits(now.dataId))
-                                .append(' ')
-                                .append(now.addedIndex)
-                                .append('\n'));
+        known.forEach((id, now) ->
+                text.append(id)
+                        .append(' ')
+                        .append(HexFormat.of().toHexDigits(now.dataId))
+                        .append(' ')
+                        .append(now.addedIndex)
+                        .append('\n'));
         keeper.keep(text.toString());
     }
 }

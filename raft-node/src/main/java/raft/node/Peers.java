@@ -163,12 +163,11 @@ public final class Peers<L extends Peers.Link> {
             }
         }
         if (!stopped) {
-            wanted.forEach(
-                    (id, address) -> {
-                        if (addresses.putIfAbsent(id, address) == null) {
-                            links.put(id, connector.connect(id, address, this::hello));
-                        }
-                    });
+            wanted.forEach((id, address) -> {
+                if (addresses.putIfAbsent(id, address) == null) {
+                    links.put(id, connector.connect(id, address, this::hello));
+                }
+            });
         }
     }
 

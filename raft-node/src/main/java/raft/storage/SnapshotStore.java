@@ -140,13 +140,12 @@ public final class SnapshotStore {
         CRC32C crc = SnapshotFormat.checksumOf(head);
         try (DiskFile file = disk.create(NEW_SNAPSHOT)) {
             long[] atBytes = {headBytes};
-            state.writeTo(
-                    piece -> {
-                        crc.update(piece.duplicate());
-                        int pieceBytes = piece.remaining();
-                        write(file, atBytes[0], piece);
-                        atBytes[0] += pieceBytes;
-                    });
+            state.writeTo(piece -> {
+                crc.update(piece.duplicate());
+                int pieceBytes = piece.remaining();
+                write(file, atBytes[0], piece);
+                atBytes[0] += pieceBytes;
+            });
             SnapshotFormat.setChecksum(head, crc);
             file.write(0, head);
             file.sync(true);

@@ -50,14 +50,13 @@ class ClientConnectionTest {
         Reply found = new Reply.Ok(new Result.Found(Bytes.wrap(new byte[1 << 20])), 3, 18);
         Reply refused = new Reply.Refused(Refusal.NOT_LEADER, "n3", "This node is a follower.");
         int port =
-                serve(
-                        (in, out) -> {
-                            greet(in, out, WELCOME);
-                            for (Reply reply : List.of(found, refused)) {
-                                Call call = readCall(in);
-                                out.write(ClientCodec.encodeAnswer(call.id(), reply).array());
-                            }
-                        });
+                serve((in, out) -> {
+                    greet(in, out, WELCOME);
+                    for (Reply reply : List.of(found, refused)) {
+                        Call call = readCall(in);
+                        out.write(ClientCodec.encodeAnswer(call.id(), reply).array());
+                    }
+                });
         try (ClientConnection connection = connect(port, LONG_MILLIS)) {
             assertThat(connection.server()).isEqualTo(WELCOME);
             assertThat(connection.call(GET, LONG_MILLIS)).isEqualTo(found);
@@ -107,11 +106,10 @@ class ClientConnectionTest {
     @Test
     void lostConnectionAfterTheRequestMeansMaybe() throws Exception {
         int port =
-                serve(
-                        (in, out) -> {
-                            greet(in, out, WELCOME);
-                            readCall(in);
-                        });
+                serve((in, out) -> {
+                    greet(in, out, WELCOME);
+                    readCall(in);
+                });
         ClientConnection connection = open(connect(port, LONG_MILLIS));
         CallException thrown = failure(() -> connection.call(GET, LONG_MILLIS));
         assertThat(thrown.fate()).isEqualTo(CallException.Fate.MAYBE_RECEIVED);
@@ -125,20 +123,18 @@ class ClientConnectionTest {
         CountDownLatch over = new CountDownLatch(1);
         opened.add(over::countDown);
         int port =
-                serve(
-                        (in, out) -> {
-                            greet(in, out, WELCOME);
-                            awaitQuietly(over);
-                        });
+                serve((in, out) -> {
+                    greet(in, out, WELCOME);
+                    awaitQuietly(over);
+                });
         Bytes large = Bytes.wrap(new byte[Limits.VALUE_BYTES_MAX]);
         Request cas = new Request.Cas(Bytes.ofText("x"), large, large);
         CallException thrown =
-                failure(
-                        () -> {
-                            try (ClientConnection connection = connect(port, LONG_MILLIS)) {
-                                connection.call(cas, SHORT_MILLIS);
-                            }
-                        });
+                failure(() -> {
+                    try (ClientConnection connection = connect(port, LONG_MILLIS)) {
+                        connection.call(cas, SHORT_MILLIS);
+                    }
+                });
         assertThat(thrown.fate()).isEqualTo(CallException.Fate.MAYBE_RECEIVED);
         assertThat(thrown).hasMessageEndingWith(": timed out");
     }
@@ -147,20 +143,18 @@ class ClientConnectionTest {
     void closingWakesACallThatWaits() throws Exception {
         CountDownLatch arrived = new CountDownLatch(1);
         int port =
-                serve(
-                        (in, out) -> {
-                            greet(in, out, WELCOME);
-                            readCall(in);
-                            arrived.countDown();
-                            in.readAllBytes();
-                        });
+                serve((in, out) -> {
+                    greet(in, out, WELCOME);
+                    readCall(in);
+                    arrived.countDown();
+                    in.readAllBytes();
+                });
         ClientConnection connection = open(connect(port, LONG_MILLIS));
         Thread closer =
-                Thread.startVirtualThread(
-                        () -> {
-                            awaitQuietly(arrived);
-                            connection.close();
-                        });
+                Thread.startVirtualThread(() -> {
+                    awaitQuietly(arrived);
+                    connection.close();
+                });
         CallException thrown = failure(() -> connection.call(GET, LONG_MILLIS));
         assertThat(thrown.fate()).isEqualTo(CallException.Fate.MAYBE_RECEIVED);
         closer.join();
@@ -184,16 +178,13 @@ class ClientConnectionTest {
 
     private int serve(Script script) throws IOException {
         ServerSocket listener = open(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        Thread.startVirtualThread(
-                () -> {
-                    try (Socket socket = listener.accept()) {
-                        script.play(
-                                new DataInputStream(socket.getInputStream()),
-                                socket.getOutputStream());
-                    } catch (IOException closed) {
-                        // The client has closed the connection, as the test expects.
-                    }
-                });
+        Thread.startVirtualThread(() -> {
+            try (Socket socket = listener.accept()) {
+                script.play(new DataInputStream(socket.getInputStream()), socket.getOutputStream());
+            } catch (IOException closed) {
+                // The client has closed the connection, as the test expects.
+            }
+        });
         return listener.getLocalPort();
     }
 

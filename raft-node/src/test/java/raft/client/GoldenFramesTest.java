@@ -179,21 +179,18 @@ class GoldenFramesTest {
         Map<String, Golden> golden = golden();
         assertThat(ClientCodec.encodeClientHello().array())
                 .isEqualTo(bytes(golden, "client-hello"));
-        REQUESTS.forEach(
-                (name, asked) ->
-                        assertThat(ClientCodec.encodeCall(asked.id(), asked.request()).array())
-                                .as(name)
-                                .isEqualTo(bytes(golden, name)));
-        REPLIES.forEach(
-                (name, answer) ->
-                        assertThat(ClientCodec.encodeAnswer(answer.id(), answer.reply()).array())
-                                .as(name)
-                                .isEqualTo(bytes(golden, name)));
-        SERVER_HELLOS.forEach(
-                (name, hello) ->
-                        assertThat(ClientCodec.encodeServerHello(hello).array())
-                                .as(name)
-                                .isEqualTo(bytes(golden, name)));
+        REQUESTS.forEach((name, asked) ->
+                assertThat(ClientCodec.encodeCall(asked.id(), asked.request()).array())
+                        .as(name)
+                        .isEqualTo(bytes(golden, name)));
+        REPLIES.forEach((name, answer) ->
+                assertThat(ClientCodec.encodeAnswer(answer.id(), answer.reply()).array())
+                        .as(name)
+                        .isEqualTo(bytes(golden, name)));
+        SERVER_HELLOS.forEach((name, hello) ->
+                assertThat(ClientCodec.encodeServerHello(hello).array())
+                        .as(name)
+                        .isEqualTo(bytes(golden, name)));
     }
 
     @Test

@@ -53,18 +53,16 @@ class PipelinedClientTest {
     void requestsOfAnySizeArriveWholeAndInOrder() throws Exception {
         int count = 20;
         try (ServerSocket server =
-                        serve(
-                                (in, out) -> {
-                                    for (int i = 0; i < count; i++) {
-                                        Call call = readCall(in);
-                                        Request.Put put = (Request.Put) call.request();
-                                        String seen = put.key().text() + put.value().sizeBytes();
-                                        Result result = new Result.Found(Bytes.ofText(seen));
-                                        Reply reply = new Reply.Ok(result, 1, 1);
-                                        out.write(
-                                                ClientCodec.encodeAnswer(call.id(), reply).array());
-                                    }
-                                });
+                        serve((in, out) -> {
+                            for (int i = 0; i < count; i++) {
+                                Call call = readCall(in);
+                                Request.Put put = (Request.Put) call.request();
+                                String seen = put.key().text() + put.value().sizeBytes();
+                                Result result = new Result.Found(Bytes.ofText(seen));
+                                Reply reply = new Reply.Ok(result, 1, 1);
+                                out.write(ClientCodec.encodeAnswer(call.id(), reply).array());
+                            }
+                        });
                 PipelinedClient client = new PipelinedClient()) {
             var connection = connect(client, server);
             for (int i = 0; i < count; i++) {
@@ -105,14 +103,12 @@ class PipelinedClientTest {
     @Test
     void anAnswerWithAnUnknownIdEndsTheConnection() throws Exception {
         try (ServerSocket server =
-                        serve(
-                                (in, out) -> {
-                                    Call call = readCall(in);
-                                    Reply reply = new Reply.Unknown("?");
-                                    out.write(
-                                            ClientCodec.encodeAnswer(call.id() + 7, reply).array());
-                                    in.readAllBytes();
-                                });
+                        serve((in, out) -> {
+                            Call call = readCall(in);
+                            Reply reply = new Reply.Unknown("?");
+                            out.write(ClientCodec.encodeAnswer(call.id() + 7, reply).array());
+                            in.readAllBytes();
+                        });
                 PipelinedClient client = new PipelinedClient()) {
             connect(client, server).call(get("a"), named("a"));
             assertThat(ended.take()).isEqualTo("a MAYBE_RECEIVED");
@@ -181,18 +177,17 @@ class PipelinedClientTest {
 
     private static void accept(ServerSocket server, ServerHello hello, Script script) {
         Thread.ofVirtual()
-                .start(
-                        () -> {
-                            try (Socket socket = server.accept()) {
-                                DataInputStream in = new DataInputStream(socket.getInputStream());
-                                in.readNBytes(in.readInt());
-                                socket.getOutputStream()
-                                        .write(ClientCodec.encodeServerHello(hello).array());
-                                script.play(in, socket.getOutputStream());
-                            } catch (IOException e) {
-                                // The client has closed the connection.
-                            }
-                        });
+                .start(() -> {
+                    try (Socket socket = server.accept()) {
+                        DataInputStream in = new DataInputStream(socket.getInputStream());
+                        in.readNBytes(in.readInt());
+                        socket.getOutputStream()
+                                .write(ClientCodec.encodeServerHello(hello).array());
+                        script.play(in, socket.getOutputStream());
+                    } catch (IOException e) {
+                        // The client has closed the connection.
+                    }
+                });
     }
 
     private static Call readCall(DataInputStream in) throws IOException {

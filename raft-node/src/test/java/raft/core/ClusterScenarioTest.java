@@ -204,11 +204,8 @@ final class ClusterScenarioTest {
                 () -> cluster.confirmed.contains(last));
         Set<String> committed =
                 cluster.committedEntries().stream()
-                        .map(
-                                entry ->
-                                        new String(
-                                                entry.payload().unsafeArray(),
-                                                StandardCharsets.UTF_8))
+                        .map(entry ->
+                                new String(entry.payload().unsafeArray(), StandardCharsets.UTF_8))
                         .collect(Collectors.toSet());
         assertThat(cluster.confirmed).as("confirmed, seed %d", seed).hasSizeGreaterThan(10);
         assertThat(committed)

@@ -109,11 +109,10 @@ final class Figure2Test {
             Raft raft = node(2, 1, 2);
             leader(raft);
             assertThat(raft.peerViews())
-                    .allSatisfy(
-                            peer -> {
-                                assertThat(peer.nextIndex()).isEqualTo(3);
-                                assertThat(peer.matchIndex()).isZero();
-                            });
+                    .allSatisfy(peer -> {
+                        assertThat(peer.nextIndex()).isEqualTo(3);
+                        assertThat(peer.matchIndex()).isZero();
+                    });
         }
     }
 
@@ -265,12 +264,10 @@ final class Figure2Test {
             Raft raft = leader(node(2, 1, 1, 2));
             List<Effect> effects = receive(raft, N2, new Message.AppendRejected(3, 3, 2, 1));
             assertThat(sent(effects))
-                    .anySatisfy(
-                            message -> {
-                                assertThat(message).isInstanceOf(Message.AppendEntries.class);
-                                assertThat(((Message.AppendEntries) message).prevLogIndex())
-                                        .isEqualTo(2);
-                            });
+                    .anySatisfy(message -> {
+                        assertThat(message).isInstanceOf(Message.AppendEntries.class);
+                        assertThat(((Message.AppendEntries) message).prevLogIndex()).isEqualTo(2);
+                    });
         }
 
         @Test

@@ -284,10 +284,9 @@ final class GoldenWorld {
                 String from = arg.substring(0, arrow);
                 String to = arg.substring(arrow + 1);
                 wanted =
-                        wanted.and(
-                                e ->
-                                        (from.isEmpty() || e.from.name().equals(from))
-                                                && (to.isEmpty() || e.to.name().equals(to)));
+                        wanted.and(e ->
+                                (from.isEmpty() || e.from.name().equals(from))
+                                        && (to.isEmpty() || e.to.name().equals(to)));
             }
         }
         return network.stream().filter(wanted).toList();

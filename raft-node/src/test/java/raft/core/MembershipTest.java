@@ -232,10 +232,9 @@ final class MembershipTest {
             assertThat(raft.role()).isEqualTo(RoleName.FOLLOWER);
             assertThat(effects)
                     .anyMatch(e -> e instanceof Effect.Apply apply && apply.requestId() == 1)
-                    .anyMatch(
-                            e ->
-                                    e instanceof Effect.Send(NodeId ignored, Message m)
-                                            && m.equals(new Message.TimeoutNow(1)));
+                    .anyMatch(e ->
+                            e instanceof Effect.Send(NodeId ignored, Message m)
+                                    && m.equals(new Message.TimeoutNow(1)));
             // The removed node does not start an election any more.
             nowNanos = raft.deadlineNanos();
             step(raft, new Event.Timer());
@@ -405,10 +404,9 @@ final class MembershipTest {
             receive(raft, N2, new Message.Heartbeat(1, 0, 1));
             synced(raft);
             assertThat(step(raft, new Event.StartElection(1)))
-                    .anyMatch(
-                            effect ->
-                                    effect instanceof Effect.Refuse refuse
-                                            && refuse.reason() == Refusal.NOT_POSSIBLE_NOW);
+                    .anyMatch(effect ->
+                            effect instanceof Effect.Refuse refuse
+                                    && refuse.reason() == Refusal.NOT_POSSIBLE_NOW);
             nowNanos += config.electionTimeoutNanos();
             assertThat(step(raft, new Event.StartElection(2))).contains(new Effect.Done(2));
         }

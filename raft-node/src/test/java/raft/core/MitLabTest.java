@@ -58,11 +58,10 @@ final class MitLabTest {
         }
         long hearing =
                 cluster.nodes.values().stream()
-                        .filter(
-                                node ->
-                                        node.raft != null
-                                                && !cluster.cut.test(leader, node.config.self())
-                                                && !cluster.cut.test(node.config.self(), leader))
+                        .filter(node ->
+                                node.raft != null
+                                        && !cluster.cut.test(leader, node.config.self())
+                                        && !cluster.cut.test(node.config.self(), leader))
                         .count();
         return hearing > cluster.nodes.size() / 2 ? leader : null;
     }

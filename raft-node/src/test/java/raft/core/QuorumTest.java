@@ -23,12 +23,9 @@ final class QuorumTest {
             long[] values = random.longs(1 + random.nextInt(9), 0, 6).toArray();
             long expected =
                     Arrays.stream(values)
-                            .filter(
-                                    value ->
-                                            Arrays.stream(values)
-                                                            .filter(other -> other >= value)
-                                                            .count()
-                                                    >= Quorum.size(values.length))
+                            .filter(value ->
+                                    Arrays.stream(values).filter(other -> other >= value).count()
+                                            >= Quorum.size(values.length))
                             .max()
                             .orElseThrow();
             assertThat(Quorum.reachedByMajority(values)).isEqualTo(expected);

@@ -568,14 +568,13 @@ final class RaftStepTest {
         for (int i = 1; i <= 20; i++) {
             toN2 +=
                     step(raft, new Event.Propose(i, Bytes.EMPTY)).stream()
-                            .filter(
-                                    effect ->
-                                            effect
-                                                            instanceof
-                                                            Effect.Send(
-                                                                    NodeId to,
-                                                                    Message.AppendEntries ignored)
-                                                    && to.equals(N2))
+                            .filter(effect ->
+                                    effect
+                                                    instanceof
+                                                    Effect.Send(
+                                                            NodeId to,
+                                                            Message.AppendEntries ignored)
+                                            && to.equals(N2))
                             .count();
         }
         assertThat(toN2).isEqualTo(4);

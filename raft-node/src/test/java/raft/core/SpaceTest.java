@@ -73,9 +73,8 @@ final class SpaceTest {
     private @Nullable Refusal propose(int sizeBytes, long roomBytes) {
         long id = ++lastRequestId;
         return step(new Event.Propose(id, Bytes.wrap(new byte[sizeBytes]), roomBytes)).stream()
-                .filter(
-                        effect ->
-                                effect instanceof Effect.Refuse refuse && refuse.requestId() == id)
+                .filter(effect ->
+                        effect instanceof Effect.Refuse refuse && refuse.requestId() == id)
                 .map(effect -> ((Effect.Refuse) effect).reason())
                 .findAny()
                 .orElse(null);

@@ -381,10 +381,9 @@ final class TestCluster {
                     index == base
                             ? snapshot.term() == baseTerm
                             : entries.stream()
-                                    .anyMatch(
-                                            entry ->
-                                                    entry.index() == index
-                                                            && entry.term() == snapshot.term());
+                                    .anyMatch(entry ->
+                                            entry.index() == index
+                                                    && entry.term() == snapshot.term());
             if (!held) {
                 entries.clear();
                 base = index;
@@ -527,13 +526,10 @@ final class TestCluster {
                             && node(leader).raft().commitIndex() == node(leader).raft().lastIndex()
                             && nodes.values().stream()
                                     .filter(node -> node.raft != null)
-                                    .allMatch(
-                                            node ->
-                                                    leader.equals(node.raft().leader())
-                                                            && node.raft().lastIndex()
-                                                                    == node(leader)
-                                                                            .raft()
-                                                                            .lastIndex());
+                                    .allMatch(node ->
+                                            leader.equals(node.raft().leader())
+                                                    && node.raft().lastIndex()
+                                                            == node(leader).raft().lastIndex());
                 });
         return awaitLeader();
     }

@@ -67,12 +67,11 @@ final class FatalTest {
         StorageThread storage =
                 new StorageThread(
                         wal,
-                        reports(
-                                ticket -> {
-                                    persisted.add(ticket);
-                                    // The test ends the thread here.
-                                    afterPersisting.run();
-                                }),
+                        reports(ticket -> {
+                            persisted.add(ticket);
+                            // The test ends the thread here.
+                            afterPersisting.run();
+                        }),
                         NodeClock.SYSTEM,
                         counters,
                         new Timings(),

@@ -137,25 +137,24 @@ final class TestCluster implements AutoCloseable {
             socket.close();
         }
         SortedMap<String, NodeConfig> configs = new TreeMap<>();
-        members.forEach(
-                (id, address) ->
-                        configs.put(
-                                id.name(),
-                                new NodeConfig(
-                                        id,
-                                        "lab",
-                                        members,
-                                        address,
-                                        Objects.requireNonNull(clients.get(id)),
-                                        new NodeConfig.Address("127.0.0.1", 0),
-                                        folder.resolve(id.name()),
-                                        electionMillis,
-                                        HEARTBEAT_MILLIS,
-                                        PATIENT_LIMITS,
-                                        tls.apply(id.name()),
-                                        null,
-                                        -1,
-                                        NodeConfig.BY_HEAP)));
+        members.forEach((id, address) ->
+                configs.put(
+                        id.name(),
+                        new NodeConfig(
+                                id,
+                                "lab",
+                                members,
+                                address,
+                                Objects.requireNonNull(clients.get(id)),
+                                new NodeConfig.Address("127.0.0.1", 0),
+                                folder.resolve(id.name()),
+                                electionMillis,
+                                HEARTBEAT_MILLIS,
+                                PATIENT_LIMITS,
+                                tls.apply(id.name()),
+                                null,
+                                -1,
+                                NodeConfig.BY_HEAP)));
         TestCluster cluster = new TestCluster(configs);
         try {
             for (String id : configs.keySet()) {
@@ -435,14 +434,13 @@ final class TestCluster implements AutoCloseable {
     @Override
     public void close() {
         // A leader that stops gracefully waits for a successor, for up to an election timeout.
-        nodes.forEach(
-                (id, node) -> {
-                    if (config(id).electionTimeoutMillis() == STEADY_TIMEOUT_MILLIS) {
-                        node.kill();
-                    } else {
-                        node.close();
-                    }
-                });
+        nodes.forEach((id, node) -> {
+            if (config(id).electionTimeoutMillis() == STEADY_TIMEOUT_MILLIS) {
+                node.kill();
+            } else {
+                node.close();
+            }
+        });
         nodes.clear();
     }
 }

@@ -235,12 +235,11 @@ final class TlsTest {
 
     private Handshake greetAsPeer(Certificates certificates, Handshake.Hello hello)
             throws Exception {
-        return cluster.awaitHandshake(
-                () -> {
-                    try (Socket raw = peerSocket()) {
-                        return ClusterTest.greeting(certificates.wrap(raw, true), hello);
-                    }
-                });
+        return cluster.awaitHandshake(() -> {
+            try (Socket raw = peerSocket()) {
+                return ClusterTest.greeting(certificates.wrap(raw, true), hello);
+            }
+        });
     }
 
     private Socket peerSocket() throws IOException {
@@ -370,22 +369,18 @@ final class TlsTest {
                         credentials(n2).context().getServerSocketFactory().createServerSocket(0);
         try (listener) {
             Thread.ofVirtual()
-                    .start(
-                            () -> {
-                                while (!listener.isClosed()) {
-                                    try (Socket socket = listener.accept()) {
-                                        ServerHello hello =
-                                                new ServerHello.Accepted(1, "n1", "lab");
-                                        socket.getOutputStream()
-                                                .write(
-                                                        ClientCodec.encodeServerHello(hello)
-                                                                .array());
-                                        socket.getInputStream().readAllBytes();
-                                    } catch (IOException e) {
-                                        // The client has closed the connection.
-                                    }
-                                }
-                            });
+                    .start(() -> {
+                        while (!listener.isClosed()) {
+                            try (Socket socket = listener.accept()) {
+                                ServerHello hello = new ServerHello.Accepted(1, "n1", "lab");
+                                socket.getOutputStream()
+                                        .write(ClientCodec.encodeServerHello(hello).array());
+                                socket.getInputStream().readAllBytes();
+                            } catch (IOException e) {
+                                // The client has closed the connection.
+                            }
+                        }
+                    });
             assertNotConnected(
                     listener.getLocalPort(),
                     credentials(authority.issue("me", "me", 1)),

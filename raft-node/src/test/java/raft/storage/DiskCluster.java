@@ -47,10 +47,9 @@ final class DiskCluster {
         Configuration members =
                 new Configuration(
                         IntStream.rangeClosed(1, voterCount + learnerCount)
-                                .mapToObj(
-                                        i ->
-                                                new Configuration.Member(
-                                                        new NodeId("n" + i), "", i <= voterCount))
+                                .mapToObj(i ->
+                                        new Configuration.Member(
+                                                new NodeId("n" + i), "", i <= voterCount))
                                 .toList());
         for (Configuration.Member member : members.members()) {
             Node node = new Node(member.id(), members);

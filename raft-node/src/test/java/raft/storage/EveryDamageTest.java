@@ -160,12 +160,11 @@ final class EveryDamageTest {
         files.keySet().removeIf(WalFormat::isSegmentName);
         Kind.ZEROS.apply(files, Mark.FILE);
 
-        assertThatThrownBy(
-                        () ->
-                                DataDirectory.prepare(
-                                        new PowerCutDisk(files, BOOT),
-                                        "here",
-                                        new DataDirectory.Identity("c", "n1")))
+        assertThatThrownBy(() ->
+                        DataDirectory.prepare(
+                                new PowerCutDisk(files, BOOT),
+                                "here",
+                                new DataDirectory.Identity("c", "n1")))
                 .hasMessageContaining("has lost its log");
     }
 

@@ -64,11 +64,10 @@ final class PowerCutDisk implements Disk {
         Map<String, Map<String, byte[]>> distinct = new TreeMap<>();
         for (Map<String, byte[]> cut : cuts) {
             StringBuilder key = new StringBuilder();
-            cut.forEach(
-                    (name, bytes) ->
-                            key.append(name)
-                                    .append(numbers.computeIfAbsent(bytes, b -> numbers.size()))
-                                    .append(' '));
+            cut.forEach((name, bytes) ->
+                    key.append(name)
+                            .append(numbers.computeIfAbsent(bytes, b -> numbers.size()))
+                            .append(' '));
             distinct.put(key.toString(), cut);
         }
         return new ArrayList<>(distinct.values());

@@ -297,67 +297,64 @@ public final class Main implements Runnable {
         commandLine.setExpandAtFiles(false); // ArgumentFiles has done that.
         // If a handler below fails, picocli would otherwise return 1, which means "violation".
         commandLine.setExitCodeExceptionMapper(problem -> ExitStatus.FAILURE);
-        commandLine.setParameterExceptionHandler(
-                (problem, args) -> {
-                    CommandLine failing = problem.getCommandLine();
-                    if (problem instanceof CommandLine.UnmatchedArgumentException unmatched
-                            && !unmatched.getUnmatched().isEmpty()) {
-                        List<String> unknown = unmatched.getUnmatched();
-                        String meant = Suggestions.line(failing, unknown);
-                        refuse(
-                                failing,
-                                Suggestions.unknown(failing, unknown)
-                                        + (meant.isEmpty() ? "" : ". " + meant),
-                                sentence);
-                    } else if (problem instanceof ProjectFile.RefusedException
-                            || problem.getCause() instanceof PlaceholderException) {
-                        refuse(failing, String.valueOf(problem.getMessage()), sentence);
-                    } else {
-                        refuse(failing, ProjectFile.located(problem), sentence);
-                        String path = failing.getCommandSpec().qualifiedName(" ");
-                        complain(failing, "'" + path + " --help' shows all options", sentence);
-                    }
-                    return ExitStatus.USAGE;
-                });
-        commandLine.setExecutionExceptionHandler(
-                (problem, failing, result) -> {
-                    // Some commands convert an argument themselves, so conversion errors also
-                    // arrive here.
-                    if (problem instanceof UsageException
-                            || problem instanceof NewerFormatException
-                            || problem instanceof PlaceholderException
-                            || problem instanceof Offer.RefusedException
-                            || problem instanceof CommandLine.TypeConversionException) {
-                        refuse(failing, String.valueOf(problem.getMessage()), sentence);
-                        return ExitStatus.USAGE;
-                    }
-                    if (problem instanceof BrokenRuleException) {
-                        complain(failing, String.valueOf(problem.getMessage()), columns);
-                        return ExitStatus.VIOLATION;
-                    }
-                    if (problem instanceof NoSuchFileException missing) {
-                        failing.getErr().println("raft: " + missing.getFile() + " does not exist");
-                        return ExitStatus.USAGE;
-                    }
-                    // After Ctrl-C, any failure is a result of the interruption.
-                    if (problem instanceof InterruptedException
-                            || Thread.currentThread().isInterrupted()) {
-                        failing.getErr().println("raft: interrupted");
-                        return ExitStatus.FAILURE;
-                    }
-                    complain(
-                            failing,
-                            problem.getCause() instanceof OutOfMemoryError full
-                                    ? Crashes.sentence(full)
-                                    : problem.getMessage() == null
-                                            ? problem.toString()
-                                            : problem.getMessage(),
-                            sentence);
-                    if (System.getenv("RAFT_DEBUG") != null) {
-                        problem.printStackTrace(failing.getErr());
-                    }
-                    return ExitStatus.FAILURE;
-                });
+        commandLine.setParameterExceptionHandler((problem, args) -> {
+            CommandLine failing = problem.getCommandLine();
+            if (problem instanceof CommandLine.UnmatchedArgumentException unmatched
+                    && !unmatched.getUnmatched().isEmpty()) {
+                List<String> unknown = unmatched.getUnmatched();
+                String meant = Suggestions.line(failing, unknown);
+                refuse(
+                        failing,
+                        Suggestions.unknown(failing, unknown)
+                                + (meant.isEmpty() ? "" : ". " + meant),
+                        sentence);
+            } else if (problem instanceof ProjectFile.RefusedException
+                    || problem.getCause() instanceof PlaceholderException) {
+                refuse(failing, String.valueOf(problem.getMessage()), sentence);
+            } else {
+                refuse(failing, ProjectFile.located(problem), sentence);
+                String path = failing.getCommandSpec().qualifiedName(" ");
+                complain(failing, "'" + path + " --help' shows all options", sentence);
+            }
+            return ExitStatus.USAGE;
+        });
+        commandLine.setExecutionExceptionHandler((problem, failing, result) -> {
+            // Some commands convert an argument themselves, so conversion errors also
+            // arrive here.
+            if (problem instanceof UsageException
+                    || problem instanceof NewerFormatException
+                    || problem instanceof PlaceholderException
+                    || problem instanceof Offer.RefusedException
+                    || problem instanceof CommandLine.TypeConversionException) {
+                refuse(failing, String.valueOf(problem.getMessage()), sentence);
+                return ExitStatus.USAGE;
+            }
+            if (problem instanceof BrokenRuleException) {
+                complain(failing, String.valueOf(problem.getMessage()), columns);
+                return ExitStatus.VIOLATION;
+            }
+            if (problem instanceof NoSuchFileException missing) {
+                failing.getErr().println("raft: " + missing.getFile() + " does not exist");
+                return ExitStatus.USAGE;
+            }
+            // After Ctrl-C, any failure is a result of the interruption.
+            if (problem instanceof InterruptedException || Thread.currentThread().isInterrupted()) {
+                failing.getErr().println("raft: interrupted");
+                return ExitStatus.FAILURE;
+            }
+            complain(
+                    failing,
+                    problem.getCause() instanceof OutOfMemoryError full
+                            ? Crashes.sentence(full)
+                            : problem.getMessage() == null
+                                    ? problem.toString()
+                                    : problem.getMessage(),
+                    sentence);
+            if (System.getenv("RAFT_DEBUG") != null) {
+                problem.printStackTrace(failing.getErr());
+            }
+            return ExitStatus.FAILURE;
+        });
         return commandLine;
     }
 

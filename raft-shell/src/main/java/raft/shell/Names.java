@@ -104,14 +104,13 @@ public final class Names {
             return List.of();
         }
         try {
-            return up.travel(
-                    travel ->
-                            Stream.concat(
-                                            Stream.of(MeddleCommands.NEXT),
-                                            travel.world().pending().stream()
-                                                    .map(MeddleCommands::label)
-                                                    .limit(100))
-                                    .toList());
+            return up.travel(travel ->
+                    Stream.concat(
+                                    Stream.of(MeddleCommands.NEXT),
+                                    travel.world().pending().stream()
+                                            .map(MeddleCommands::label)
+                                            .limit(100))
+                            .toList());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return List.of();

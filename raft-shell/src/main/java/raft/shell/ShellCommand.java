@@ -73,13 +73,12 @@ final class ShellCommand extends Verb {
         if (store != null) {
             session.setStore(store);
         }
-        session.setAnnounce(
-                news -> {
-                    if (news.isImportant()) {
-                        err().println(news.words());
-                        err().flush();
-                    }
-                });
+        session.setAnnounce(news -> {
+            if (news.isImportant()) {
+                err().println(news.words());
+                err().flush();
+            }
+        });
         if (commands != null) {
             return leave(engine().script(List.of(commands.split("\n", -1)), keepGoing, echo));
         }

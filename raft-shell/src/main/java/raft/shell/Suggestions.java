@@ -88,12 +88,11 @@ final class Suggestions {
             }
         } else {
             spec.subcommands()
-                    .forEach(
-                            (name, sub) -> {
-                                if (!sub.getCommandSpec().usageMessage().hidden()) {
-                                    names.add(name);
-                                }
-                            });
+                    .forEach((name, sub) -> {
+                        if (!sub.getCommandSpec().usageMessage().hidden()) {
+                            names.add(name);
+                        }
+                    });
         }
         if (word.equals("clear")) {
             // Do not suggest 'clean', which deletes containers.

@@ -150,12 +150,11 @@ final class WatchCommand implements Callable<Integer>, InSession {
             boolean starting =
                     running().stream()
                             .filter(one -> one.run().equals(run) && !one.record().isEmpty())
-                            .anyMatch(
-                                    one ->
-                                            one.nodes().size()
-                                                    < new SavedRun(Path.of(one.record()))
-                                                            .parameters()
-                                                            .nodes());
+                            .anyMatch(one ->
+                                    one.nodes().size()
+                                            < new SavedRun(Path.of(one.record()))
+                                                    .parameters()
+                                                    .nodes());
             if (!starting) {
                 return;
             }

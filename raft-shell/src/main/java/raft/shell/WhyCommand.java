@@ -216,13 +216,10 @@ public final class WhyCommand implements Callable<Integer> {
         }
         findings.stream()
                 .skip(1)
-                .forEach(
-                        other ->
-                                histories
-                                        .err()
-                                        .println(
-                                                "Another finding: "
-                                                        + RepeatCommand.explaining(other)));
+                .forEach(other ->
+                        histories
+                                .err()
+                                .println("Another finding: " + RepeatCommand.explaining(other)));
         return explain(findings.getFirst().toString());
     }
 
@@ -342,12 +339,11 @@ public final class WhyCommand implements Callable<Integer> {
                 findings.stream()
                         .filter(SavedFinding::hasRun)
                         .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        new UsageException(
-                                                "the run of this search's finding is not at "
-                                                        + findings.getFirst().evidence()
-                                                        + "; copy it there, or search again"));
+                        .orElseThrow(() ->
+                                new UsageException(
+                                        "the run of this search's finding is not at "
+                                                + findings.getFirst().evidence()
+                                                + "; copy it there, or search again"));
         findings.stream()
                 .filter(other -> !other.equals(first) && Files.exists(other.evidence()))
                 .forEach(other -> histories.err().println("Another finding: " + other.explain()));

@@ -164,10 +164,9 @@ final class WhyOutput {
         List<String> untold =
                 Stream.concat(notes.stream(), warnings.stream())
                         .distinct()
-                        .filter(
-                                note ->
-                                        !(diagnosedRun.diagnosis().words() + diagnosedRun.proof())
-                                                .contains(note))
+                        .filter(note ->
+                                !(diagnosedRun.diagnosis().words() + diagnosedRun.proof())
+                                        .contains(note))
                         .toList();
         ExplanationView.lines(diagnosedRun, true, untold, histories.width())
                 .forEach(histories.out()::println);
@@ -176,10 +175,9 @@ final class WhyOutput {
         if (!more.isEmpty()) {
             histories.out().println();
             histories.out().println("Other findings:");
-            more.forEach(
-                    line ->
-                            TextLines.wrap("  ", line, histories.width())
-                                    .forEach(histories.out()::println));
+            more.forEach(line ->
+                    TextLines.wrap("  ", line, histories.width())
+                            .forEach(histories.out()::println));
         }
     }
 

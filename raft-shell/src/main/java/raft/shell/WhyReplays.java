@@ -208,15 +208,14 @@ final class WhyReplays {
             var call = translated(there, line);
             CommandLine.IExecutionStrategy usual = call.parser().getExecutionStrategy();
             call.parser()
-                    .setExecutionStrategy(
-                            parsed -> {
-                                if (parsed.asCommandLineList().getLast().getCommand()
-                                        instanceof SimReplayCommand replay) {
-                                    replay.explainOnly(original);
-                                    ran.add(replay);
-                                }
-                                return usual.execute(parsed);
-                            });
+                    .setExecutionStrategy(parsed -> {
+                        if (parsed.asCommandLineList().getLast().getCommand()
+                                instanceof SimReplayCommand replay) {
+                            replay.explainOnly(original);
+                            ran.add(replay);
+                        }
+                        return usual.execute(parsed);
+                    });
             int status = call.execute(out, err);
             return new Replayed(
                     status,

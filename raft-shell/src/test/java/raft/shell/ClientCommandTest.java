@@ -23,11 +23,10 @@ final class ClientCommandTest {
     private int call(String... words) {
         CommandLine line = new CommandLine(new ClientCommand());
         line.setErr(new PrintWriter(err, true));
-        line.setParameterExceptionHandler(
-                (e, args) -> {
-                    line.getErr().println(e.getMessage());
-                    return ExitStatus.USAGE;
-                });
+        line.setParameterExceptionHandler((e, args) -> {
+            line.getErr().println(e.getMessage());
+            return ExitStatus.USAGE;
+        });
         return line.execute(words);
     }
 

@@ -125,19 +125,15 @@ final class CommandRun {
                 && own.skew() != null
                 && results.get("faults")
                         .valueStream()
-                        .filter(
-                                other ->
-                                        other.get("askedMillis").asLong()
-                                                <= fault.get("installedMillis").asLong())
-                        .filter(
-                                other ->
-                                        other.get("healedMillis").asLong()
-                                                >= fault.get("askedMillis").asLong())
-                        .anyMatch(
-                                other ->
-                                        !Collections.disjoint(
-                                                effects.get(name(other)).nodes(),
-                                                own.skew().nodes()));
+                        .filter(other ->
+                                other.get("askedMillis").asLong()
+                                        <= fault.get("installedMillis").asLong())
+                        .filter(other ->
+                                other.get("healedMillis").asLong()
+                                        >= fault.get("askedMillis").asLong())
+                        .anyMatch(other ->
+                                !Collections.disjoint(
+                                        effects.get(name(other)).nodes(), own.skew().nodes()));
     }
 
     private static String name(JsonNode fault) {

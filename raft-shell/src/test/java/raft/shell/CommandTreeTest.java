@@ -93,12 +93,11 @@ final class CommandTreeTest {
 
     private static void collect(CommandLine command, String path, List<String> all) {
         command.getSubcommands()
-                .forEach(
-                        (name, sub) -> {
-                            String whole = (path + " " + name).strip();
-                            all.add(whole);
-                            collect(sub, whole, all);
-                        });
+                .forEach((name, sub) -> {
+                    String whole = (path + " " + name).strip();
+                    all.add(whole);
+                    collect(sub, whole, all);
+                });
     }
 
     private static CommandLine find(CommandLine root, String path) {
@@ -122,13 +121,10 @@ final class CommandTreeTest {
         assertThat(spec.options())
                 .filteredOn(
                         option -> !option.hidden() && !option.usageHelp() && !option.versionHelp())
-                .allSatisfy(
-                        option ->
-                                assertThat(help)
-                                        .containsPattern(
-                                                "(?m)^ {2,6}(-\\w, )?"
-                                                        + option.longestName()
-                                                        + "\\b"));
+                .allSatisfy(option ->
+                        assertThat(help)
+                                .containsPattern(
+                                        "(?m)^ {2,6}(-\\w, )?" + option.longestName() + "\\b"));
     }
 
     /** The help of "disk" and "faults" is mostly a list of faults, which must be complete. */

@@ -34,10 +34,9 @@ final class EtcdReportsTest extends HistoryChecks {
     private static String range(String options, int revision, String... found) {
         String keys =
                 Stream.of(found)
-                        .map(
-                                one ->
-                                        "{'Key':'%s','Value':{'Value':'v'},'ModRevision':%s}"
-                                                .formatted(one.charAt(0), one.substring(1)))
+                        .map(one ->
+                                "{'Key':'%s','Value':{'Value':'v'},'ModRevision':%s}"
+                                        .formatted(one.charAt(0), one.substring(1)))
                         .collect(Collectors.joining(","));
         return """
         {'Type':'range','Range':{'Start':'a','End':'z'%s}} => {'Revision':%s,

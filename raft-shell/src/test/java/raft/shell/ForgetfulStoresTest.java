@@ -85,10 +85,9 @@ final class ForgetfulStoresTest {
 
     static Stream<Arguments> pairs() {
         return CLIENTS.stream()
-                .flatMap(
-                        client ->
-                                Stream.concat(Workloads.names().stream(), Stream.of(TRANSACTIONS))
-                                        .map(workload -> Arguments.of(client, workload)));
+                .flatMap(client ->
+                        Stream.concat(Workloads.names().stream(), Stream.of(TRANSACTIONS))
+                                .map(workload -> Arguments.of(client, workload)));
     }
 
     @ParameterizedTest

@@ -86,11 +86,10 @@ final class HistoryFilterTest {
         String file = Files.write(folder.resolve("history.edn"), lines).toString();
 
         Map.of("partition", "2 14 18", "partition:2", "14 18", "kill", "10 14")
-                .forEach(
-                        (fault, events) -> {
-                            var ended = show(file, "--filter", "during:" + fault, "-o", "json");
-                            assertThat(events(ended, "/invoke/index")).as(fault).isEqualTo(events);
-                        });
+                .forEach((fault, events) -> {
+                    var ended = show(file, "--filter", "during:" + fault, "-o", "json");
+                    assertThat(events(ended, "/invoke/index")).as(fault).isEqualTo(events);
+                });
     }
 
     @Test

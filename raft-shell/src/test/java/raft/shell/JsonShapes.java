@@ -146,12 +146,11 @@ final class JsonShapes {
 
     private static void print(String source, SortedMap<String, Set<String>> fields) {
         Map<String, List<String>> objects = new TreeMap<>();
-        fields.forEach(
-                (path, types) -> {
-                    int name = path.lastIndexOf('.') + 1;
-                    objects.computeIfAbsent(path.substring(0, name), _ -> new ArrayList<>())
-                            .add(path.substring(name) + ":" + String.join("|", types));
-                });
+        fields.forEach((path, types) -> {
+            int name = path.lastIndexOf('.') + 1;
+            objects.computeIfAbsent(path.substring(0, name), _ -> new ArrayList<>())
+                    .add(path.substring(name) + ":" + String.join("|", types));
+        });
         System.out.println(source);
         objects.forEach((at, all) -> System.out.println("\t" + at + "\t" + String.join("\t", all)));
     }

@@ -86,10 +86,8 @@ final class KilledMomentsContainersTest {
                     () ->
                             run.history()
                                             .lines()
-                                            .filter(
-                                                    line ->
-                                                            line.contains(
-                                                                    "\"process\":\"nemesis\""))
+                                            .filter(line ->
+                                                    line.contains("\"process\":\"nemesis\""))
                                             .filter(line -> line.contains("\"type\":\"ok\""))
                                             .filter(line -> line.contains("\"f\":\"inject\""))
                                             .count()

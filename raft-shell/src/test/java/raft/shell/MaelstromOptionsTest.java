@@ -46,15 +46,10 @@ final class MaelstromOptionsTest {
         DoubleSummaryStatistics millis =
                 Files.readAllLines(folder.resolve("latest/messages.jsonl")).stream()
                         .map(JsonMapper.shared()::readTree)
-                        .filter(
-                                line ->
-                                        line.at("/message/body/type")
-                                                .asString("")
-                                                .startsWith("append"))
-                        .mapToDouble(
-                                line ->
-                                        line.at("/arrives/0").asDouble()
-                                                - line.path("sent").asDouble())
+                        .filter(line ->
+                                line.at("/message/body/type").asString("").startsWith("append"))
+                        .mapToDouble(line ->
+                                line.at("/arrives/0").asDouble() - line.path("sent").asDouble())
                         .summaryStatistics();
         assertThat(millis.getAverage()).isBetween(8.0, 12.0);
         assertThat(millis.getMax()).isBetween(leastMax - 0.01, mostMax + 0.01);
@@ -81,10 +76,9 @@ final class MaelstromOptionsTest {
         List<HistoryEvent> writes =
                 history.events().stream()
                         .filter(event -> event.timeNanos() < 12_000_000_000L)
-                        .filter(
-                                event ->
-                                        event.type() == HistoryEvent.Type.INVOKE
-                                                && event.f().matches("write|cas"))
+                        .filter(event ->
+                                event.type() == HistoryEvent.Type.INVOKE
+                                        && event.f().matches("write|cas"))
                         .toList();
         Map<?, Long> perKey =
                 writes.stream()
@@ -159,13 +153,12 @@ final class MaelstromOptionsTest {
         String simulated = "--cluster sim --seed 1 --test-count 3 ";
 
         assertThat(test(0, simulated + "--time-limit 2s --faults none").out().lines())
-                .map(
-                        line ->
-                                JsonMapper.shared()
-                                        .readTree(line)
-                                        .path("run")
-                                        .asString()
-                                        .replaceFirst(".*-(\\d+)$", "$1"))
+                .map(line ->
+                        JsonMapper.shared()
+                                .readTree(line)
+                                .path("run")
+                                .asString()
+                                .replaceFirst(".*-(\\d+)$", "$1"))
                 .containsExactly("1", "2", "3");
         assertThat(
                         test(

@@ -96,12 +96,11 @@ final class NightlyExamplesTest {
         for (String unit : List.of(service, timer)) {
             assertThat(unit.lines())
                     .as("only sections, settings and comments")
-                    .allMatch(
-                            line ->
-                                    line.isEmpty()
-                                            || line.startsWith("#")
-                                            || line.matches("\\[[A-Z][a-z]+]")
-                                            || line.matches("[A-Z][A-Za-z]+=.+"));
+                    .allMatch(line ->
+                            line.isEmpty()
+                                    || line.startsWith("#")
+                                    || line.matches("\\[[A-Z][a-z]+]")
+                                    || line.matches("[A-Z][A-Za-z]+=.+"));
         }
         Matcher start = Pattern.compile("(?m)^ExecStart=(\\S+)/raft (.*)$").matcher(service);
         assertThat(start.find()).isTrue();

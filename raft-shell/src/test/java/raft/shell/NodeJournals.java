@@ -95,19 +95,16 @@ watch("receive", lambda now, source, body: journal(source=source, body=brief(bod
     private static List<Line> read(Path node, boolean isVirtual) throws IOException {
         double begin =
                 lines(node.resolve("status.jsonl"))
-                        .mapToDouble(
-                                line ->
-                                        line.path("utc").asDouble() / 1e3
-                                                - line.path("time").asDouble() / 1e9)
+                        .mapToDouble(line ->
+                                line.path("utc").asDouble() / 1e3
+                                        - line.path("time").asDouble() / 1e9)
                         .min()
                         .orElseThrow();
         TreeMap<Long, Double> stamps = new TreeMap<>();
         lines(node.resolve("output.jsonl"))
-                .forEach(
-                        line ->
-                                stamps.putIfAbsent(
-                                        line.path("bytes").asLong(),
-                                        line.path("utc").asDouble() / 1e6));
+                .forEach(line ->
+                        stamps.putIfAbsent(
+                                line.path("bytes").asLong(), line.path("utc").asDouble() / 1e6));
         List<Line> journal = new ArrayList<>();
         long offset = 0;
         for (String text : Files.readAllLines(node.resolve("node.log"))) {
@@ -137,11 +134,10 @@ watch("receive", lambda now, source, body: journal(source=source, body=brief(bod
         Diagnosis.Life life = diagnosis.entry();
         if (life != null) {
             life.events()
-                    .forEach(
-                            event ->
-                                    check(
-                                            event.words(),
-                                            ofEntry(life.index(), life.term(), event.seconds())));
+                    .forEach(event ->
+                            check(
+                                    event.words(),
+                                    ofEntry(life.index(), life.term(), event.seconds())));
         }
     }
 
@@ -244,13 +240,9 @@ watch("receive", lambda now, source, body: journal(source=source, body=brief(bod
                                 w.text(1),
                                 at,
                                 leads(w.number(2))
-                                        .and(
-                                                state ->
-                                                        !has(
-                                                                        state.path("commit")
-                                                                                .asLong(),
-                                                                        w.number(2))
-                                                                .test(state))));
+                                        .and(state ->
+                                                !has(state.path("commit").asLong(), w.number(2))
+                                                        .test(state))));
         claims.put(
                 "NODE committed ENTRY, but the leader's append confirmed its log only up to index"
                         + " NUMBER\\.",
@@ -284,11 +276,9 @@ watch("receive", lambda now, source, body: journal(source=source, body=brief(bod
                 w ->
                         near(w.text(1), at, leads(w.number(2)))
                                 && last(w.text(1), at, "source")
-                                        .anyMatch(
-                                                body ->
-                                                        body.path("term").asLong() == w.number(3)
-                                                                && body.path("success")
-                                                                        .asBoolean(false)));
+                                        .anyMatch(body ->
+                                                body.path("term").asLong() == w.number(3)
+                                                        && body.path("success").asBoolean(false)));
         claims.put(
                 "NODE acknowledged .*, but (?:another entry was committed in its place|could not"
                         + " reach a majority|no message ever carried it to another node)\\.",
@@ -313,20 +303,16 @@ watch("receive", lambda now, source, body: journal(source=source, body=brief(bod
                         + " NUMBER\\..*",
                 w ->
                         sent(w.text(3), w.text(1), "append_entries", w.number(2) / 2, at)
-                                .allMatch(
-                                        body ->
-                                                body.path("prev_log_index").asLong()
-                                                        == w.number(4)));
+                                .allMatch(body ->
+                                        body.path("prev_log_index").asLong() == w.number(4)));
         claims.put(
                 "NODE rejected NUMBER appends of NODE\\. It keeps rejecting those behind index"
                         + " NUMBER, and .*",
                 w ->
                         sent(w.text(1), w.text(3), "append_entries_res", w.number(2) / 2, at)
-                                .allMatch(
-                                        body ->
-                                                !body.path("success").asBoolean()
-                                                        && body.path("match").asLong()
-                                                                >= w.number(4)));
+                                .allMatch(body ->
+                                        !body.path("success").asBoolean()
+                                                && body.path("match").asLong() >= w.number(4)));
         claims.put(
                 "NODE (?:sent entries|has entries .* none) to NODE .*",
                 w ->
@@ -336,14 +322,11 @@ watch("receive", lambda now, source, body: journal(source=source, body=brief(bod
                 "NODE has sent no byte to another node since ([\\d.]+) s.*",
                 w ->
                         journals.get(w.text(1)).stream()
-                                .noneMatch(
-                                        line ->
-                                                line.seconds > Double.parseDouble(w.text(2)) + slack
-                                                        && line.seconds < at
-                                                        && journals.containsKey(
-                                                                line.facts
-                                                                        .path("to")
-                                                                        .asString(""))));
+                                .noneMatch(line ->
+                                        line.seconds > Double.parseDouble(w.text(2)) + slack
+                                                && line.seconds < at
+                                                && journals.containsKey(
+                                                        line.facts.path("to").asString(""))));
         claims.put(
                 "NODE had the committed ENTRY, but one of term NUMBER in its place after a"
                         + " restart\\.",
@@ -370,10 +353,8 @@ watch("receive", lambda now, source, body: journal(source=source, body=brief(bod
                                         w.text(1),
                                         at,
                                         has(w.number(4), w.number(5))
-                                                .and(
-                                                        state ->
-                                                                state.path("log").size()
-                                                                        == w.number(4))));
+                                                .and(state ->
+                                                        state.path("log").size() == w.number(4))));
         return claims;
     }
 
@@ -438,10 +419,8 @@ watch("receive", lambda now, source, body: journal(source=source, body=brief(bod
     private Stream<JsonNode> sent(String from, String to, String type, long count, double at) {
         List<JsonNode> all =
                 journals.get(from).reversed().stream()
-                        .filter(
-                                line ->
-                                        line.seconds <= at
-                                                && line.facts.path("to").asString("").equals(to))
+                        .filter(line ->
+                                line.seconds <= at && line.facts.path("to").asString("").equals(to))
                         .map(line -> line.facts.path("body"))
                         .filter(body -> body.path("type").asString().equals(type))
                         .limit(count)

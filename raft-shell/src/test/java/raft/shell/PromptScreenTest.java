@@ -45,15 +45,14 @@ final class PromptScreenTest {
         session.setColour(false);
         shell =
                 Thread.ofPlatform()
-                        .start(
-                                () ->
-                                        new Repl(
-                                                        virtual.terminal(),
-                                                        session,
-                                                        verb -> Verbs.commandLine(session, verb),
-                                                        Names.byLabel(session),
-                                                        folder.resolve("lines"))
-                                                .run());
+                        .start(() ->
+                                new Repl(
+                                                virtual.terminal(),
+                                                session,
+                                                verb -> Verbs.commandLine(session, verb),
+                                                Names.byLabel(session),
+                                                folder.resolve("lines"))
+                                        .run());
         await("raft>");
     }
 
@@ -197,15 +196,14 @@ final class PromptScreenTest {
         session = new Session(folder, line -> {});
         shell =
                 Thread.ofPlatform()
-                        .start(
-                                () ->
-                                        new Repl(
-                                                        virtual.terminal(),
-                                                        session,
-                                                        verb -> Verbs.commandLine(session, verb),
-                                                        Names.byLabel(session),
-                                                        folder.resolve("lines/no/where"))
-                                                .run());
+                        .start(() ->
+                                new Repl(
+                                                virtual.terminal(),
+                                                session,
+                                                verb -> Verbs.commandLine(session, verb),
+                                                Names.byLabel(session),
+                                                folder.resolve("lines/no/where"))
+                                        .run());
         await("raft>");
         type("tour\r");
         await("figure-8");

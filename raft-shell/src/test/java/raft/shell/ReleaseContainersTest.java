@@ -53,10 +53,8 @@ final class ReleaseContainersTest {
                 "--strip-components=1");
         assertThat(classes())
                 .contains("raft/shell/Main.class")
-                .noneMatch(
-                        name ->
-                                name.matches(
-                                        "raft/.*(/bench/|Bench(\\b|Command)|InstantServer).*"));
+                .noneMatch(name ->
+                        name.matches("raft/.*(/bench/|Bench(\\b|Command)|InstantServer).*"));
         // The first two commands exit with 1, because there is a violation.
         String words =
                 """

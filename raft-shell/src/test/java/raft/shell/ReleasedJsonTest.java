@@ -48,12 +48,10 @@ final class ReleasedJsonTest {
     @Test
     void onlyTwoFilesDifferFromTheFirstRelease() throws IOException {
         assertThat(breaks(FIRST))
-                .allMatch(
-                        line ->
-                                line.matches(".*/night.json: \\$\\.(cells|shard).*")
-                                        || line.endsWith(
-                                                "/campaign.json: $.workload was [string], is"
-                                                        + " [null]"));
+                .allMatch(line ->
+                        line.matches(".*/night.json: \\$\\.(cells|shard).*")
+                                || line.endsWith(
+                                        "/campaign.json: $.workload was [string], is" + " [null]"));
     }
 
     private List<String> breaks(Path release) throws IOException {
@@ -109,15 +107,14 @@ final class ReleasedJsonTest {
     private static List<String> breaks(
             Map<String, Set<String>> released, Map<String, Set<String>> today) {
         List<String> breaks = new ArrayList<>();
-        released.forEach(
-                (path, types) -> {
-                    Set<String> now = today.get(path);
-                    if (now == null) {
-                        breaks.add(path + " is gone");
-                    } else if (!allowed(types, now)) {
-                        breaks.add(path + " was " + types + ", is " + now);
-                    }
-                });
+        released.forEach((path, types) -> {
+            Set<String> now = today.get(path);
+            if (now == null) {
+                breaks.add(path + " is gone");
+            } else if (!allowed(types, now)) {
+                breaks.add(path + " was " + types + ", is " + now);
+            }
+        });
         return breaks;
     }
 

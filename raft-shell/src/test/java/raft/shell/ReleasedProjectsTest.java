@@ -27,10 +27,9 @@ final class ReleasedProjectsTest {
     static List<Path> projects() throws IOException {
         return Releases.all().stream()
                 .map(release -> release.resolve("project"))
-                .filter(
-                        project ->
-                                Files.exists(project.resolve("LabClient.java"))
-                                        || Files.exists(project.resolve("raftlab_client.go")))
+                .filter(project ->
+                        Files.exists(project.resolve("LabClient.java"))
+                                || Files.exists(project.resolve("raftlab_client.go")))
                 .toList();
     }
 

@@ -72,11 +72,10 @@ final class ReplayElsewhereTest extends ThreadsProject {
         assertThat(run(1, "why")).contains("Stale read");
         try (Stream<Path> files = Files.walk(project)) {
             assertThat(files.filter(Files::isRegularFile))
-                    .allSatisfy(
-                            file ->
-                                    assertThat(file)
-                                            .content(StandardCharsets.ISO_8859_1)
-                                            .doesNotContain(SECRET));
+                    .allSatisfy(file ->
+                            assertThat(file)
+                                    .content(StandardCharsets.ISO_8859_1)
+                                    .doesNotContain(SECRET));
         }
     }
 

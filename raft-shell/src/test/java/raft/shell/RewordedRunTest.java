@@ -69,11 +69,8 @@ final class RewordedRunTest {
                 run.resolve(SavedRun.RESULTS),
                 results ->
                         results.path("brokenRules")
-                                .forEach(
-                                        rule ->
-                                                ((ObjectNode) rule)
-                                                        .put("node", "")
-                                                        .remove("nodes")));
+                                .forEach(rule ->
+                                        ((ObjectNode) rule).put("node", "").remove("nodes")));
 
         assertThat(conclusions(run)).isEqualTo(before);
     }

@@ -382,12 +382,11 @@ raftlab.serve(read=lambda node, key: node.ask(key), write=write)
         LongSupplier sleepers =
                 () ->
                         ProcessHandle.allProcesses()
-                                .filter(
-                                        one ->
-                                                one.info()
-                                                        .commandLine()
-                                                        .orElse("")
-                                                        .endsWith("/sleep " + mark))
+                                .filter(one ->
+                                        one.info()
+                                                .commandLine()
+                                                .orElse("")
+                                                .endsWith("/sleep " + mark))
                                 .count();
         while (sleepers.getAsLong() < 4) {
             assertThat(test.isAlive()).isTrue();

@@ -206,9 +206,8 @@ final class RunsInBrowserTest {
         assertThat(browser.requests())
                 .filteredOn(asked -> !asked.startsWith("data:"))
                 .isNotEmpty()
-                .allMatch(
-                        asked ->
-                                asked.startsWith(home)
-                                        || asked.startsWith("http://localhost:" + nights.port()));
+                .allMatch(asked ->
+                        asked.startsWith(home)
+                                || asked.startsWith("http://localhost:" + nights.port()));
     }
 }

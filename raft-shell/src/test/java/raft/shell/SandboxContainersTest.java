@@ -114,10 +114,8 @@ final class SandboxContainersTest {
                         "place: /state from the image 4000 755 0 1777 0 1777",
                         "helper:",
                         "arguments: two words $HOME; process 1")
-                .anyMatch(
-                        fact ->
-                                fact.contains(
-                                        "FROM_COMPOSE=it's here FROM_IMAGE=yes HOME=/home/keeper"))
+                .anyMatch(fact ->
+                        fact.contains("FROM_COMPOSE=it's here FROM_IMAGE=yes HOME=/home/keeper"))
                 .anyMatch(fact -> fact.startsWith("mounts: prepared opensesame original"))
                 .anyMatch(fact -> fact.startsWith("mounts: prepared opensesame changed"))
                 .doesNotContain("tmpfs: old");

@@ -441,14 +441,13 @@ final class ShellTest {
         AtomicInteger status = new AtomicInteger();
         Thread command =
                 Thread.ofPlatform()
-                        .start(
-                                () ->
-                                        status.set(
-                                                engine().line(
-                                                                "sim run --count 1000000"
-                                                                        + " --time-limit 5 --jobs 1"
-                                                                        + " --store "
-                                                                        + folder)));
+                        .start(() ->
+                                status.set(
+                                        engine().line(
+                                                        "sim run --count 1000000"
+                                                                + " --time-limit 5 --jobs 1"
+                                                                + " --store "
+                                                                + folder)));
         command.interrupt();
         assertThat(command.join(Duration.ofMinutes(3))).isTrue();
         assertThat(status).hasValue(255);

@@ -125,11 +125,8 @@ final class TestCommandContainersTest {
         JsonMapper.shared()
                 .readTree(out.toString())
                 .get("checks")
-                .forEach(
-                        check ->
-                                states.put(
-                                        check.get("name").asString(),
-                                        check.get("state").asString()));
+                .forEach(check ->
+                        states.put(check.get("name").asString(), check.get("state").asString()));
         assertThat(states)
                 .containsEntry("jdk", "ok")
                 .containsEntry("engine", "ok")

@@ -132,11 +132,10 @@ final class VirtualSearchTest extends ThreadsProject {
 """);
         try (Stream<Path> nodes = Files.list(project.resolve("histories/latest/nodes"))) {
             assertThat(nodes)
-                    .anySatisfy(
-                            node ->
-                                    assertThat(node.resolve("node.log"))
-                                            .content()
-                                            .contains("lost entries"));
+                    .anySatisfy(node ->
+                            assertThat(node.resolve("node.log"))
+                                    .content()
+                                    .contains("lost entries"));
         }
     }
 

@@ -285,14 +285,13 @@ class Check {
         }
         if (options.searches() != Searches.DEPTH) {
             boolean shortcuts = !general && options.shapes() && mayBeRegister();
-            searches.add(
-                    gauge -> {
-                        RegisterPart register =
-                                shortcuts ? RegisterPart.of(part, events, model, gauge) : null;
-                        return register == null
-                                ? generally(part, gauge, options.traced()).outcome()
-                                : registerCheck(register, gauge).search();
-                    });
+            searches.add(gauge -> {
+                RegisterPart register =
+                        shortcuts ? RegisterPart.of(part, events, model, gauge) : null;
+                return register == null
+                        ? generally(part, gauge, options.traced()).outcome()
+                        : registerCheck(register, gauge).search();
+            });
         }
         return searches;
     }

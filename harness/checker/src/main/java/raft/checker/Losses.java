@@ -35,10 +35,8 @@ final class Losses {
         boolean allTaken =
                 Arrays.stream(culprits)
                         .skip(1)
-                        .allMatch(
-                                enqueue ->
-                                        taken.contains(
-                                                events.get(part.invocations()[enqueue]).value()));
+                        .allMatch(enqueue ->
+                                taken.contains(events.get(part.invocations()[enqueue]).value()));
         return allTaken ? "Missed element" : "Lost element";
     }
 

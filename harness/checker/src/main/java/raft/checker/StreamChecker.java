@@ -465,11 +465,10 @@ public final class StreamChecker {
                     .filter(write -> write.end().index() < began)
                     .sorted(Comparator.comparingLong((Whole w) -> w.call().index()).reversed())
                     .limit(WRITES_MOST)
-                    .forEach(
-                            write -> {
-                                events.add(asWrite(write.call()));
-                                events.add(asWrite(write.end()));
-                            });
+                    .forEach(write -> {
+                        events.add(asWrite(write.call()));
+                        events.add(asWrite(write.end()));
+                    });
             events.removeIf(event -> event.index() == began);
             events.add(lost.call());
             events.add(lost.end());

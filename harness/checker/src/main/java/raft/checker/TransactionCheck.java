@@ -90,15 +90,14 @@ final class TransactionCheck {
                         .sorted(Comparator.comparingLong(HistoryEvent::index))
                         .toList(),
                 parties.stream()
-                        .map(
-                                party ->
-                                        new Verdict.Involved(
-                                                party.invocation(),
-                                                answer(party),
-                                                party.name()
-                                                        + " by process "
-                                                        + party.invocation().process(),
-                                                true))
+                        .map(party ->
+                                new Verdict.Involved(
+                                        party.invocation(),
+                                        answer(party),
+                                        party.name()
+                                                + " by process "
+                                                + party.invocation().process(),
+                                        true))
                         .toList(),
                 null,
                 anomaly.wrongAnswer(),

@@ -30,13 +30,9 @@ import java.util.SplittableRandom;
 class ShortCutTest {
     static List<Model> models() {
         return Samples.models().stream()
-                .filter(
-                        m ->
-                                !List.of(
-                                                Model.Shape.GENERAL,
-                                                Model.Shape.REGISTER,
-                                                Model.Shape.TEXT)
-                                        .contains(m.shape()))
+                .filter(m ->
+                        !List.of(Model.Shape.GENERAL, Model.Shape.REGISTER, Model.Shape.TEXT)
+                                .contains(m.shape()))
                 .toList();
     }
 

@@ -173,10 +173,8 @@ final class WrongAnswersTest {
                     WrongAnswers.of(history, Models.CAS_REGISTER, Budget.DEFAULT)) {
                 List<HistoryEvent> few =
                         history.stream()
-                                .filter(
-                                        event ->
-                                                !event.f().equals("read")
-                                                        || wrong.events().contains(event))
+                                .filter(event ->
+                                        !event.f().equals("read") || wrong.events().contains(event))
                                 .toList();
                 assertThat(
                                 Checker.check(

@@ -61,10 +61,9 @@ public record Offer(Set<String> operations) {
         return sentBy(workload).stream()
                 .filter(needed -> !has(needed))
                 .findFirst()
-                .map(
-                        needed ->
-                                "the client has no %s, which the workload %s needs; %s"
-                                        .formatted(words(needed), workload.name(), remedy(needed)))
+                .map(needed ->
+                        "the client has no %s, which the workload %s needs; %s"
+                                .formatted(words(needed), workload.name(), remedy(needed)))
                 .orElse("");
     }
 

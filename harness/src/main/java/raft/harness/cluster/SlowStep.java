@@ -16,15 +16,14 @@ public final class SlowStep implements AutoCloseable {
      */
     public SlowStep(String words, Consumer<String> progress) {
         this.timer =
-                Thread.startVirtualThread(
-                        () -> {
-                            try {
-                                Thread.sleep(MOMENT_MILLIS);
-                                progress.accept(words);
-                            } catch (InterruptedException e) {
-                                // The step has ended in time.
-                            }
-                        });
+                Thread.startVirtualThread(() -> {
+                    try {
+                        Thread.sleep(MOMENT_MILLIS);
+                        progress.accept(words);
+                    } catch (InterruptedException e) {
+                        // The step has ended in time.
+                    }
+                });
     }
 
     @Override

@@ -84,18 +84,13 @@ public sealed interface FaultAction {
     private static Set<String> cutOff(List<Link> links, List<String> voters) {
         Set<Link> cut = Set.copyOf(links);
         return voters.stream()
-                .filter(
-                        node ->
-                                voters.stream()
-                                                .filter(
-                                                        peer ->
-                                                                !cut.contains(new Link(node, peer))
-                                                                        && !cut.contains(
-                                                                                new Link(
-                                                                                        peer,
-                                                                                        node)))
-                                                .count()
-                                        <= voters.size() / 2)
+                .filter(node ->
+                        voters.stream()
+                                        .filter(peer ->
+                                                !cut.contains(new Link(node, peer))
+                                                        && !cut.contains(new Link(peer, node)))
+                                        .count()
+                                <= voters.size() / 2)
                 .collect(Collectors.toSet());
     }
 

@@ -295,14 +295,13 @@ public record FaultChoice(List<Request> requests) {
                     .add(fault.kind());
         }
         List<Request> requests = new ArrayList<>();
-        kinds.forEach(
-                (family, drawn) ->
-                        requests.add(
-                                new Request(
-                                        family.label(),
-                                        drawn,
-                                        List.of(),
-                                        family != Family.CLOCK || kinds.size() == 1)));
+        kinds.forEach((family, drawn) ->
+                requests.add(
+                        new Request(
+                                family.label(),
+                                drawn,
+                                List.of(),
+                                family != Family.CLOCK || kinds.size() == 1)));
         return new FaultChoice(requests);
     }
 
@@ -317,11 +316,10 @@ public record FaultChoice(List<Request> requests) {
      */
     public boolean allows(FaultKind kind) {
         return requests.stream()
-                .anyMatch(
-                        one ->
-                                one.isForFamily()
-                                        ? one.label.equals(kind.family().label())
-                                        : one.kinds.contains(kind));
+                .anyMatch(one ->
+                        one.isForFamily()
+                                ? one.label.equals(kind.family().label())
+                                : one.kinds.contains(kind));
     }
 
     /** All kinds that may be injected, including those in recipes. */
@@ -337,19 +335,17 @@ public record FaultChoice(List<Request> requests) {
     public FaultChoice ofOneNode() {
         return new FaultChoice(
                 requests.stream()
-                        .map(
-                                request ->
-                                        new Request(
-                                                request.label(),
-                                                request.kinds(),
-                                                List.of(),
-                                                request.insisted()))
-                        .map(
-                                request ->
-                                        request.without(
-                                                Stream.of(FaultKind.values())
-                                                        .filter(FaultKind::needsSeveralNodes)
-                                                        .toList()))
+                        .map(request ->
+                                new Request(
+                                        request.label(),
+                                        request.kinds(),
+                                        List.of(),
+                                        request.insisted()))
+                        .map(request ->
+                                request.without(
+                                        Stream.of(FaultKind.values())
+                                                .filter(FaultKind::needsSeveralNodes)
+                                                .toList()))
                         .filter(request -> !request.isEmpty())
                         .toList());
     }

@@ -639,30 +639,27 @@ public enum FaultKind {
         if (parameter != null) {
             all.put(parameter.name(), parameter.usual());
         }
-        given.forEach(
-                (name, value) -> {
-                    if (parameter == null || !parameter.name().equals(name)) {
-                        throw new IllegalArgumentException(
-                                label()
-                                        + " has no parameter '"
-                                        + name
-                                        + "'"
-                                        + (parameter == null
-                                                ? ""
-                                                : "; it has " + parameter.name()));
-                    }
-                    if (value < parameter.min() || value > parameter.max()) {
-                        throw new IllegalArgumentException(
-                                name
-                                        + " must be "
-                                        + parameter.min()
-                                        + " to "
-                                        + parameter.max()
-                                        + ", got "
-                                        + value);
-                    }
-                    all.put(name, value);
-                });
+        given.forEach((name, value) -> {
+            if (parameter == null || !parameter.name().equals(name)) {
+                throw new IllegalArgumentException(
+                        label()
+                                + " has no parameter '"
+                                + name
+                                + "'"
+                                + (parameter == null ? "" : "; it has " + parameter.name()));
+            }
+            if (value < parameter.min() || value > parameter.max()) {
+                throw new IllegalArgumentException(
+                        name
+                                + " must be "
+                                + parameter.min()
+                                + " to "
+                                + parameter.max()
+                                + ", got "
+                                + value);
+            }
+            all.put(name, value);
+        });
         return all;
     }
 
@@ -786,18 +783,16 @@ public enum FaultKind {
 
     /** Returns the kinds that so few members would have to skip, with the reason. */
     public static Map<FaultKind, String> impossibleAmong(int memberCount) {
-        return impossible(
-                action ->
-                        switch (action) {
-                            case FaultAction.LogDamage _ when memberCount < 3 ->
-                                    DamagedLogs.TOO_MANY + ", which takes three nodes";
-                            case FaultAction.RemoveVoter _, FaultAction.ReplaceVoter _
-                                    when memberCount < 3 ->
-                                    "at least two members must stay";
-                            case FaultAction.StartElection _ when memberCount < 2 ->
-                                    "there is no follower";
-                            default -> "";
-                        });
+        return impossible(action ->
+                switch (action) {
+                    case FaultAction.LogDamage _ when memberCount < 3 ->
+                            DamagedLogs.TOO_MANY + ", which takes three nodes";
+                    case FaultAction.RemoveVoter _, FaultAction.ReplaceVoter _
+                            when memberCount < 3 ->
+                            "at least two members must stay";
+                    case FaultAction.StartElection _ when memberCount < 2 -> "there is no follower";
+                    default -> "";
+                });
     }
 
     /**
@@ -807,14 +802,11 @@ public enum FaultKind {
         return Stream.of(values())
                 .filter(kind -> kind.label().equals(label))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new IllegalArgumentException(
-                                        "unknown fault '"
-                                                + label
-                                                + "'; choose from "
-                                                + Stream.of(values())
-                                                        .map(FaultKind::label)
-                                                        .toList()));
+                .orElseThrow(() ->
+                        new IllegalArgumentException(
+                                "unknown fault '"
+                                        + label
+                                        + "'; choose from "
+                                        + Stream.of(values()).map(FaultKind::label).toList()));
     }
 }

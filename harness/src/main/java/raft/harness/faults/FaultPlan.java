@@ -192,11 +192,8 @@ public record FaultPlan(List<PlannedFault> faults, boolean isStorm, long electio
                                 : trigger;
         return with(
                 part.stream()
-                        .map(
-                                fault ->
-                                        fault.on(
-                                                kept.apply(fault.trigger()),
-                                                kept.apply(fault.until())))
+                        .map(fault ->
+                                fault.on(kept.apply(fault.trigger()), kept.apply(fault.until())))
                         .toList());
     }
 
@@ -204,11 +201,10 @@ public record FaultPlan(List<PlannedFault> faults, boolean isStorm, long electio
     public FaultPlan withoutKnownLeader() {
         return with(
                 faults.stream()
-                        .map(
-                                fault ->
-                                        fault.kind().onlyPrefersLeader()
-                                                ? fault.aimedAt(Target.ANY)
-                                                : fault)
+                        .map(fault ->
+                                fault.kind().onlyPrefersLeader()
+                                        ? fault.aimedAt(Target.ANY)
+                                        : fault)
                         .toList());
     }
 
@@ -251,10 +247,8 @@ public record FaultPlan(List<PlannedFault> faults, boolean isStorm, long electio
     public boolean needsSpare(List<String> members) {
         String spare = spareBeside(members);
         return faults.stream()
-                .anyMatch(
-                        fault ->
-                                fault.kind() == FaultKind.MEMBERSHIP_GROW
-                                        || fault.order().contains(spare));
+                .anyMatch(fault ->
+                        fault.kind() == FaultKind.MEMBERSHIP_GROW || fault.order().contains(spare));
     }
 
     /**
@@ -264,12 +258,11 @@ public record FaultPlan(List<PlannedFault> faults, boolean isStorm, long electio
     public FaultPlan without(String node) {
         return with(
                 faults.stream()
-                        .map(
-                                fault ->
-                                        fault.among(
-                                                fault.order().stream()
-                                                        .filter(name -> !name.equals(node))
-                                                        .toList()))
+                        .map(fault ->
+                                fault.among(
+                                        fault.order().stream()
+                                                .filter(name -> !name.equals(node))
+                                                .toList()))
                         .toList());
     }
 

@@ -221,11 +221,10 @@ record FaultTargets(List<String> order, int voterCount, String leader) {
 
     private static List<Link> links(List<String> from, List<String> to) {
         return from.stream()
-                .flatMap(
-                        sender ->
-                                to.stream()
-                                        .filter(receiver -> !receiver.equals(sender))
-                                        .map(receiver -> new Link(sender, receiver)))
+                .flatMap(sender ->
+                        to.stream()
+                                .filter(receiver -> !receiver.equals(sender))
+                                .map(receiver -> new Link(sender, receiver)))
                 .toList();
     }
 

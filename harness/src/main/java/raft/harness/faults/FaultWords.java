@@ -73,9 +73,8 @@ public final class FaultWords {
         }
         // Senders that are cut off from the same receivers form one side.
         Map<Set<String>, Set<String>> bySide = new LinkedHashMap<>();
-        to.forEach(
-                (from, receivers) ->
-                        bySide.computeIfAbsent(receivers, ignored -> new TreeSet<>()).add(from));
+        to.forEach((from, receivers) ->
+                bySide.computeIfAbsent(receivers, ignored -> new TreeSet<>()).add(from));
         List<Sides> sides = new ArrayList<>();
         while (!bySide.isEmpty()) {
             var first = bySide.entrySet().iterator().next();

@@ -30,26 +30,21 @@ public record Needs(boolean clocks, boolean syncs, boolean files, boolean power,
     public static Needs of(FaultChoice choice) {
         List<FaultAction> actions =
                 choice.requests().stream()
-                        .flatMap(
-                                request ->
-                                        (request.kinds().isEmpty()
-                                                        ? request.allKinds()
-                                                        : request.kinds())
-                                                .stream())
+                        .flatMap(request ->
+                                (request.kinds().isEmpty() ? request.allKinds() : request.kinds())
+                                        .stream())
                         .map(FaultKind::example)
                         .toList();
         return new Needs(
                 actions.stream().anyMatch(action -> action instanceof FaultAction.Clock),
                 actions.stream()
-                        .anyMatch(
-                                action ->
-                                        action instanceof FaultAction.OfSyncs
-                                                || action instanceof FaultAction.LogDamage),
+                        .anyMatch(action ->
+                                action instanceof FaultAction.OfSyncs
+                                        || action instanceof FaultAction.LogDamage),
                 actions.stream()
-                        .anyMatch(
-                                action ->
-                                        action instanceof FaultAction.LogDamage
-                                                || action.mayChangeMembers()),
+                        .anyMatch(action ->
+                                action instanceof FaultAction.LogDamage
+                                        || action.mayChangeMembers()),
                 actions.stream().anyMatch(action -> action instanceof FaultAction.LostWrites));
     }
 

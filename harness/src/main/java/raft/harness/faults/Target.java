@@ -90,12 +90,11 @@ public enum Target {
         return Stream.of(values())
                 .filter(target -> target.label().equals(label))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new IllegalArgumentException(
-                                        "unknown target '"
-                                                + label
-                                                + "'; choose from "
-                                                + Stream.of(values()).map(Target::label).toList()));
+                .orElseThrow(() ->
+                        new IllegalArgumentException(
+                                "unknown target '"
+                                        + label
+                                        + "'; choose from "
+                                        + Stream.of(values()).map(Target::label).toList()));
     }
 }

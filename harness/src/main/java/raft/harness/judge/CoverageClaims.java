@@ -78,13 +78,11 @@ final class CoverageClaims {
     /** Returns the checked groups, and the checked rules of the other groups. */
     List<String> checked() {
         List<String> names = new ArrayList<>();
-        groups.forEach(
-                (group, members) -> {
-                    List<String> judged = rulesOf(members, one -> isOn(one) && one.cases() > 0);
-                    boolean isWhole =
-                            !judged.isEmpty() && members.stream().allMatch(CoverageClaims::isOn);
-                    names.addAll(isWhole ? List.of(group) : judged);
-                });
+        groups.forEach((group, members) -> {
+            List<String> judged = rulesOf(members, one -> isOn(one) && one.cases() > 0);
+            boolean isWhole = !judged.isEmpty() && members.stream().allMatch(CoverageClaims::isOn);
+            names.addAll(isWhole ? List.of(group) : judged);
+        });
         return names;
     }
 
@@ -150,12 +148,11 @@ final class CoverageClaims {
     /** Names a group in place of its rules if all of them are meant. */
     private List<String> names(Predicate<RuleCoverage> isMeant) {
         List<String> names = new ArrayList<>();
-        groups.forEach(
-                (group, members) ->
-                        names.addAll(
-                                members.stream().allMatch(isMeant)
-                                        ? List.of(group)
-                                        : rulesOf(members, isMeant)));
+        groups.forEach((group, members) ->
+                names.addAll(
+                        members.stream().allMatch(isMeant)
+                                ? List.of(group)
+                                : rulesOf(members, isMeant)));
         return names;
     }
 

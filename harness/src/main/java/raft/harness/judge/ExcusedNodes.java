@@ -55,10 +55,8 @@ public final class ExcusedNodes {
         }
         boolean lacksMember =
                 record.faults().stream()
-                        .anyMatch(
-                                fault ->
-                                        fault.mayLast()
-                                                && fault.resolved.action().mayChangeMembers());
+                        .anyMatch(fault ->
+                                fault.mayLast() && fault.resolved.action().mayChangeMembers());
         // A node may end whenever it reads its own removal in the log. While one is removed, the
         // others may need any node that is down.
         record.lastStatus().stream()

@@ -49,13 +49,10 @@ public record FaultTotals(@JsonValue Map<String, Total> byFamily) {
     /** Reads the totals from a file's JSON. Older files have none. */
     public static FaultTotals read(JsonNode json) {
         Map<String, Total> totals = new TreeMap<>();
-        json.forEachEntry(
-                (family, total) ->
-                        totals.put(
-                                family,
-                                new Total(
-                                        total.path("count").asLong(0),
-                                        total.path("millis").asLong(0))));
+        json.forEachEntry((family, total) ->
+                totals.put(
+                        family,
+                        new Total(total.path("count").asLong(0), total.path("millis").asLong(0))));
         return new FaultTotals(totals);
     }
 
@@ -68,16 +65,14 @@ public record FaultTotals(@JsonValue Map<String, Total> byFamily) {
     /** Leaves out a part of these faults. */
     public FaultTotals minus(FaultTotals part) {
         Map<String, Total> rest = new TreeMap<>(byFamily);
-        part.byFamily.forEach(
-                (family, total) ->
-                        rest.computeIfPresent(
-                                family,
-                                (_, all) ->
-                                        all.count > total.count
-                                                ? new Total(
-                                                        all.count - total.count,
-                                                        all.millis - total.millis)
-                                                : null));
+        part.byFamily.forEach((family, total) ->
+                rest.computeIfPresent(
+                        family,
+                        (_, all) ->
+                                all.count > total.count
+                                        ? new Total(
+                                                all.count - total.count, all.millis - total.millis)
+                                        : null));
         return new FaultTotals(rest);
     }
 

@@ -276,10 +276,9 @@ public record Gate(String name, boolean passed, String words) {
     private static Gate faultsTested(RunRecord record, FaultChoice choice) {
         List<String> idle =
                 choice.requests().stream()
-                        .filter(
-                                request ->
-                                        faultsOf(record, request)
-                                                .anyMatch(RunRecord.FaultRecord::wasInstalled))
+                        .filter(request ->
+                                faultsOf(record, request)
+                                        .anyMatch(RunRecord.FaultRecord::wasInstalled))
                         .filter(request -> !wasTested(record, request))
                         .map(FaultChoice.Request::label)
                         .toList();
@@ -324,23 +323,21 @@ public record Gate(String name, boolean passed, String words) {
                 record.faults().stream().filter(RunRecord.FaultRecord::wasInstalled).toList();
         return !proven.isEmpty()
                 && proven.stream()
-                        .allMatch(
-                                fault ->
-                                        fault.healAskedNanos >= 0
-                                                && !record.hadDataAt(fault.healAskedNanos));
+                        .allMatch(fault ->
+                                fault.healAskedNanos >= 0
+                                        && !record.hadDataAt(fault.healAskedNanos));
     }
 
     private static String neverStarted(RunRecord record) {
         return record.neverStarted().stream()
-                .map(
-                        fault ->
-                                String.format(
-                                        "fault %d (%s) never started, because %s",
-                                        fault.id(),
-                                        fault.kind().label(),
-                                        fault.trigger().equals(Trigger.TIME)
-                                                ? "the run ended or there was no leader"
-                                                : "'" + fault.trigger() + "' did not happen"))
+                .map(fault ->
+                        String.format(
+                                "fault %d (%s) never started, because %s",
+                                fault.id(),
+                                fault.kind().label(),
+                                fault.trigger().equals(Trigger.TIME)
+                                        ? "the run ended or there was no leader"
+                                        : "'" + fault.trigger() + "' did not happen"))
                 .collect(Collectors.joining("; "));
     }
 

@@ -29,11 +29,10 @@ record HealthyPeriods(List<RunRecord.FaultRecord> faults) {
     /** Returns the faults that were active at some time of a period. */
     Stream<RunRecord.FaultRecord> activeIn(Range<Long> period) {
         return faults.stream()
-                .filter(
-                        fault ->
-                                !fault.wasSkipped()
-                                        && period.isConnected(
-                                                Range.closed(fault.askedNanos, endNanos(fault))));
+                .filter(fault ->
+                        !fault.wasSkipped()
+                                && period.isConnected(
+                                        Range.closed(fault.askedNanos, endNanos(fault))));
     }
 
     /** A node may rightly stay out of service after its disk has failed. */
@@ -50,15 +49,11 @@ record HealthyPeriods(List<RunRecord.FaultRecord> faults) {
 
     private long restartNanos(List<String> nodes, long afterNanos) {
         return faults.stream()
-                .filter(
-                        fault ->
-                                afterNanos >= 0
-                                        && fault.askedNanos >= afterNanos
-                                        && fault.wasHealed())
-                .filter(
-                        fault ->
-                                fault.resolved.action() instanceof FaultAction.Kill kill
-                                        && kill.nodes().containsAll(nodes))
+                .filter(fault ->
+                        afterNanos >= 0 && fault.askedNanos >= afterNanos && fault.wasHealed())
+                .filter(fault ->
+                        fault.resolved.action() instanceof FaultAction.Kill kill
+                                && kill.nodes().containsAll(nodes))
                 .mapToLong(fault -> fault.healedNanos)
                 .min()
                 .orElse(Long.MAX_VALUE);

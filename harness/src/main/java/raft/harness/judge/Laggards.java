@@ -76,13 +76,12 @@ public final class Laggards {
     /** Returns one sentence for each node that stood still. */
     public List<String> warnings() {
         SortedMap<String, String> warnings = new TreeMap<>(earlierWarnings);
-        standing.forEach(
-                (node, one) -> {
-                    if (one.missedNanos >= MISSED_NANOS_MIN
-                            && one.lastSeenNanos - one.sinceNanos >= STANDING_NANOS_MIN) {
-                        warnings.put(node, words(node, one));
-                    }
-                });
+        standing.forEach((node, one) -> {
+            if (one.missedNanos >= MISSED_NANOS_MIN
+                    && one.lastSeenNanos - one.sinceNanos >= STANDING_NANOS_MIN) {
+                warnings.put(node, words(node, one));
+            }
+        });
         return List.copyOf(warnings.values());
     }
 

@@ -142,12 +142,11 @@ public final class NodeLogs {
                     }
                 });
         matching.values()
-                .forEach(
-                        line ->
-                                matches.add(
-                                        Judgment.violation(Rules.LOG_LINE, node + " " + line)
-                                                .by(node)
-                                                .withTrace(line)));
+                .forEach(line ->
+                        matches.add(
+                                Judgment.violation(Rules.LOG_LINE, node + " " + line)
+                                        .by(node)
+                                        .withTrace(line)));
         uncaught.end();
     }
 

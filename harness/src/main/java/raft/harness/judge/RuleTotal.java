@@ -26,12 +26,11 @@ public record RuleTotal(
 
     RuleTotal plus(RuleTotal other) {
         Map<String, Long> all = new LinkedHashMap<>(reasons);
-        other.reasons.forEach(
-                (reason, runs) -> {
-                    if (all.size() < REASONS_MAX || all.containsKey(reason)) {
-                        all.merge(reason, runs, Long::sum);
-                    }
-                });
+        other.reasons.forEach((reason, runs) -> {
+            if (all.size() < REASONS_MAX || all.containsKey(reason)) {
+                all.merge(reason, runs, Long::sum);
+            }
+        });
         return new RuleTotal(rule, group, cases + other.cases, offRuns + other.offRuns, all);
     }
 

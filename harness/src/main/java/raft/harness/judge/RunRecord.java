@@ -282,10 +282,9 @@ public final class RunRecord {
         } else if (!faults.isEmpty()) {
             successesAfterFaults++;
         }
-        unrecovered.removeIf(
-                fault ->
-                        (!sentWrite || fault.outages.writes().isOver())
-                                && (!sentRead || fault.outages.reads().isOver()));
+        unrecovered.removeIf(fault ->
+                (!sentWrite || fault.outages.writes().isOver())
+                        && (!sentRead || fault.outages.reads().isOver()));
     }
 
     /** Returns whether a fault was asked for, and its heal has not ended. */

@@ -206,10 +206,9 @@ public final class PlanFile {
 
     private static boolean awaitsRecovery(List<PlannedFault> faults) {
         return faults.stream()
-                .anyMatch(
-                        fault ->
-                                fault.trigger() instanceof Trigger.OfFault other
-                                        && other.stage() == Trigger.Stage.RECOVERED);
+                .anyMatch(fault ->
+                        fault.trigger() instanceof Trigger.OfFault other
+                                && other.stage() == Trigger.Stage.RECOVERED);
     }
 
     /**

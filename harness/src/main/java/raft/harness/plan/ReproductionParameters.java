@@ -59,14 +59,13 @@ public record ReproductionParameters(
         Scenario start = played.getFirst();
         List<Part> parts =
                 played.stream()
-                        .map(
-                                one ->
-                                        new Part(
-                                                one.plan().faults().size(),
-                                                one.plan().electionMillis(),
-                                                one.rate(),
-                                                one.load().timeout().toMillis(),
-                                                one.runNanos() / 1_000_000))
+                        .map(one ->
+                                new Part(
+                                        one.plan().faults().size(),
+                                        one.plan().electionMillis(),
+                                        one.rate(),
+                                        one.load().timeout().toMillis(),
+                                        one.runNanos() / 1_000_000))
                         .toList();
         return new ReproductionParameters(
                 start.options().seed(),

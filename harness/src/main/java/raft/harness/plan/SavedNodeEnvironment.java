@@ -98,12 +98,10 @@ public record SavedNodeEnvironment(
     public List<String> otherVariables(SavedNodeEnvironment today) {
         return Sets.union(lengths.keySet(), today.lengths.keySet()).stream()
                 .filter(name -> !name.equals("PWD"))
-                .filter(
-                        name ->
-                                !Objects.equals(lengths.get(name), today.lengths.get(name))
-                                        || (values.containsKey(name)
-                                                && !values.get(name)
-                                                        .equals(today.values.get(name))))
+                .filter(name ->
+                        !Objects.equals(lengths.get(name), today.lengths.get(name))
+                                || (values.containsKey(name)
+                                        && !values.get(name).equals(today.values.get(name))))
                 .sorted(Comparator.comparing(today.lengths::containsKey))
                 .toList();
     }

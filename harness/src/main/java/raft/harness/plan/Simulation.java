@@ -68,10 +68,8 @@ public final class Simulation {
     private static boolean belongs(String entry) {
         return entry.endsWith(".class")
                 && PACKAGES.stream()
-                        .anyMatch(
-                                name ->
-                                        entry.startsWith(
-                                                "raft/harness/" + name.replace('.', '/') + "/"));
+                        .anyMatch(name ->
+                                entry.startsWith("raft/harness/" + name.replace('.', '/') + "/"));
     }
 
     /** A jar already has a checksum of each entry. */

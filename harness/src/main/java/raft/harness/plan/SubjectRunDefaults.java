@@ -184,10 +184,8 @@ public record SubjectRunDefaults(
     /** Returns this policy without some families in its usual faults. */
     public SubjectRunDefaults without(Collection<Family> families) {
         List<String> left = new ArrayList<>(List.of(usualFaults.split(",", -1)));
-        families.forEach(
-                family ->
-                        left.removeAll(
-                                List.of(family.label(), family.label() + FaultChoice.OPTIONAL)));
+        families.forEach(family ->
+                left.removeAll(List.of(family.label(), family.label() + FaultChoice.OPTIONAL)));
         return new SubjectRunDefaults(
                 left.isEmpty() ? FaultChoice.NO_FAULTS : String.join(",", left),
                 load,

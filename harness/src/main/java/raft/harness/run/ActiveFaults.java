@@ -123,9 +123,8 @@ final class ActiveFaults {
 
     /** Skips a fault that targets the leader if this cluster cannot tell which node leads. */
     private void ask(Fault fault, boolean injects) {
-        run.write(
-                historyEventFactory ->
-                        historyEventFactory.faultAsked(fault.resolved, injects, run.now()));
+        run.write(historyEventFactory ->
+                historyEventFactory.faultAsked(fault.resolved, injects, run.now()));
         if (fault.planned.target() == Target.LEADER && !run.cluster.whyNoLeader().isEmpty()) {
             FaultOutcome why = Findings.of(FaultOutcome.Status.SKIPPED, run.cluster.whyNoLeader());
             changed(new Completion.FaultChange(fault.planned.id(), injects, why));
@@ -139,16 +138,12 @@ final class ActiveFaults {
     /** Records the end of an injection or a heal. */
     void changed(Completion.FaultChange change) {
         Fault fault = fault(change.faultId());
-        run.write(
-                historyEventFactory ->
-                        change.injected() && run.record.missedLeader(change)
-                                ? historyEventFactory.leaderMissed(
-                                        fault.resolved, change.outcome(), run.now())
-                                : historyEventFactory.faultChanged(
-                                        fault.resolved,
-                                        change.injected(),
-                                        change.outcome(),
-                                        run.now()));
+        run.write(historyEventFactory ->
+                change.injected() && run.record.missedLeader(change)
+                        ? historyEventFactory.leaderMissed(
+                                fault.resolved, change.outcome(), run.now())
+                        : historyEventFactory.faultChanged(
+                                fault.resolved, change.injected(), change.outcome(), run.now()));
         if ((change.injected() ? installing : healing).remove(change.faultId()) == null) {
             throw new IllegalStateException("unexpected result for a fault: " + change);
         }
@@ -314,13 +309,9 @@ final class ActiveFaults {
         return connected.size()
                 == run.record.lastStatus().stream()
                         .filter(node -> connected.contains(node.node()))
-                        .filter(
-                                node ->
-                                        2
-                                                        * node.voters().stream()
-                                                                .filter(connected::contains)
-                                                                .count()
-                                                > node.voters().size())
+                        .filter(node ->
+                                2 * node.voters().stream().filter(connected::contains).count()
+                                        > node.voters().size())
                         .count();
     }
 
@@ -398,10 +389,8 @@ final class ActiveFaults {
     /** Returns whether a node is being started again. */
     boolean isRestarting() {
         return healing.values().stream()
-                .anyMatch(
-                        fault ->
-                                fault.resolved.action().mayRestart()
-                                        || isOpenRemoval(fault.planned));
+                .anyMatch(fault ->
+                        fault.resolved.action().mayRestart() || isOpenRemoval(fault.planned));
     }
 
     /** Returns whether the active faults, if any, must let the cluster take writes. */

@@ -208,12 +208,11 @@ final class ClusterState {
 
     Set<String> away() {
         Set<String> away = new HashSet<>();
-        awayBy.forEach(
-                (fault, nodes) -> {
-                    if (!ended.contains(fault)) {
-                        away.addAll(nodes);
-                    }
-                });
+        awayBy.forEach((fault, nodes) -> {
+            if (!ended.contains(fault)) {
+                away.addAll(nodes);
+            }
+        });
         return away;
     }
 
@@ -382,9 +381,8 @@ final class ClusterState {
 
     /** Counts the new lines of the nodes' log output that match a {@code log-line} trigger. */
     void logged(List<String> lines) {
-        lineCounts.replaceAll(
-                (text, count) ->
-                        count + lines.stream().filter(line -> line.contains(text)).count());
+        lineCounts.replaceAll((text, count) ->
+                count + lines.stream().filter(line -> line.contains(text)).count());
     }
 
     boolean awaitsLogLines() {

@@ -98,10 +98,9 @@ final class EventLoop {
             run.steering.look(
                     faults.isRestarting(),
                     faults.inForce()
-                            .anyMatch(
-                                    fault ->
-                                            fault.kind().family() == FaultKind.Family.PACKETS
-                                                    || fault.clients() == ClientPattern.BURST),
+                            .anyMatch(fault ->
+                                    fault.kind().family() == FaultKind.Family.PACKETS
+                                            || fault.clients() == ClientPattern.BURST),
                     outageNanos);
         }
         if (!observing && run.now() >= nextObserveNanos) {

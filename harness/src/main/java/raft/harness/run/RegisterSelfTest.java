@@ -89,9 +89,8 @@ final class RegisterSelfTest implements ClientSelfTest.Part {
 
     private boolean mayHaveBeenWritten(Value value) {
         return clients.events().stream()
-                .anyMatch(
-                        event ->
-                                event.type() == Type.INFO && newValue(event.value()).equals(value));
+                .anyMatch(event ->
+                        event.type() == Type.INFO && newValue(event.value()).equals(value));
     }
 
     /** Returns the value that a write or a cas stores. */

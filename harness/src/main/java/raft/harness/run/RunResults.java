@@ -183,22 +183,17 @@ public final class RunResults {
                 },
                 judged.checkSeconds(),
                 judged.gates().stream()
-                        .map(
-                                gate ->
-                                        new Results.GateResult(
-                                                gate.name(), gate.passed(), gate.words()))
+                        .map(gate ->
+                                new Results.GateResult(gate.name(), gate.passed(), gate.words()))
                         .toList(),
                 counts(),
                 new TreeMap<>(record.errors()),
                 record.overlappedShare(),
                 record.faults().stream().map(this::faultResult).toList(),
                 record.leaderChanges().stream()
-                        .map(
-                                change ->
-                                        new Results.LeaderResult(
-                                                millis(change.timeNanos()),
-                                                change.leader(),
-                                                change.term()))
+                        .map(change ->
+                                new Results.LeaderResult(
+                                        millis(change.timeNanos()), change.leader(), change.term()))
                         .toList(),
                 new Results.Availability(
                         millis(record.firstOkNanos()),
@@ -241,15 +236,12 @@ public final class RunResults {
     private Map<String, Map<String, Long>> counts() {
         Map<String, Map<String, Long>> counts = new LinkedHashMap<>();
         record.counts()
-                .forEach(
-                        (f, byType) -> {
-                            Map<String, Long> byOutcome = new LinkedHashMap<>();
-                            byType.forEach(
-                                    (type, count) ->
-                                            byOutcome.put(
-                                                    type.name().toLowerCase(Locale.ROOT), count));
-                            counts.put(f, byOutcome);
-                        });
+                .forEach((f, byType) -> {
+                    Map<String, Long> byOutcome = new LinkedHashMap<>();
+                    byType.forEach((type, count) ->
+                            byOutcome.put(type.name().toLowerCase(Locale.ROOT), count));
+                    counts.put(f, byOutcome);
+                });
         return counts;
     }
 

@@ -496,11 +496,8 @@ public final class CampaignFolder {
         return !Files.exists(file)
                 ? List.of()
                 : Files.readAllLines(file).stream()
-                        .map(
-                                line ->
-                                        failure(
-                                                FileFormat.SEARCH_LINES.known(
-                                                        JSON.readTree(line), file)))
+                        .map(line ->
+                                failure(FileFormat.SEARCH_LINES.known(JSON.readTree(line), file)))
                         .toList();
     }
 

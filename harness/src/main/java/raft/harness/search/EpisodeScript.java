@@ -130,12 +130,8 @@ public record EpisodeScript(
     public EpisodeScript withLaterSeed(long difference) {
         return new EpisodeScript(
                 scenarios.stream()
-                        .map(
-                                one ->
-                                        one.with(
-                                                one.options()
-                                                        .withSeed(
-                                                                one.options().seed() + difference)))
+                        .map(one ->
+                                one.with(one.options().withSeed(one.options().seed() + difference)))
                         .toList(),
                 testsClient,
                 end,

@@ -64,12 +64,11 @@ public record Finding(
                 whole.faults().stream().map(Results.FaultResult::id).collect(Collectors.toSet());
         last =
                 last.stream()
-                        .map(
-                                episode ->
-                                        episode.stream()
-                                                .filter(fault -> begun.contains(fault.id()))
-                                                .filter(whole::mayNeed)
-                                                .toList())
+                        .map(episode ->
+                                episode.stream()
+                                        .filter(fault -> begun.contains(fault.id()))
+                                        .filter(whole::mayNeed)
+                                        .toList())
                         .toList();
         return new Finding(
                 whole.signature,
@@ -238,10 +237,9 @@ public record Finding(
     public boolean showsFailedRestart() {
         return kind() == FindingKind.CRASH
                 && run.results().faults().stream()
-                        .anyMatch(
-                                fault ->
-                                        "indeterminate".equals(fault.healed())
-                                                && FaultKind.ofLabel(fault.kind()).restarts());
+                        .anyMatch(fault ->
+                                "indeterminate".equals(fault.healed())
+                                        && FaultKind.ofLabel(fault.kind()).restarts());
     }
 
     /** Returns whether the explanation of its run says that a node has forgotten something. */

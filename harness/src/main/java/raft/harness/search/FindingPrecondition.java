@@ -55,10 +55,9 @@ public enum FindingPrecondition {
                     .forEach(all::add);
             List<PlannedFault> changes =
                     faults.stream()
-                            .filter(
-                                    fault ->
-                                            fault.kind().family() == FaultKind.Family.MEMBERSHIP
-                                                    && fault.kind() != FaultKind.MEMBERSHIP_ASK_ADD)
+                            .filter(fault ->
+                                    fault.kind().family() == FaultKind.Family.MEMBERSHIP
+                                            && fault.kind() != FaultKind.MEMBERSHIP_ASK_ADD)
                             .toList();
             if (changes.size() > 1) {
                 all.add(TWO_CHANGES);

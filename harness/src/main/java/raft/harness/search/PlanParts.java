@@ -66,11 +66,10 @@ public final class PlanParts {
         kept.forEach(fault -> gone.remove(fault.id()));
         return plan.with(
                 kept.stream()
-                        .map(
-                                one ->
-                                        one.on(
-                                                bridged(one.trigger(), one.id(), gone),
-                                                bridged(one.until(), one.id(), gone)))
+                        .map(one ->
+                                one.on(
+                                        bridged(one.trigger(), one.id(), gone),
+                                        bridged(one.until(), one.id(), gone)))
                         .toList());
     }
 

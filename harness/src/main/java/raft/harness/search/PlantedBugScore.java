@@ -116,24 +116,23 @@ public final class PlantedBugScore {
             List<Future<@Nullable Line>> futures = new ArrayList<>();
             for (String id : ids) {
                 futures.add(
-                        workers.submit(
-                                () -> {
-                                    double spent = (System.nanoTime() - begunNanos) / 1e9;
-                                    boolean first = begunCount.getAndIncrement() == 0;
-                                    if (budgetSeconds > 0 && spent >= budgetSeconds && !first) {
-                                        return null;
-                                    }
-                                    Line line =
-                                            score(
-                                                    PlantedBug.named(id),
-                                                    rightWaits,
-                                                    sourceRoot,
-                                                    seedsMax,
-                                                    secondsMax,
-                                                    minimiseSeconds);
-                                    progress.accept(line);
-                                    return line;
-                                }));
+                        workers.submit(() -> {
+                            double spent = (System.nanoTime() - begunNanos) / 1e9;
+                            boolean first = begunCount.getAndIncrement() == 0;
+                            if (budgetSeconds > 0 && spent >= budgetSeconds && !first) {
+                                return null;
+                            }
+                            Line line =
+                                    score(
+                                            PlantedBug.named(id),
+                                            rightWaits,
+                                            sourceRoot,
+                                            seedsMax,
+                                            secondsMax,
+                                            minimiseSeconds);
+                            progress.accept(line);
+                            return line;
+                        }));
             }
             for (Future<@Nullable Line> future : futures) {
                 try {

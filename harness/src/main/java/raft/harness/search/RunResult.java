@@ -74,11 +74,10 @@ public record RunResult(
 
     public boolean hasWritten() throws IOException {
         return events().stream()
-                .anyMatch(
-                        event ->
-                                event.process() != HistoryEvent.NEMESIS
-                                        && event.type() == HistoryEvent.Type.OK
-                                        && !event.f().equals("read"));
+                .anyMatch(event ->
+                        event.process() != HistoryEvent.NEMESIS
+                                && event.type() == HistoryEvent.Type.OK
+                                && !event.f().equals("read"));
     }
 
     public Outcome outcome() {

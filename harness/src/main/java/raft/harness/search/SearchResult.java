@@ -59,15 +59,14 @@ public record SearchResult(
         }
         return failures.stream()
                 .limit(1)
-                .map(
-                        one ->
-                                new Gate(
-                                        Gate.SEARCH,
-                                        false,
-                                        "seed "
-                                                + one.seed()
-                                                + " failed in the search, but not in its"
-                                                + " repetition"))
+                .map(one ->
+                        new Gate(
+                                Gate.SEARCH,
+                                false,
+                                "seed "
+                                        + one.seed()
+                                        + " failed in the search, but not in its"
+                                        + " repetition"))
                 .toList();
     }
 

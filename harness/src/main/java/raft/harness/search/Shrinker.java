@@ -257,12 +257,11 @@ public final class Shrinker {
             List<String> members = Scenario.members(options);
             List<PlannedFault> faults =
                     small.plan().faults().stream()
-                            .map(
-                                    fault ->
-                                            fault.among(
-                                                    fault.order().stream()
-                                                            .filter(members::contains)
-                                                            .toList()))
+                            .map(fault ->
+                                    fault.among(
+                                            fault.order().stream()
+                                                    .filter(members::contains)
+                                                    .toList()))
                             .toList();
             small = attempt(small, small.with(options).with(small.plan().with(faults)));
         }

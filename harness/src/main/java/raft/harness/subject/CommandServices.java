@@ -92,18 +92,16 @@ exec sh -c "$3"
             Forwarding.SETTINGS.forEach(service.putObject("sysctls")::put);
             ArrayNode volumes = service.putArray("volumes");
             Stream.of(dataFolder, workingFolder.toString())
-                    .forEach(
-                            target ->
-                                    volumes.addObject()
-                                            .put("type", "volume")
-                                            .put("target", literal(target)));
-            mounts.forEach(
-                    (target, source) ->
+                    .forEach(target ->
                             volumes.addObject()
-                                    .put("type", "bind")
-                                    .put("source", literal(source.toString()))
-                                    .put("target", literal(target))
-                                    .put("read_only", true));
+                                    .put("type", "volume")
+                                    .put("target", literal(target)));
+            mounts.forEach((target, source) ->
+                    volumes.addObject()
+                            .put("type", "bind")
+                            .put("source", literal(source.toString()))
+                            .put("target", literal(target))
+                            .put("read_only", true));
         }
         return Files.writeString(runFolder.resolve("run-compose.json"), file.toPrettyString());
     }

@@ -94,12 +94,11 @@ final class ConfigFiles {
     Map<String, String> filled(Template.Cluster cluster, int index) {
         Map<String, String> copies = new LinkedHashMap<>();
         cluster.files()
-                .forEach(
-                        (name, path) ->
-                                copies.put(
-                                        path,
-                                        Template.ofFile(cluster, name)
-                                                .filled(texts.getOrDefault(name, ""), index)));
+                .forEach((name, path) ->
+                        copies.put(
+                                path,
+                                Template.ofFile(cluster, name)
+                                        .filled(texts.getOrDefault(name, ""), index)));
         return copies;
     }
 }

@@ -55,16 +55,15 @@ public final class OlderProgramDigest {
         this.to = to;
         SetMultimap<String, Path> named = MultimapBuilder.treeKeys().linkedHashSetValues().build();
         ProjectFiles.of(program, true)
-                .forEach(
-                        (root, file) -> {
-                            String name = name(moved(root), moved(file));
-                            if (!name.startsWith("…/") || !named.containsKey(name)) {
-                                named.put(name, file);
-                            }
-                            if (ProjectFiles.isLeftOut(program, file)) {
-                                leftOut.add(name);
-                            }
-                        });
+                .forEach((root, file) -> {
+                    String name = name(moved(root), moved(file));
+                    if (!name.startsWith("…/") || !named.containsKey(name)) {
+                        named.put(name, file);
+                    }
+                    if (ProjectFiles.isLeftOut(program, file)) {
+                        leftOut.add(name);
+                    }
+                });
         this.files = ProgramDigest.checksums(named, OlderProgramDigest::checksum);
     }
 

@@ -110,11 +110,10 @@ final class PortableNames {
             return top;
         }
         return Stream.iterate(path, Objects::nonNull, Path::getParent)
-                .filter(
-                        folder ->
-                                isTop(folder)
-                                        || (ProjectFiles.hasOptions(top)
-                                                && ProjectFiles.hasOptions(folder)))
+                .filter(folder ->
+                        isTop(folder)
+                                || (ProjectFiles.hasOptions(top)
+                                        && ProjectFiles.hasOptions(folder)))
                 .findFirst()
                 .orElse(null);
     }

@@ -97,12 +97,11 @@ public record ProgramDigest(SortedMap<String, String> parts) {
         var names = new PortableNames(program);
         SetMultimap<String, Path> files = MultimapBuilder.treeKeys().treeSetValues().build();
         ProjectFiles.of(program, asksGit)
-                .forEach(
-                        (root, file) -> {
-                            if (!ProjectFiles.isLeftOut(program, file)) {
-                                files.put(names.of(root, file), file);
-                            }
-                        });
+                .forEach((root, file) -> {
+                    if (!ProjectFiles.isLeftOut(program, file)) {
+                        files.put(names.of(root, file), file);
+                    }
+                });
         return files;
     }
 
@@ -111,12 +110,8 @@ public record ProgramDigest(SortedMap<String, String> parts) {
         Map<String, String> environment = choice.nodes().environment();
         List<String> variables = new ArrayList<>();
         new TreeMap<>(environment)
-                .forEach(
-                        (name, value) ->
-                                ShellWords.add(
-                                        variables,
-                                        "--env",
-                                        SecretFreeText.ofVariable(name, value)));
+                .forEach((name, value) ->
+                        ShellWords.add(variables, "--env", SecretFreeText.ofVariable(name, value)));
         List<String> commands = commands(choice);
         if (choice.image() != null) {
             commands.remove(commands.indexOf("--image") + 1);
@@ -193,10 +188,8 @@ public record ProgramDigest(SortedMap<String, String> parts) {
                         difference.entriesOnlyOnRight().keySet().stream());
         Stream<String> images =
                 parts.keySet().stream()
-                        .filter(
-                                name ->
-                                        isImage(name)
-                                                && !earlier.parts.containsValue(parts.get(name)));
+                        .filter(name ->
+                                isImage(name) && !earlier.parts.containsValue(parts.get(name)));
         return Stream.of(
                         difference.entriesDiffering().keySet().stream(),
                         images,

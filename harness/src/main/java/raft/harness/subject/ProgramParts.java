@@ -86,10 +86,8 @@ public record ProgramParts(
     /** Returns the files that the words of a command name, also in a class path or after "=". */
     static List<Path> namedIn(Path folder, List<String> words) {
         return words.stream()
-                .flatMap(
-                        word ->
-                                Stream.concat(
-                                        Stream.of(word), Stream.of(word.split("[\\s'\";:=]+"))))
+                .flatMap(word ->
+                        Stream.concat(Stream.of(word), Stream.of(word.split("[\\s'\";:=]+"))))
                 .filter(word -> !word.isEmpty() && word.indexOf('\0') < 0)
                 .flatMap(word -> named(folder, word))
                 .distinct()

@@ -173,10 +173,8 @@ public final class ProjectFiles {
         Set<Path> files = new TreeSet<>();
         (asksGit ? Git.files(folder) : List.<Path>of())
                 .stream()
-                        .filter(
-                                file ->
-                                        !isSkipped(folder.relativize(file).getParent())
-                                                && !isOfLab(file))
+                        .filter(file ->
+                                !isSkipped(folder.relativize(file).getParent()) && !isOfLab(file))
                         .forEach(files::add);
         Deque<File> waiting = new ArrayDeque<>(entries(folder.toFile()));
         for (int visits = 0; visits < VISITS_MAX && !waiting.isEmpty(); visits++) {
@@ -189,10 +187,9 @@ public final class ProjectFiles {
                 waiting.addAll(entries(entry));
             }
         }
-        files.removeIf(
-                file ->
-                        NO_PROGRAM.matcher(file.getFileName().toString()).matches()
-                                && !hasNameOfCode(file.toString()));
+        files.removeIf(file ->
+                NO_PROGRAM.matcher(file.getFileName().toString()).matches()
+                        && !hasNameOfCode(file.toString()));
         return files;
     }
 

@@ -176,14 +176,13 @@ public final class Subjects {
         return Workloads.parse(workload).needs().stream()
                 .filter(f -> !serves.test(f))
                 .findFirst()
-                .map(
-                        f ->
-                                "the system "
-                                        + system
-                                        + " has no "
-                                        + Offer.words(f)
-                                        + "; use --workload register"
-                                        + (f.equals("cas") ? ":cas=off" : ""))
+                .map(f ->
+                        "the system "
+                                + system
+                                + " has no "
+                                + Offer.words(f)
+                                + "; use --workload register"
+                                + (f.equals("cas") ? ":cas=off" : ""))
                 .orElse("");
     }
 }

@@ -330,14 +330,13 @@ public final class BlockingClients implements SystemClients {
     }
 
     private void discard(Connection connection) {
-        threads.execute(
-                () -> {
-                    try {
-                        connection.session().close();
-                    } catch (Exception e) {
-                        // The session is not used any more, and the server ends it eventually.
-                    }
-                });
+        threads.execute(() -> {
+            try {
+                connection.session().close();
+            } catch (Exception e) {
+                // The session is not used any more, and the server ends it eventually.
+            }
+        });
     }
 
     private static String message(Throwable failure) {

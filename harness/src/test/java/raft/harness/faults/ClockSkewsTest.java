@@ -44,10 +44,8 @@ final class ClockSkewsTest {
             assertThat(wrong.cardinality()).as("seed %d", seed).isGreaterThan(millis / 4);
         }
         assertThat(skews)
-                .filteredOn(
-                        skew ->
-                                Math.abs(skew.parameters().getOrDefault("offsetMillis", 0L))
-                                        > 1_000)
+                .filteredOn(skew ->
+                        Math.abs(skew.parameters().getOrDefault("offsetMillis", 0L)) > 1_000)
                 .hasSizeGreaterThan(skews.size() / 2);
     }
 

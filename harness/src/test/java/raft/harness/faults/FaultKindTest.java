@@ -96,10 +96,8 @@ final class FaultKindTest {
 
     private static List<String> heardBy(List<Link> cut, List<String> all, String receiver) {
         return all.stream()
-                .filter(
-                        sender ->
-                                sender.equals(receiver)
-                                        || !cut.contains(new Link(sender, receiver)))
+                .filter(sender ->
+                        sender.equals(receiver) || !cut.contains(new Link(sender, receiver)))
                 .toList();
     }
 
@@ -183,10 +181,8 @@ final class FaultKindTest {
     void parametersHaveRangesAndNames() {
         assertThat(FaultKind.CLOCK_JUMP.resolve(ORDER, View.UNKNOWN, Map.of("offsetMillis", 7L)))
                 .isEqualTo(new FaultAction.ClockJump(List.of("n4", "n2"), 7));
-        assertThatThrownBy(
-                        () ->
-                                FaultKind.CLOCK_DRIFT.complete(
-                                        new TreeMap<>(Map.of("ratePercent", 3L))))
+        assertThatThrownBy(() ->
+                        FaultKind.CLOCK_DRIFT.complete(new TreeMap<>(Map.of("ratePercent", 3L))))
                 .hasMessageContaining("5 to 200");
         assertThatThrownBy(() -> FaultKind.KILL_ONE.complete(new TreeMap<>(Map.of("moon", 3L))))
                 .hasMessageContaining("kill-one has no parameter 'moon'");

@@ -28,15 +28,10 @@ final class ClusterStateTest {
     private void observe(String leader, long term, long... commitIndexes) {
         state.observed(
                 Stream.iterate(0, i -> i < NODES.size(), i -> i + 1)
-                        .map(
-                                i ->
-                                        commitIndexes[i] < 0
-                                                ? NodeStatus.unreachable(NODES.get(i))
-                                                : status(
-                                                        NODES.get(i),
-                                                        leader,
-                                                        term,
-                                                        commitIndexes[i]))
+                        .map(i ->
+                                commitIndexes[i] < 0
+                                        ? NodeStatus.unreachable(NODES.get(i))
+                                        : status(NODES.get(i), leader, term, commitIndexes[i]))
                         .toList(),
                 0);
     }

@@ -137,15 +137,13 @@ final class EvidenceTest {
                                 Type.OK,
                                 TxnStep.value(
                                         TxnStep.of(right.value()).stream()
-                                                .map(
-                                                        step ->
-                                                                step.isRead()
-                                                                        ? step.answered(
-                                                                                shown.apply(
-                                                                                        asked,
-                                                                                        step
-                                                                                                .elements()))
-                                                                        : step)
+                                                .map(step ->
+                                                        step.isRead()
+                                                                ? step.answered(
+                                                                        shown.apply(
+                                                                                asked,
+                                                                                step.elements()))
+                                                                : step)
                                                 .toList()),
                                 null);
     }
@@ -173,12 +171,10 @@ final class EvidenceTest {
         Value element = TxnStep.of(dropped.getFirst().value()).getFirst().value();
         assertThat(results.brokenRules())
                 .singleElement()
-                .satisfies(
-                        broken -> {
-                            assertThat(broken.rule()).isEqualTo("durable writes");
-                            assertThat(broken.words())
-                                    .contains("lost 1 of", "is " + element + " of key");
-                        });
+                .satisfies(broken -> {
+                    assertThat(broken.rule()).isEqualTo("durable writes");
+                    assertThat(broken.words()).contains("lost 1 of", "is " + element + " of key");
+                });
     }
 
     @Test
@@ -328,10 +324,8 @@ final class EvidenceTest {
                 .forEach(kind -> cluster.impossible.put(kind, "not here"));
         Results results = run("register", FaultChoice.parse("all"), null);
         assertThat(TerminalSummary.lines(results))
-                .anyMatch(
-                        line ->
-                                line.startsWith("VALID")
-                                        && line.endsWith("Never tested: disk, raft."));
+                .anyMatch(line ->
+                        line.startsWith("VALID") && line.endsWith("Never tested: disk, raft."));
     }
 
     @Test

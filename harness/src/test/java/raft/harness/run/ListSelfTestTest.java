@@ -33,16 +33,11 @@ final class ListSelfTestTest {
     }
 
     private void changeLists(UnaryOperator<List<Value>> change) {
-        changeAnswers(
-                steps ->
-                        steps.stream()
-                                .map(
-                                        step ->
-                                                step.isRead()
-                                                        ? step.answered(
-                                                                change.apply(step.elements()))
-                                                        : step)
-                                .toList());
+        changeAnswers(steps ->
+                steps.stream()
+                        .map(step ->
+                                step.isRead() ? step.answered(change.apply(step.elements())) : step)
+                        .toList());
     }
 
     @Test
@@ -95,13 +90,12 @@ final class ListSelfTestTest {
 
     @Test
     void listsInTheWrongStepsAreNoticed() throws Exception {
-        changeAnswers(
-                steps ->
-                        steps.size() == 1
-                                ? steps
-                                : List.of(
-                                        steps.get(0).answered(steps.get(1).elements()),
-                                        steps.get(1).answered(steps.get(0).elements())));
+        changeAnswers(steps ->
+                steps.size() == 1
+                        ? steps
+                        : List.of(
+                                steps.get(0).answered(steps.get(1).elements()),
+                                steps.get(1).answered(steps.get(0).elements())));
         assertThat(wrong()).endsWith("each read must get the list of its own key");
     }
 

@@ -91,33 +91,28 @@ final class ReplicaComparisonTest {
     void aMemberThatNeverCatchesUpIsAStall() throws Exception {
         assertThat(run("partition-one", _ -> true).brokenRules())
                 .singleElement()
-                .satisfies(
-                        broken -> {
-                            assertThat(broken.rule())
-                                    .isEqualTo(Rules.LIVENESS_OF_REPLICATION.name());
-                            assertThat(broken.words()).contains("n3 did not catch up");
-                        });
+                .satisfies(broken -> {
+                    assertThat(broken.rule()).isEqualTo(Rules.LIVENESS_OF_REPLICATION.name());
+                    assertThat(broken.words()).contains("n3 did not catch up");
+                });
     }
 
     @Test
     void aMemberThatHasLostAnOldKeyBreaksSafety() throws Exception {
         assertThat(run("partition-one", Value.of(0)::equals).brokenRules())
                 .singleElement()
-                .satisfies(
-                        broken -> {
-                            assertThat(broken.rule()).isEqualTo(Rules.SAME_STATE.name());
-                            assertThat(broken.nodes()).containsExactly("n3");
-                        });
+                .satisfies(broken -> {
+                    assertThat(broken.rule()).isEqualTo(Rules.SAME_STATE.name());
+                    assertThat(broken.nodes()).containsExactly("n3");
+                });
     }
 
     @Test
     void aLeaderMustNotWaitForTheNextWrite() throws Exception {
         assertThat(run("partition-one", _ -> !hasWrittenSinceFirstLocalRead()).brokenRules())
                 .singleElement()
-                .satisfies(
-                        broken ->
-                                assertThat(broken.words())
-                                        .contains("n3 caught up only at the next write"));
+                .satisfies(broken ->
+                        assertThat(broken.words()).contains("n3 caught up only at the next write"));
     }
 
     @Test

@@ -825,11 +825,10 @@ final class TestRunTest {
         Results one = drawn("packets-delay,pause");
         assertThat(one.verdict()).isEqualTo("insufficient-evidence");
         assertThat(one.gates())
-                .anyMatch(
-                        gate ->
-                                gate.name().equals("packets-delay-proven")
-                                        && !gate.passed()
-                                        && gate.words().contains("not on this moon"));
+                .anyMatch(gate ->
+                        gate.name().equals("packets-delay-proven")
+                                && !gate.passed()
+                                && gate.words().contains("not on this moon"));
     }
 
     @Test

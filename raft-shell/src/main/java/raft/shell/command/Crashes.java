@@ -19,16 +19,15 @@ public final class Crashes {
     public static Crashes watch(PrintWriter err) {
         var crashes = new Crashes(err);
         Thread main = Thread.currentThread();
-        Thread.setDefaultUncaughtExceptionHandler(
-                (thread, problem) -> {
-                    try {
-                        crashes.report(problem);
-                    } finally {
-                        if (thread.equals(main)) {
-                            System.exit(ExitStatus.FAILURE);
-                        }
-                    }
-                });
+        Thread.setDefaultUncaughtExceptionHandler((thread, problem) -> {
+            try {
+                crashes.report(problem);
+            } finally {
+                if (thread.equals(main)) {
+                    System.exit(ExitStatus.FAILURE);
+                }
+            }
+        });
         return crashes;
     }
 

@@ -108,19 +108,16 @@ public final class HelpText extends Help {
         int longest = subcommands().keySet().stream().mapToInt(String::length).max().orElse(0);
         List<String> lines = new ArrayList<>();
         subcommands()
-                .forEach(
-                        (name, sub) -> {
-                            UsageMessageSpec usage = sub.commandSpec().usageMessage();
-                            String[] words =
-                                    usage.header().length > 0
-                                            ? usage.header()
-                                            : usage.description();
-                            lines.add(
-                                    "  "
-                                            + name
-                                            + " ".repeat(longest + 3 - name.length())
-                                            + words[0].replaceFirst("\\.$", ""));
-                        });
+                .forEach((name, sub) -> {
+                    UsageMessageSpec usage = sub.commandSpec().usageMessage();
+                    String[] words =
+                            usage.header().length > 0 ? usage.header() : usage.description();
+                    lines.add(
+                            "  "
+                                    + name
+                                    + " ".repeat(longest + 3 - name.length())
+                                    + words[0].replaceFirst("\\.$", ""));
+                });
         return text(lines);
     }
 

@@ -99,9 +99,8 @@ public final class HelpTopics {
             }
         }
         Recipe.of(family)
-                .forEach(
-                        recipe ->
-                                names.add(recipe.label() + (recipe.isForPrograms() ? "++" : "+")));
+                .forEach(recipe ->
+                        names.add(recipe.label() + (recipe.isForPrograms() ? "++" : "+")));
         return names;
     }
 }

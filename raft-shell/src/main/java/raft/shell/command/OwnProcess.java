@@ -34,11 +34,10 @@ public final class OwnProcess {
         }
         Thread.ofVirtual()
                 .name("end-with-starter")
-                .start(
-                        () -> {
-                            ProcessHandle.of(starter).ifPresent(it -> it.onExit().join());
-                            System.exit(Outcome.ERROR.exitStatus());
-                        });
+                .start(() -> {
+                    ProcessHandle.of(starter).ifPresent(it -> it.onExit().join());
+                    System.exit(Outcome.ERROR.exitStatus());
+                });
     }
 
     /**

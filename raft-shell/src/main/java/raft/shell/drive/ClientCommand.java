@@ -269,12 +269,11 @@ public final class ClientCommand implements Callable<Integer> {
             case Result.Keys(List<Bytes> keys, boolean more) -> lines(keys) + (more ? "\n…" : "");
             case Result.Configuration(long index, boolean committed, List<Member> members) ->
                     members.stream()
-                            .map(
-                                    member ->
-                                            member.id()
-                                                    + " "
-                                                    + member.peerAddress()
-                                                    + (member.voter() ? " voter" : " learner"))
+                            .map(member ->
+                                    member.id()
+                                            + " "
+                                            + member.peerAddress()
+                                            + (member.voter() ? " voter" : " learner"))
                             .collect(Collectors.joining("\n"));
         };
     }

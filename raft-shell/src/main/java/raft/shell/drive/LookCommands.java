@@ -303,11 +303,10 @@ public final class LookCommands {
         private String stderr(String name) throws InterruptedException {
             return cluster()
                     .travel(travel -> Optional.ofNullable(travel.world().stderr(name)))
-                    .orElseThrow(
-                            () ->
-                                    new UsageException(
-                                            "the lab's own simulated nodes print nothing; 'trace'"
-                                                    + " shows what they did"));
+                    .orElseThrow(() ->
+                            new UsageException(
+                                    "the lab's own simulated nodes print nothing; 'trace'"
+                                            + " shows what they did"));
         }
 
         private long copy(Path file, long from) throws IOException {

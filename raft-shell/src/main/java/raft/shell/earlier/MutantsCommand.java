@@ -102,10 +102,8 @@ final class MutantsCommand extends Verb {
                 Path found =
                         paths.filter(path -> path.endsWith(file))
                                 .findFirst()
-                                .orElseThrow(
-                                        () ->
-                                                new UsageException(
-                                                        "the node has no source file " + file));
+                                .orElseThrow(() ->
+                                        new UsageException("the node has no source file " + file));
                 all.addAll(Mutants.of(root, root.relativize(found).toString()));
             }
         }

@@ -58,10 +58,9 @@ final class RenamingLoader extends URLClassLoader {
     private CodeSource source(URL file, String name) {
         URL root =
                 Stream.of(getURLs())
-                        .filter(
-                                entry ->
-                                        file.toString().equals(entry + name)
-                                                || file.toString().startsWith("jar:" + entry + "!"))
+                        .filter(entry ->
+                                file.toString().equals(entry + name)
+                                        || file.toString().startsWith("jar:" + entry + "!"))
                         .findFirst()
                         .orElse(file);
         return new CodeSource(root, (CodeSigner[]) null);

@@ -169,10 +169,8 @@ public final class FaultCommands {
      */
     private static List<RecordedFault> matching(List<RecordedFault> faults, List<String> which) {
         return faults.stream()
-                .filter(
-                        fault ->
-                                which.isEmpty()
-                                        || which.stream().anyMatch(one -> matches(fault, one)))
+                .filter(fault ->
+                        which.isEmpty() || which.stream().anyMatch(one -> matches(fault, one)))
                 .toList();
     }
 
@@ -189,9 +187,8 @@ public final class FaultCommands {
 
     private static boolean isOfFamily(RecordedFault fault, String family) {
         return Stream.of(FaultKind.values())
-                .anyMatch(
-                        kind ->
-                                kind.label().equals(fault.span().kind())
-                                        && kind.family().label().equals(family));
+                .anyMatch(kind ->
+                        kind.label().equals(fault.span().kind())
+                                && kind.family().label().equals(family));
     }
 }

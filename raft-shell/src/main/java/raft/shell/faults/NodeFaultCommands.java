@@ -204,12 +204,9 @@ public final class NodeFaultCommands {
             }
             List<FaultInForce> wrong =
                     healable().stream()
-                            .filter(
-                                    fault ->
-                                            fault.fault().action()
-                                                            instanceof FaultAction.Clock clock
-                                                    && clock.nodes().stream()
-                                                            .anyMatch(affected::contains))
+                            .filter(fault ->
+                                    fault.fault().action() instanceof FaultAction.Clock clock
+                                            && clock.nodes().stream().anyMatch(affected::contains))
                             .toList();
             if (wrong.isEmpty()) {
                 say("you did not change the clock of " + String.join(", ", affected));

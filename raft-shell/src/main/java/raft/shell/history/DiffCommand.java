@@ -143,15 +143,14 @@ final class DiffCommand implements Callable<Integer> {
 
     private static void table(PrintWriter out, String title, Map<String, List<String>> rows) {
         out.println(title);
-        rows.forEach(
-                (name, values) ->
-                        out.println(
-                                String.format(
-                                                "  %-24s %-26s %s",
-                                                ListCommand.cut(name, 24),
-                                                ListCommand.cut(values.get(0), 26),
-                                                ListCommand.cut(values.get(1), 26))
-                                        .stripTrailing()));
+        rows.forEach((name, values) ->
+                out.println(
+                        String.format(
+                                        "  %-24s %-26s %s",
+                                        ListCommand.cut(name, 24),
+                                        ListCommand.cut(values.get(0), 26),
+                                        ListCommand.cut(values.get(1), 26))
+                                .stripTrailing()));
     }
 
     private static String words(HistoryDiff diff) {

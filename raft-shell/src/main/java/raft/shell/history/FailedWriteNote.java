@@ -32,10 +32,8 @@ record FailedWriteNote(Verdict.Explanation explanation, @Nullable String words) 
         HistoryEvent answer = why.wrongAnswer();
         boolean isShown =
                 why.events().stream()
-                        .anyMatch(
-                                event ->
-                                        event.type() == HistoryEvent.Type.FAIL
-                                                && !event.refusedCas());
+                        .anyMatch(event ->
+                                event.type() == HistoryEvent.Type.FAIL && !event.refusedCas());
         var plain = new FailedWriteNote(why, isShown ? FailedWrites.ADVICE : null);
         if (answer == null || !check.mayBeOfJepsen()) {
             return plain;

@@ -92,10 +92,9 @@ final class ImportCommand implements Callable<Integer> {
         }
         List<Path> files =
                 names.stream()
-                        .flatMap(
-                                given ->
-                                        HistoryFiles.in(HistoryFiles.find(given, histories.runs()))
-                                                .stream())
+                        .flatMap(given ->
+                                HistoryFiles.in(HistoryFiles.find(given, histories.runs()))
+                                        .stream())
                         .toList();
         if (files.size() == 1) {
             return importOne(files.getFirst());
@@ -229,20 +228,19 @@ final class ImportCommand implements Callable<Integer> {
         Map<String, Map<String, Long>> counts = new LinkedHashMap<>();
         statistics
                 .functions()
-                .forEach(
-                        (f, c) ->
-                                counts.put(
-                                        f,
-                                        new TreeMap<>(
-                                                Map.of(
-                                                        "invoke",
-                                                        c.invoked(),
-                                                        "ok",
-                                                        c.ok(),
-                                                        "fail",
-                                                        c.failed(),
-                                                        "info",
-                                                        c.unknown()))));
+                .forEach((f, c) ->
+                        counts.put(
+                                f,
+                                new TreeMap<>(
+                                        Map.of(
+                                                "invoke",
+                                                c.invoked(),
+                                                "ok",
+                                                c.ok(),
+                                                "fail",
+                                                c.failed(),
+                                                "info",
+                                                c.unknown()))));
         return new Results(
                 outcome.label(),
                 statistics.operations(),

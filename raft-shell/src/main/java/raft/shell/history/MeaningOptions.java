@@ -46,13 +46,9 @@ public final class MeaningOptions {
             return Stream.of(Assumption.values())
                     .filter(assumption -> assumption.label().equals(word.strip()))
                     .findFirst()
-                    .orElseThrow(
-                            () ->
-                                    new TypeConversionException(
-                                            "'"
-                                                    + word
-                                                    + "' is not one of "
-                                                    + String.join(", ", this)));
+                    .orElseThrow(() ->
+                            new TypeConversionException(
+                                    "'" + word + "' is not one of " + String.join(", ", this)));
         }
 
         @Override

@@ -55,17 +55,16 @@ final class StatisticsView {
         out.println("operation    invoked        ok    failed   unknown      open (never ended)");
         statistics
                 .functions()
-                .forEach(
-                        (f, c) ->
-                                out.printf(
-                                        Locale.ROOT,
-                                        "%-10s %9d %9d %9d %9d %9d%n",
-                                        ListCommand.cut(f, 10),
-                                        c.invoked(),
-                                        c.ok(),
-                                        c.failed(),
-                                        c.unknown(),
-                                        c.open()));
+                .forEach((f, c) ->
+                        out.printf(
+                                Locale.ROOT,
+                                "%-10s %9d %9d %9d %9d %9d%n",
+                                ListCommand.cut(f, 10),
+                                c.invoked(),
+                                c.ok(),
+                                c.failed(),
+                                c.unknown(),
+                                c.open()));
         if (history.hasTimes()) {
             printLatencies(out, statistics);
         }
@@ -74,16 +73,15 @@ final class StatisticsView {
             out.println("errors");
             statistics.errors().entrySet().stream()
                     .limit(10)
-                    .forEach(
-                            e ->
-                                    out.println(
-                                            ListCommand.cut(
-                                                    String.format(
-                                                            Locale.ROOT,
-                                                            "%9d  %s",
-                                                            e.getValue(),
-                                                            e.getKey()),
-                                                    width)));
+                    .forEach(e ->
+                            out.println(
+                                    ListCommand.cut(
+                                            String.format(
+                                                    Locale.ROOT,
+                                                    "%9d  %s",
+                                                    e.getValue(),
+                                                    e.getKey()),
+                                            width)));
         }
         if (history.hasTimes()) {
             printGapsAndFaults(out, statistics, faults, history.endNanos());
@@ -122,14 +120,13 @@ final class StatisticsView {
             out.println("longest outages: requests, but no success");
             statistics.gaps().stream()
                     .limit(5)
-                    .forEach(
-                            gap ->
-                                    out.printf(
-                                            Locale.ROOT,
-                                            "%9.1f s  from %s to %s%n",
-                                            gap.millis() / 1e3,
-                                            RunTime.tenths(gap.fromMillis() * 1_000_000),
-                                            RunTime.tenths(gap.toMillis() * 1_000_000)));
+                    .forEach(gap ->
+                            out.printf(
+                                    Locale.ROOT,
+                                    "%9.1f s  from %s to %s%n",
+                                    gap.millis() / 1e3,
+                                    RunTime.tenths(gap.fromMillis() * 1_000_000),
+                                    RunTime.tenths(gap.toMillis() * 1_000_000)));
         }
         if (!faults.isEmpty()) {
             out.println();

@@ -85,21 +85,16 @@ final class ClientPort {
     Optional<Guess> of(List<StartLine> lines) {
         return among(lines.stream().map(ClientPort::settings).toList(), Map.of())
                 .filter(guess -> guess.series.grows() || !guess.origin.equals(UNNAMED))
-                .or(
-                        () ->
-                                among(
-                                                lines.stream()
-                                                        .map(
-                                                                line ->
-                                                                        namedFiles(line).stream()
-                                                                                .map(project::text)
-                                                                                .collect(
-                                                                                        Collectors
-                                                                                                .joining(
-                                                                                                        "\n")))
-                                                        .toList(),
-                                                Map.of())
-                                        .filter(guess -> guess.series.grows()));
+                .or(() ->
+                        among(
+                                        lines.stream()
+                                                .map(line ->
+                                                        namedFiles(line).stream()
+                                                                .map(project::text)
+                                                                .collect(Collectors.joining("\n")))
+                                                .toList(),
+                                        Map.of())
+                                .filter(guess -> guess.series.grows()));
     }
 
     /** Returns the arguments, one in each line, without lists of members. */
@@ -137,13 +132,10 @@ final class ClientPort {
         }
         return guesses.stream()
                 .max(Comparator.comparingInt(guess -> rank(guess, published)))
-                .map(
-                        best ->
-                                new Guess(
-                                        best.series,
-                                        best.origin.isEmpty()
-                                                ? UNNAMED
-                                                : "the values of " + best.origin));
+                .map(best ->
+                        new Guess(
+                                best.series,
+                                best.origin.isEmpty() ? UNNAMED : "the values of " + best.origin));
     }
 
     private int rank(Guess guess, Map<String, String> published) {
@@ -168,25 +160,23 @@ final class ClientPort {
                     file,
                     project.text(file)
                             .lines()
-                            .filter(
-                                    line ->
-                                            line.matches(
-                                                    "(?i).*(port(?<!import)|addr|localhost|127\\.0\\.0).*"))
+                            .filter(line ->
+                                    line.matches(
+                                            "(?i).*(port(?<!import)|addr|localhost|127\\.0\\.0).*"))
                             .flatMap(line -> ports(line).values().stream())
                             .toList());
         }
         return mentions.entrySet().stream()
                 .filter(mention -> !mention.getValue().isEmpty())
                 .findFirst()
-                .map(
-                        mention -> {
-                            long port = Long.parseLong(mention.getValue().iterator().next());
-                            while (mention.getValue().contains(Long.toString(port - 1))) {
-                                port--;
-                            }
-                            return new Guess(
-                                    new Series(List.of("", ""), List.of(port), List.of(1L)),
-                                    mention.getKey());
-                        });
+                .map(mention -> {
+                    long port = Long.parseLong(mention.getValue().iterator().next());
+                    while (mention.getValue().contains(Long.toString(port - 1))) {
+                        port--;
+                    }
+                    return new Guess(
+                            new Series(List.of("", ""), List.of(port), List.of(1L)),
+                            mention.getKey());
+                });
     }
 }

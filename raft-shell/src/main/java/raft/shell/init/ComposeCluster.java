@@ -64,12 +64,11 @@ record ComposeCluster(String file, SortedMap<String, JsonNode> nodes, boolean ha
                 nodes(
                         services,
                         all.stream()
-                                .filter(
-                                        name ->
-                                                !services.path(name)
-                                                        .path("image")
-                                                        .asString("")
-                                                        .matches(OTHER_STORE))
+                                .filter(name ->
+                                        !services.path(name)
+                                                .path("image")
+                                                .asString("")
+                                                .matches(OTHER_STORE))
                                 .toList());
         if (names.isEmpty()) {
             names = nodes(services, all);
@@ -135,10 +134,8 @@ record ComposeCluster(String file, SortedMap<String, JsonNode> nodes, boolean ha
     /** Returns the variables and the command of each node. The command may be only arguments. */
     List<StartLine> lines(Project project) {
         return nodes.values().stream()
-                .map(
-                        service ->
-                                new StartLine(
-                                        file, "", variables(service), command(project, service)))
+                .map(service ->
+                        new StartLine(file, "", variables(service), command(project, service)))
                 .toList();
     }
 
@@ -154,11 +151,10 @@ record ComposeCluster(String file, SortedMap<String, JsonNode> nodes, boolean ha
         List<String> words =
                 Stream.of("entrypoint", "command")
                         .map(service::path)
-                        .flatMap(
-                                part ->
-                                        part.isArray()
-                                                ? part.valueStream().map(word -> word.asString(""))
-                                                : ScriptVariables.words(part.asString("")).stream())
+                        .flatMap(part ->
+                                part.isArray()
+                                        ? part.valueStream().map(word -> word.asString(""))
+                                        : ScriptVariables.words(part.asString("")).stream())
                         .toList();
         if (words.indexOf("-c") != 1 || !words.getFirst().endsWith("sh")) {
             return words;
@@ -183,10 +179,9 @@ record ComposeCluster(String file, SortedMap<String, JsonNode> nodes, boolean ha
         }
         // Without a guess, the lab takes the first published port.
         return ports.among(texts, published.getFirst())
-                .filter(
-                        guess ->
-                                published.getFirst().isEmpty()
-                                        || published.getFirst().containsKey(guess.series().at(0)));
+                .filter(guess ->
+                        published.getFirst().isEmpty()
+                                || published.getFirst().containsKey(guess.series().at(0)));
     }
 
     boolean publishesPorts() {

@@ -41,19 +41,18 @@ record ComposeVariables(Map<String, String> values) {
     String filledIn(String text) {
         return REFERENCE
                 .matcher(text)
-                .replaceAll(
-                        found -> {
-                            String name = found.group(1) != null ? found.group(1) : found.group(2);
-                            String value =
-                                    name == null
-                                            ? null
-                                            : value(
-                                                    name,
-                                                    ":".equals(found.group(3)),
-                                                    found.group(4),
-                                                    found.group(5));
-                            return Matcher.quoteReplacement(value == null ? found.group() : value);
-                        });
+                .replaceAll(found -> {
+                    String name = found.group(1) != null ? found.group(1) : found.group(2);
+                    String value =
+                            name == null
+                                    ? null
+                                    : value(
+                                            name,
+                                            ":".equals(found.group(3)),
+                                            found.group(4),
+                                            found.group(5));
+                    return Matcher.quoteReplacement(value == null ? found.group() : value);
+                });
     }
 
     private @Nullable String value(

@@ -46,11 +46,8 @@ final class DeclaredFlags {
                     .ifPresent(kind -> flags.putIfAbsent(name, written + kind.getValue()));
         }
         if (flags.keySet().stream().anyMatch(name -> name.matches(FOR_CLIENTS))) {
-            flags.replaceAll(
-                    (name, text) ->
-                            name.matches(FOR_CLIENTS)
-                                    ? text
-                                    : text.replace("{port}", "{port+100}"));
+            flags.replaceAll((name, text) ->
+                    name.matches(FOR_CLIENTS) ? text : text.replace("{port}", "{port+100}"));
         }
         String arguments = flags.isEmpty() ? "{index}" : String.join(" ", flags.values());
         return arguments.contains("{port+100}")

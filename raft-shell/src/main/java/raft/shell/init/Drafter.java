@@ -62,17 +62,16 @@ public final class Drafter {
                         "--compose",
                         cluster.file(),
                         "this file has " + cluster.nodes().size() + " similar services"));
-        return local.map(
-                        run ->
-                                new Draft(
-                                        settings,
-                                        "",
-                                        "For a test without Docker, replace the"
-                                                + " options above by the guesses below."
-                                                + (run.build().isEmpty()
-                                                        ? ""
-                                                        : "\nBuild first: " + run.build()),
-                                        run.settings()))
+        return local.map(run ->
+                        new Draft(
+                                settings,
+                                "",
+                                "For a test without Docker, replace the"
+                                        + " options above by the guesses below."
+                                        + (run.build().isEmpty()
+                                                ? ""
+                                                : "\nBuild first: " + run.build()),
+                                run.settings()))
                 .orElse(new Draft(settings, ""));
     }
 
@@ -139,12 +138,8 @@ public final class Drafter {
         List<Launchers.Launch> launches =
                 cluster.lines(project).stream()
                         .filter(line -> line.words().stream().noneMatch(word -> word.contains("$")))
-                        .flatMap(
-                                line ->
-                                        launchers
-                                                .recognise(line)
-                                                .or(() -> ofEntryPoint(line))
-                                                .stream())
+                        .flatMap(line ->
+                                launchers.recognise(line).or(() -> ofEntryPoint(line)).stream())
                         .toList();
         Optional<Series> names = Series.of(List.copyOf(cluster.nodes().keySet()), 0);
         if (launches.size() < cluster.nodes().size() || names.isEmpty()) {
@@ -205,12 +200,10 @@ public final class Drafter {
                                                 : "; check how the nodes find each other")),
                         port(
                                 ports.of(lines)
-                                        .or(
-                                                () ->
-                                                        ports.mentioned(
-                                                                files,
-                                                                String.join(
-                                                                        " ", first.allWords())))),
+                                        .or(() ->
+                                                ports.mentioned(
+                                                        files,
+                                                        String.join(" ", first.allWords())))),
                         isCounted
                                 ? new Setting(
                                         "--nodes",
@@ -251,12 +244,11 @@ public final class Drafter {
     }
 
     private static Setting port(Optional<ClientPort.Guess> guess) {
-        return guess.map(
-                        found ->
-                                new Setting(
-                                        "--port",
-                                        found.series().template(),
-                                        "the port for clients, from " + found.origin()))
+        return guess.map(found ->
+                        new Setting(
+                                "--port",
+                                found.series().template(),
+                                "the port for clients, from " + found.origin()))
                 .orElse(USUAL_PORT);
     }
 
@@ -284,9 +276,8 @@ public final class Drafter {
     /** Returns the folder in which a client can import the main program's packages, or "". */
     public String goModule() {
         return programs.stream()
-                .flatMap(
-                        program ->
-                                project.above(Project.folder(program.source()), "go.mod").stream())
+                .flatMap(program ->
+                        project.above(Project.folder(program.source()), "go.mod").stream())
                 .map(Project::folder)
                 .findFirst()
                 .orElse("");

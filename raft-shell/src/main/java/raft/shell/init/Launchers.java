@@ -137,46 +137,31 @@ final class Launchers {
                         .toList();
         List<String> paths =
                 Stream.of(line.folder(), "")
-                        .flatMap(
-                                folder ->
-                                        targets.stream()
-                                                .map(
-                                                        target ->
-                                                                Project.join(
-                                                                        folder,
-                                                                        target.replace(
-                                                                                "*.go", ""))))
+                        .flatMap(folder ->
+                                targets.stream()
+                                        .map(target ->
+                                                Project.join(folder, target.replace("*.go", ""))))
                         .toList();
         return paths.stream()
-                .flatMap(
-                        path ->
-                                programsIn(".go")
-                                        .filter(
-                                                program ->
-                                                        program.source().equals(path)
-                                                                || ("/" + path)
-                                                                        .endsWith(
-                                                                                "/"
-                                                                                        + Project
-                                                                                                .folder(
-                                                                                                        program
-                                                                                                                .source()))))
+                .flatMap(path ->
+                        programsIn(".go")
+                                .filter(program ->
+                                        program.source().equals(path)
+                                                || ("/" + path)
+                                                        .endsWith(
+                                                                "/"
+                                                                        + Project.folder(
+                                                                                program.source()))))
                 .findFirst()
-                .or(
-                        () ->
-                                programsIn(".go")
-                                        .filter(
-                                                _ ->
-                                                        !targets.isEmpty()
-                                                                && !MainProgram.isTool(
-                                                                        targets.toString()))
-                                        .findFirst())
-                .map(
-                        program ->
-                                launchInPlace(
-                                        program,
-                                        line,
-                                        line.words().size() - rest.size() + targets.size()));
+                .or(() ->
+                        programsIn(".go")
+                                .filter(_ ->
+                                        !targets.isEmpty()
+                                                && !MainProgram.isTool(targets.toString()))
+                                .findFirst())
+                .map(program ->
+                        launchInPlace(
+                                program, line, line.words().size() - rest.size() + targets.size()));
     }
 
     /** Takes {@code cargo run} and {@code dotnet run}. */
@@ -198,21 +183,18 @@ final class Launchers {
         return programsIn(extension)
                 .filter(program -> program.name().equals(name))
                 .findFirst()
-                .or(
-                        () ->
-                                programsIn(extension)
-                                        .filter(program -> program.source().contains(name))
-                                        .findFirst())
+                .or(() ->
+                        programsIn(extension)
+                                .filter(program -> program.source().contains(name))
+                                .findFirst())
                 .map(program -> launchInPlace(program, line, firstArgument));
     }
 
     private Optional<MainProgram> javaProgram(StartLine line) {
         List<MainProgram> all = Stream.concat(programsIn(".java"), programsIn(".kt")).toList();
         return all.stream()
-                .filter(
-                        program ->
-                                line.words().stream()
-                                        .anyMatch(word -> word.endsWith(program.name())))
+                .filter(program ->
+                        line.words().stream().anyMatch(word -> word.endsWith(program.name())))
                 .findFirst()
                 .or(() -> all.stream().findFirst());
     }
@@ -221,16 +203,13 @@ final class Launchers {
         return line.arguments().stream()
                 .filter(argument -> argument.name().matches(".*(args|arguments)=?"))
                 .findFirst()
-                .flatMap(
-                        arguments ->
-                                javaProgram(line)
-                                        .map(
-                                                program ->
-                                                        launch(
-                                                                program,
-                                                                line,
-                                                                ScriptVariables.words(
-                                                                        arguments.value()))));
+                .flatMap(arguments ->
+                        javaProgram(line)
+                                .map(program ->
+                                        launch(
+                                                program,
+                                                line,
+                                                ScriptVariables.words(arguments.value()))));
     }
 
     private Optional<Launch> java(StartLine line) {
@@ -300,12 +279,11 @@ final class Launchers {
                         .orElse("");
         return project.above(line.folder(), "package.json")
                 .filter(file -> project.text(file).contains('"' + name + "\":"))
-                .map(
-                        file ->
-                                new Launch(
-                                        moved(line, Project.folder(file), line.words().getFirst()),
-                                        name,
-                                        ""));
+                .map(file ->
+                        new Launch(
+                                moved(line, Project.folder(file), line.words().getFirst()),
+                                name,
+                                ""));
     }
 
     private Optional<Launch> binary(StartLine line, String path) {
@@ -320,11 +298,10 @@ final class Launchers {
         if (name.matches(".*\\.[a-z]+")) {
             // Git may have lost the permission to execute a script.
             String interpreter =
-                    folder.flatMap(
-                                    from ->
-                                            project.find(
-                                                    Project.join(from, path),
-                                                    "^#!.*?\\b(bash|sh|python|node|ruby)"))
+                    folder.flatMap(from ->
+                                    project.find(
+                                            Project.join(from, path),
+                                            "^#!.*?\\b(bash|sh|python|node|ruby)"))
                             .orElse("");
             StartLine whole =
                     new StartLine(
@@ -355,12 +332,11 @@ final class Launchers {
                             name,
                             folder.isEmpty() && project.isFile("Makefile") ? "make" : ""));
         }
-        return program.map(
-                found ->
-                        launchInPlace(
-                                isLocal && found.isIn(".go") ? builtAs(found, line, path) : found,
-                                line,
-                                1));
+        return program.map(found ->
+                launchInPlace(
+                        isLocal && found.isIn(".go") ? builtAs(found, line, path) : found,
+                        line,
+                        1));
     }
 
     /** Keeps the README's name for a program in Go, so that the README's own build fits too. */

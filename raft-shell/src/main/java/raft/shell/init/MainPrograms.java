@@ -54,23 +54,22 @@ final class MainPrograms {
     private Stream<MainProgram> go() {
         List<String> mains = sources("(?!raftlab_).*\\.go", "(?m)^func main\\(").toList();
         return mains.stream()
-                .map(
-                        file -> {
-                            String folder = Project.folder(file);
-                            String name =
-                                    project.find(
-                                                    Project.join(folder, "go.mod"),
-                                                    "(?m)^module\\s+(\\S+?)(?:/v\\d+)?\\s*$")
-                                            .map(Project::name)
-                                            .orElse(project.folderName(folder));
-                            // A binary that is there already comes from the user's usual build.
-                            String binary =
-                                    Stream.of(name, Project.join(folder, name))
-                                            .filter(project::isFile)
-                                            .findFirst()
-                                            .orElse("bin/" + name);
-                            return goProgram(project, file, binary);
-                        });
+                .map(file -> {
+                    String folder = Project.folder(file);
+                    String name =
+                            project.find(
+                                            Project.join(folder, "go.mod"),
+                                            "(?m)^module\\s+(\\S+?)(?:/v\\d+)?\\s*$")
+                                    .map(Project::name)
+                                    .orElse(project.folderName(folder));
+                    // A binary that is there already comes from the user's usual build.
+                    String binary =
+                            Stream.of(name, Project.join(folder, name))
+                                    .filter(project::isFile)
+                                    .findFirst()
+                                    .orElse("bin/" + name);
+                    return goProgram(project, file, binary);
+                });
     }
 
     /** Returns a program in Go that is built as this file. */
@@ -84,10 +83,8 @@ final class MainPrograms {
                         .toList();
         List<String> own =
                 files.stream()
-                        .filter(
-                                file ->
-                                        file.equals(source)
-                                                || !project.text(file).contains("\nfunc main("))
+                        .filter(file ->
+                                file.equals(source) || !project.text(file).contains("\nfunc main("))
                         .toList();
         List<String> build =
                 new ArrayList<>(List.of("go", "build", "-o", Project.from(from, binary)));
@@ -138,14 +135,13 @@ final class MainPrograms {
             String installed =
                     project.files("settings\\.gradle(\\.kts)?").stream()
                             .filter(file -> Project.folder(file).equals(module))
-                            .flatMap(
-                                    file ->
-                                            project
-                                                    .find(
-                                                            file,
-                                                            "rootProject.name\\s*=\\s*['\"]([^'\"\n"
-                                                                    + "]+)")
-                                                    .stream())
+                            .flatMap(file ->
+                                    project
+                                            .find(
+                                                    file,
+                                                    "rootProject.name\\s*=\\s*['\"]([^'\"\n"
+                                                            + "]+)")
+                                            .stream())
                             .findFirst()
                             .orElse(project.folderName(module));
             boolean isApplication = project.text(gradle.get()).contains("application");
@@ -176,12 +172,11 @@ final class MainPrograms {
 
     private Stream<MainProgram> rust() {
         return sources("(?!build\\.).*\\.rs", "fn main\\(")
-                .flatMap(
-                        source ->
-                                project
-                                        .above(Project.folder(source), "Cargo.toml")
-                                        .map(manifest -> rustProgram(source, manifest))
-                                        .stream());
+                .flatMap(source ->
+                        project
+                                .above(Project.folder(source), "Cargo.toml")
+                                .map(manifest -> rustProgram(source, manifest))
+                                .stream());
     }
 
     private MainProgram rustProgram(String source, String manifest) {
@@ -189,10 +184,9 @@ final class MainPrograms {
         String named = "name\\s*=\\s*\"([\\w-]+)\"";
         String name =
                 project.find(manifest, named + "\\s*path\\s*=\\s*\"" + Pattern.quote(path))
-                        .or(
-                                () ->
-                                        project.find(manifest, named)
-                                                .filter(_ -> path.equals("src/main.rs")))
+                        .or(() ->
+                                project.find(manifest, named)
+                                        .filter(_ -> path.equals("src/main.rs")))
                         .orElse(stem(path.replaceFirst("/main.rs$", "")));
         String top = outermost("Cargo\\.toml", Project.folder(manifest));
         boolean isExample = path.startsWith("examples/");
@@ -209,40 +203,32 @@ final class MainPrograms {
         Pattern executable =
                 Pattern.compile("(?i)add_executable\\s*\\(\\s*([\\w.-]+)\\s+([\\w./-]*)");
         return project.files("CMakeLists\\.txt").stream()
-                .flatMap(
-                        file ->
-                                executable
-                                        .matcher(project.text(file))
-                                        .results()
-                                        .map(
-                                                found -> {
-                                                    String folder = Project.folder(file);
-                                                    String binary =
-                                                            "./"
-                                                                    + Project.join(
-                                                                            "build/" + folder,
-                                                                            found.group(1));
-                                                    return new MainProgram(
-                                                            found.group(2).isEmpty()
-                                                                    ? file
-                                                                    : Project.join(
-                                                                            folder, found.group(2)),
-                                                            found.group(1),
-                                                            List.of(binary),
-                                                            "cmake -B build && cmake --build"
-                                                                    + " build");
-                                                }));
+                .flatMap(file ->
+                        executable
+                                .matcher(project.text(file))
+                                .results()
+                                .map(found -> {
+                                    String folder = Project.folder(file);
+                                    String binary =
+                                            "./" + Project.join("build/" + folder, found.group(1));
+                                    return new MainProgram(
+                                            found.group(2).isEmpty()
+                                                    ? file
+                                                    : Project.join(folder, found.group(2)),
+                                            found.group(1),
+                                            List.of(binary),
+                                            "cmake -B build && cmake --build" + " build");
+                                }));
     }
 
     private Stream<MainProgram> dotnet() {
         return sources(".*\\.csproj", ">Exe<|Sdk\\.Web")
-                .map(
-                        file ->
-                                new MainProgram(
-                                        file,
-                                        stem(file),
-                                        List.of("dotnet", "bin/" + stem(file) + ".dll"),
-                                        "dotnet build -o bin " + ShellWords.quoted(file)));
+                .map(file ->
+                        new MainProgram(
+                                file,
+                                stem(file),
+                                List.of("dotnet", "bin/" + stem(file) + ".dll"),
+                                "dotnet build -o bin " + ShellWords.quoted(file)));
     }
 
     /** Returns the commands that an installation of the package would provide. */
@@ -251,53 +237,47 @@ final class MainPrograms {
         String path = project.isFolder("src") ? "src" : ".";
         return Stream.of("pyproject.toml", "setup.py", "setup.cfg")
                 .flatMap(file -> command.matcher(project.text(file)).results())
-                .map(
-                        found ->
-                                new MainProgram(
-                                        Project.join(
-                                                path, found.group(2).replace('.', '/') + ".py"),
-                                        found.group(1),
-                                        List.of(
-                                                "env",
-                                                "PYTHONPATH=" + path,
-                                                "python3",
-                                                "-c",
-                                                "from %s import %s as main; main()"
-                                                        .formatted(found.group(2), found.group(3))),
-                                        ""))
+                .map(found ->
+                        new MainProgram(
+                                Project.join(path, found.group(2).replace('.', '/') + ".py"),
+                                found.group(1),
+                                List.of(
+                                        "env",
+                                        "PYTHONPATH=" + path,
+                                        "python3",
+                                        "-c",
+                                        "from %s import %s as main; main()"
+                                                .formatted(found.group(2), found.group(3))),
+                                ""))
                 .filter(program -> project.isFile(program.source()));
     }
 
     private Stream<MainProgram> python() {
         return sources(".*\\.py", "__main__|sys\\.argv|parse_args")
-                .map(
-                        file -> {
-                            boolean isInPackage =
-                                    file.contains("/")
-                                            && project.isFile(
-                                                    Project.folder(file) + "/__init__.py");
-                            String module =
-                                    file.replaceFirst("(/__main__)?\\.py$", "").replace('/', '.');
-                            return new MainProgram(
-                                    file,
-                                    Project.name(file),
-                                    isInPackage
-                                            ? List.of("python3", "-m", module)
-                                            : List.of("python3", file),
-                                    "");
-                        });
+                .map(file -> {
+                    boolean isInPackage =
+                            file.contains("/")
+                                    && project.isFile(Project.folder(file) + "/__init__.py");
+                    String module = file.replaceFirst("(/__main__)?\\.py$", "").replace('/', '.');
+                    return new MainProgram(
+                            file,
+                            Project.name(file),
+                            isInPackage
+                                    ? List.of("python3", "-m", module)
+                                    : List.of("python3", file),
+                            "");
+                });
     }
 
     private Stream<MainProgram> node() {
         return sources(".*\\.[mc]?[jt]s", "process\\.argv|\\.listen\\(")
-                .map(
-                        file ->
-                                new MainProgram(
-                                        file,
-                                        Project.name(file),
-                                        file.endsWith("ts")
-                                                ? List.of("npx", "tsx", file)
-                                                : List.of("node", file),
-                                        ""));
+                .map(file ->
+                        new MainProgram(
+                                file,
+                                Project.name(file),
+                                file.endsWith("ts")
+                                        ? List.of("npx", "tsx", file)
+                                        : List.of("node", file),
+                                ""));
     }
 }

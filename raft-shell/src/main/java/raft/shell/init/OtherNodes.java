@@ -36,17 +36,12 @@ final class OtherNodes {
     static List<StartLine> of(StartLine line) {
         int count = Math.max(USUAL_COUNT, listedCount(line));
         return IntStream.range(0, count)
-                .mapToObj(
-                        index ->
-                                line.withAllWords(
-                                        line.arguments().stream()
-                                                .map(
-                                                        argument ->
-                                                                argument.prefix()
-                                                                        + value(
-                                                                                line, argument,
-                                                                                index))
-                                                .toList()))
+                .mapToObj(index ->
+                        line.withAllWords(
+                                line.arguments().stream()
+                                        .map(argument ->
+                                                argument.prefix() + value(line, argument, index))
+                                        .toList()))
                 .toList();
     }
 
@@ -62,11 +57,10 @@ final class OtherNodes {
         }
         return OWN_NUMBER
                 .matcher(argument.value())
-                .replaceAll(
-                        found -> {
-                            long start = Long.parseLong(found.group());
-                            return Long.toString(start + index * step(line, start));
-                        });
+                .replaceAll(found -> {
+                    long start = Long.parseLong(found.group());
+                    return Long.toString(start + index * step(line, start));
+                });
     }
 
     /** A port that is in a list of members grows as it does there. */
@@ -96,9 +90,7 @@ final class OtherNodes {
         int missing = isListed ? 0 : 1 - items.size() % 2;
         return Series.of(items, missing)
                 .filter(Series::grows)
-                .map(
-                        series ->
-                                new Members(
-                                        series, separator, items.size() + missing, missing == 0));
+                .map(series ->
+                        new Members(series, separator, items.size() + missing, missing == 0));
     }
 }

@@ -37,11 +37,8 @@ final class RunTemplate {
     /** Returns the value of {@code --run}. Lines that follow no pattern stay as they are. */
     static String of(List<StartLine> lines) {
         return pattern(lines)
-                .orElseGet(
-                        () ->
-                                cases(
-                                        IntStream.range(0, lines.size())
-                                                .mapToObj(i -> ownCase(lines, i))));
+                .orElseGet(() ->
+                        cases(IntStream.range(0, lines.size()).mapToObj(i -> ownCase(lines, i))));
     }
 
     /** Returns one command for all nodes, or one for the founder and one for those that join. */
@@ -52,16 +49,13 @@ final class RunTemplate {
         }
         return new RunTemplate(lines.subList(1, lines.size()), 1)
                 .command(true)
-                .map(
-                        others ->
-                                cases(
-                                        Stream.of(
-                                                ownCase(lines, 0),
-                                                "*) "
-                                                        + (others.matches("(?is).*join.*")
-                                                                ? PAUSE
-                                                                : "")
-                                                        + others)));
+                .map(others ->
+                        cases(
+                                Stream.of(
+                                        ownCase(lines, 0),
+                                        "*) "
+                                                + (others.matches("(?is).*join.*") ? PAUSE : "")
+                                                + others)));
     }
 
     private static String ownCase(List<StartLine> lines, int index) {
@@ -138,21 +132,18 @@ final class RunTemplate {
         }
         List<String> values = arguments.stream().map(line -> line.get(at).value()).toList();
         return Stream.of(",", ";", " ")
-                .flatMap(
-                        separator ->
-                                list(
-                                        values.stream()
-                                                .map(value -> List.of(value.split(separator, -1)))
-                                                .toList(),
-                                        separator)
-                                        .stream())
+                .flatMap(separator ->
+                        list(
+                                values.stream()
+                                        .map(value -> List.of(value.split(separator, -1)))
+                                        .toList(),
+                                separator)
+                                .stream())
                 .findFirst()
                 .or(() -> Series.of(values, first).map(Series::template))
-                .map(
-                        template ->
-                                sample.prefix()
-                                        + quoted(template, sample.value())
-                                                .replaceFirst("^~/", "\\$HOME/"));
+                .map(template ->
+                        sample.prefix()
+                                + quoted(template, sample.value()).replaceFirst("^~/", "\\$HOME/"));
     }
 
     /** The folder of a README may be missing, or hold the state of earlier trials. */
@@ -182,13 +173,12 @@ final class RunTemplate {
         }
         return Series.of(all, 0)
                 .filter(Series::grows)
-                .map(
-                        series ->
-                                "{%s%s:%s}"
-                                        .formatted(
-                                                hasAll ? "all" : "peers",
-                                                separator.equals(",") ? "" : separator,
-                                                series.template()));
+                .map(series ->
+                        "{%s%s:%s}"
+                                .formatted(
+                                        hasAll ? "all" : "peers",
+                                        separator.equals(",") ? "" : separator,
+                                        series.template()));
     }
 
     static List<String> without(List<String> all, int index) {

@@ -215,10 +215,8 @@ final class ScriptReader {
             }
             follow(function, depth + 1);
         } else if (words.stream()
-                .noneMatch(
-                        word ->
-                                word.matches(
-                                        "(?s).*([$`<…]|\\.\\.\\.|\\{\\w+}).*|\\[[-A-Za-z].*"))) {
+                .noneMatch(word ->
+                        word.matches("(?s).*([$`<…]|\\.\\.\\.|\\{\\w+}).*|\\[[-A-Za-z].*"))) {
             words.addAll(
                     0,
                     exported.stream()

@@ -84,9 +84,8 @@ record StartLines(List<StartLine> lines, String build, boolean isWritten) {
                                 .replaceAll(letter -> Integer.toString(letter.group().charAt(0)));
                 ofLine.putIfAbsent(argument.name() + withoutNumbers(value), value);
             }
-            ofLine.forEach(
-                    (name, value) ->
-                            values.computeIfAbsent(name, _ -> new ArrayList<>()).add(value));
+            ofLine.forEach((name, value) ->
+                    values.computeIfAbsent(name, _ -> new ArrayList<>()).add(value));
         }
         return values.values().stream()
                 .filter(all -> all.size() == lines.size())

@@ -249,12 +249,11 @@ public final class LiveCluster implements AutoCloseable {
                             : "only simulated clusters can do this; start one with 'up sim' or"
                                     + " 'load'");
         }
-        return ask(
-                ignored -> {
-                    T answer = work.apply(traveller);
-                    driver.travelled(traveller);
-                    return answer;
-                });
+        return ask(ignored -> {
+            T answer = work.apply(traveller);
+            driver.travelled(traveller);
+            return answer;
+        });
     }
 
     /** Asks all nodes for their status. Hanging nodes delay the answer by 600 ms at most. */
@@ -305,11 +304,10 @@ public final class LiveCluster implements AutoCloseable {
             Function<Inspection, CompletableFuture<T>> question, Supplier<T> otherwise)
             throws InterruptedException {
         CompletableFuture<T> answer =
-                ask(
-                        owned ->
-                                owned instanceof Inspection inspected
-                                        ? question.apply(inspected)
-                                        : CompletableFuture.completedFuture(otherwise.get()));
+                ask(owned ->
+                        owned instanceof Inspection inspected
+                                ? question.apply(inspected)
+                                : CompletableFuture.completedFuture(otherwise.get()));
         return OwnerThread.result(answer);
     }
 
@@ -332,15 +330,13 @@ public final class LiveCluster implements AutoCloseable {
         if (!Outcomes.isRead(f)) {
             tellHostOfWrites();
         }
-        return owner.await(
-                answer -> {
-                    Long process = driver.clients.reserve(client, answer);
-                    if (process != null) {
-                        driver.invoke(
-                                command,
-                                new Invocation(process, node, f, key, value, timeout.toNanos()));
-                    }
-                });
+        return owner.await(answer -> {
+            Long process = driver.clients.reserve(client, answer);
+            if (process != null) {
+                driver.invoke(
+                        command, new Invocation(process, node, f, key, value, timeout.toNanos()));
+            }
+        });
     }
 
     /** Keeps the owner of the cluster from blaming its nodes for a value that a guest wrote. */
@@ -376,32 +372,30 @@ public final class LiveCluster implements AutoCloseable {
         }
         ActiveFault fault = owner.ask(() -> driver.faults.create(typed, kind, action));
         FaultOutcome outcome =
-                owner.await(
-                        answer -> {
-                            driver.faults.await(fault, answer);
-                            driver.inject(typed, fault, duration);
-                        });
+                owner.await(answer -> {
+                    driver.faults.await(fault, answer);
+                    driver.inject(typed, fault, duration);
+                });
         return new FaultInForce(typed, fault, outcome);
     }
 
     /** Heals a fault and waits until the fault is proven gone, or the proof fails. */
     public FaultOutcome heal(ActiveFault fault) throws InterruptedException {
-        return owner.await(
-                answer -> {
-                    // A timer may have come first.
-                    FaultOutcome earlier = driver.faults.healOutcome(fault);
-                    if (driver.faults.isActive(fault)) {
-                        driver.faults.await(fault, answer);
-                        if (!driver.faults.isHealing(fault)) {
-                            driver.heal(fault);
-                        }
-                    } else if (earlier != null) {
-                        answer.complete(earlier);
-                    } else {
-                        answer.completeExceptionally(
-                                new UsageException("fault " + fault.id() + " is not active"));
-                    }
-                });
+        return owner.await(answer -> {
+            // A timer may have come first.
+            FaultOutcome earlier = driver.faults.healOutcome(fault);
+            if (driver.faults.isActive(fault)) {
+                driver.faults.await(fault, answer);
+                if (!driver.faults.isHealing(fault)) {
+                    driver.heal(fault);
+                }
+            } else if (earlier != null) {
+                answer.complete(earlier);
+            } else {
+                answer.completeExceptionally(
+                        new UsageException("fault " + fault.id() + " is not active"));
+            }
+        });
     }
 
     /**
@@ -423,17 +417,16 @@ public final class LiveCluster implements AutoCloseable {
 
     private boolean awaitEvent(Predicate<List<NodeStatus>> holds, Duration atMost)
             throws InterruptedException {
-        return travel(
-                traveller -> {
-                    boolean held =
-                            traveller.run(
-                                    () -> holds.test(traveller.statuses(ASK_MILLIS).join()),
-                                    traveller.nowNanos() + atMost.toNanos());
-                    if (!held && !traveller.brokenRules().isEmpty()) {
-                        throw new BrokenRuleException(traveller.brokenRules().getFirst());
-                    }
-                    return held;
-                });
+        return travel(traveller -> {
+            boolean held =
+                    traveller.run(
+                            () -> holds.test(traveller.statuses(ASK_MILLIS).join()),
+                            traveller.nowNanos() + atMost.toNanos());
+            if (!held && !traveller.brokenRules().isEmpty()) {
+                throw new BrokenRuleException(traveller.brokenRules().getFirst());
+            }
+            return held;
+        });
     }
 
     /** Lets the cluster's time pass. */
@@ -444,22 +437,20 @@ public final class LiveCluster implements AutoCloseable {
 
     /** Sets the simulated seconds per real second; 0 stops time between commands. */
     public void setSpeed(double factor) throws InterruptedException {
-        ask(
-                owned -> {
-                    driver.pacer.setSpeed(factor, owned.nowNanos());
-                    return factor;
-                });
+        ask(owned -> {
+            driver.pacer.setSpeed(factor, owned.nowNanos());
+            return factor;
+        });
     }
 
     /** Starts a workload in the background. It replaces the running one. */
     public void startWorkload(Workload workload, int concurrency, Duration timeout)
             throws InterruptedException {
         tellHostOfWrites();
-        ask(
-                owned -> {
-                    driver.workloads.start(workload, concurrency, timeout, owned.nowNanos());
-                    return true;
-                });
+        ask(owned -> {
+            driver.workloads.start(workload, concurrency, timeout, owned.nowNanos());
+            return true;
+        });
     }
 
     /**
@@ -491,11 +482,10 @@ public final class LiveCluster implements AutoCloseable {
 
     /** Tells a simulated cluster that its history is wrong. Going back does not undo that. */
     public void sawViolation() throws InterruptedException {
-        ask(
-                ignored -> {
-                    driver.sawViolation();
-                    return true;
-                });
+        ask(ignored -> {
+            driver.sawViolation();
+            return true;
+        });
     }
 
     /** Stops the cluster without a verdict. */
@@ -556,11 +546,10 @@ public final class LiveCluster implements AutoCloseable {
 
     /** Updates {@link #latest} after a move in a played run. */
     public void lookAt(FollowedCluster played) throws InterruptedException {
-        ask(
-                _ -> {
-                    driver.lookout.read(played);
-                    return true;
-                });
+        ask(_ -> {
+            driver.lookout.read(played);
+            return true;
+        });
     }
 
     /** See {@link Cluster#whyNoLeader}. */

@@ -108,14 +108,13 @@ final class Observer {
                 leaders.size() < 2
                         ? ""
                         : leaders.entrySet().stream()
-                                .map(
-                                        one ->
-                                                one.getKey()
-                                                        + " says "
-                                                        + one.getKey()
-                                                        + " (term "
-                                                        + one.getValue()
-                                                        + ")")
+                                .map(one ->
+                                        one.getKey()
+                                                + " says "
+                                                + one.getKey()
+                                                + " (term "
+                                                + one.getValue()
+                                                + ")")
                                 .collect(Collectors.joining("; "));
         boolean isNews = !now.isEmpty() && !now.equals(rivals);
         rivals = now;

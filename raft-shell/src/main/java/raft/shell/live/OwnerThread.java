@@ -38,14 +38,13 @@ final class OwnerThread {
 
     /** Runs {@code work} in the owner thread and returns its result. */
     <T> T ask(Supplier<T> work) throws InterruptedException {
-        return await(
-                answer -> {
-                    try {
-                        answer.complete(work.get());
-                    } catch (RuntimeException e) {
-                        answer.completeExceptionally(e);
-                    }
-                });
+        return await(answer -> {
+            try {
+                answer.complete(work.get());
+            } catch (RuntimeException e) {
+                answer.completeExceptionally(e);
+            }
+        });
     }
 
     /** Runs {@code begin} in the owner thread, and waits for the answer, which may come later. */

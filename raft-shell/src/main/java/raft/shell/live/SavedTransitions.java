@@ -32,13 +32,12 @@ final class SavedTransitions {
             byNode.computeIfAbsent(change.node(), _ -> new ArrayList<>()).add(change);
         }
         List<Transition> found = new ArrayList<>();
-        byNode.forEach(
-                (node, changes) -> {
-                    // The numbers do not help here, because they begin again after a restart.
-                    Transition last = after.get(node);
-                    int known = last == null ? 0 : changes.lastIndexOf(last) + 1;
-                    found.addAll(changes.subList(known, changes.size()));
-                });
+        byNode.forEach((node, changes) -> {
+            // The numbers do not help here, because they begin again after a restart.
+            Transition last = after.get(node);
+            int known = last == null ? 0 : changes.lastIndexOf(last) + 1;
+            found.addAll(changes.subList(known, changes.size()));
+        });
         return found;
     }
 }

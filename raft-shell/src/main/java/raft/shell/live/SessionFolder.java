@@ -128,11 +128,10 @@ final class SessionFolder {
         }
         try {
             Journey journey =
-                    up.travel(
-                            travel -> {
-                                travel.goToFurthest();
-                                return Journey.of(origin.bug(), travel);
-                            });
+                    up.travel(travel -> {
+                        travel.goToFurthest();
+                        return Journey.of(origin.bug(), travel);
+                    });
             JourneyFile.write(path().resolve(Session.JOURNEY), journey);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

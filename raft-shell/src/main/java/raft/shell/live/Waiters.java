@@ -39,15 +39,14 @@ final class Waiters {
      * Answers each command whose condition holds, or whose deadline is {@code nanos} or earlier.
      */
     void settle(List<NodeStatus> statuses, long nanos) {
-        waiters.removeIf(
-                waiter -> {
-                    boolean held = waiter.holds.test(statuses);
-                    boolean isSettled = held || nanos >= waiter.deadlineNanos;
-                    if (isSettled) {
-                        waiter.answer.complete(held);
-                    }
-                    return isSettled;
-                });
+        waiters.removeIf(waiter -> {
+            boolean held = waiter.holds.test(statuses);
+            boolean isSettled = held || nanos >= waiter.deadlineNanos;
+            if (isSettled) {
+                waiter.answer.complete(held);
+            }
+            return isSettled;
+        });
     }
 
     void failAwaited(RuntimeException problem) {

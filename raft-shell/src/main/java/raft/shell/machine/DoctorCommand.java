@@ -127,16 +127,15 @@ public final class DoctorCommand implements Callable<Integer>, InSession {
     static Finding maven(String searchPath, boolean built) {
         return FileTools.program("mvn", searchPath)
                 .map(mvn -> new Finding("maven", State.OK, !built, mvn.toString(), ""))
-                .orElseGet(
-                        () ->
-                                new Finding(
-                                        "maven",
-                                        State.MISSING,
-                                        !built,
-                                        built
-                                                ? "not found; needed to rebuild after a change"
-                                                : "not found, and nothing is built yet",
-                                        "install Maven 3.10, or run .ci/get maven"));
+                .orElseGet(() ->
+                        new Finding(
+                                "maven",
+                                State.MISSING,
+                                !built,
+                                built
+                                        ? "not found; needed to rebuild after a change"
+                                        : "not found, and nothing is built yet",
+                                "install Maven 3.10, or run .ci/get maven"));
     }
 
     /** Namespaces are needed only for {@code --run} without containers. */
@@ -166,14 +165,13 @@ public final class DoctorCommand implements Callable<Integer>, InSession {
                 .flatMap(name -> FileTools.program(name, searchPath).stream())
                 .findFirst()
                 .map(found -> new Finding("chromium", State.OK, false, found.toString(), ""))
-                .orElseGet(
-                        () ->
-                                new Finding(
-                                        "chromium",
-                                        State.MISSING,
-                                        false,
-                                        "not found; the lab's own browser tests are skipped",
-                                        "apt-get install chromium"));
+                .orElseGet(() ->
+                        new Finding(
+                                "chromium",
+                                State.MISSING,
+                                false,
+                                "not found; the lab's own browser tests are skipped",
+                                "apt-get install chromium"));
     }
 
     static List<String> text(List<Finding> findings, boolean fit) {

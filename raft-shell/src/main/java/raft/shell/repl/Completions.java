@@ -90,10 +90,8 @@ public final class Completions implements Completer {
         List<String> given = before.subList(at, before.size());
         if (given.isEmpty() && !command.getSubcommands().isEmpty()) {
             command.getSubcommands()
-                    .forEach(
-                            (name, sub) ->
-                                    found.add(
-                                            new Named(name, firstSentence(sub.getCommandSpec()))));
+                    .forEach((name, sub) ->
+                            found.add(new Named(name, firstSentence(sub.getCommandSpec()))));
             if (at == 0) {
                 found.add(new Named("exit", "leave the shell"));
             }

@@ -179,11 +179,10 @@ public final class Repl {
             ended = true;
             terminal.handle(Signal.INT, before);
             Status.getExistingStatus(terminal).ifPresent(Status::hide);
-            session.setAnnounce(
-                    line -> {
-                        out.println(line.words());
-                        out.flush();
-                    });
+            session.setAnnounce(line -> {
+                out.println(line.words());
+                out.flush();
+            });
         }
         return status;
     }

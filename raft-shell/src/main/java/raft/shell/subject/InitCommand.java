@@ -123,17 +123,12 @@ public final class InitCommand implements Callable<Integer> {
         tell(draft, out);
         drafter.skipped().entrySet().stream()
                 .limit(SKIPPED_MAX)
-                .forEach(
-                        file ->
-                                out.println(
-                                        "Skipped " + file.getKey() + ": " + file.getValue() + "."));
+                .forEach(file ->
+                        out.println("Skipped " + file.getKey() + ": " + file.getValue() + "."));
         drafter.oldState()
-                .ifPresent(
-                        file ->
-                                out.println(
-                                        "If "
-                                                + file
-                                                + " is a node's old state, move such files away."));
+                .ifPresent(file ->
+                        out.println(
+                                "If " + file + " is a node's old state, move such files away."));
         out.println("Then run: " + ShellWords.lab("test"));
         out.flush();
         return ExitStatus.VALID;

@@ -73,24 +73,22 @@ final class RelativePaths {
         }
         return Pattern.compile("[^\\s'\"]+")
                 .matcher(command)
-                .replaceAll(
-                        word -> {
-                            String moved =
-                                    word.group().matches(CLASS_PATH)
-                                            ? classPath(word.group(), way)
-                                            : file(word.group(), way);
-                            return Matcher.quoteReplacement(
-                                    moved.equals(word.group()) ? moved : ShellWords.quoted(moved));
-                        });
+                .replaceAll(word -> {
+                    String moved =
+                            word.group().matches(CLASS_PATH)
+                                    ? classPath(word.group(), way)
+                                    : file(word.group(), way);
+                    return Matcher.quoteReplacement(
+                            moved.equals(word.group()) ? moved : ShellWords.quoted(moved));
+                });
     }
 
     private static String classPath(String word, Path way) {
         return Stream.of(word.split(":", -1))
-                .map(
-                        part ->
-                                Files.exists(way.resolve(part.replaceFirst("\\*$", "")))
-                                        ? way.resolve(part).toString()
-                                        : part)
+                .map(part ->
+                        Files.exists(way.resolve(part.replaceFirst("\\*$", "")))
+                                ? way.resolve(part).toString()
+                                : part)
                 .collect(Collectors.joining(":"));
     }
 

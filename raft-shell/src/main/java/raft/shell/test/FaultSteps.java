@@ -25,16 +25,15 @@ final class FaultSteps {
             run.faults(history).forEach(span -> effects.put(span.action(), span.effect()));
         }
         return Violation.of(run.folder()).faults().stream()
-                .map(
-                        fault ->
-                                step(
-                                        fault,
-                                        effects.getOrDefault(
+                .map(fault ->
+                        step(
+                                fault,
+                                effects.getOrDefault(
+                                        fault.action(),
+                                        FaultEffect.onNodes(
                                                 fault.action(),
-                                                FaultEffect.onNodes(
-                                                        fault.action(),
-                                                        FaultEffect.Sort.OTHER,
-                                                        List.of()))))
+                                                FaultEffect.Sort.OTHER,
+                                                List.of()))))
                 .toList();
     }
 
@@ -83,10 +82,9 @@ final class FaultSteps {
     private static String links(List<Link> links) {
         return links.stream()
                 .filter(link -> !isMutual(link, links) || link.from().compareTo(link.to()) < 0)
-                .map(
-                        link ->
-                                (isMutual(link, links) ? "between %s and %s" : "from %s to %s")
-                                        .formatted(link.from(), link.to()))
+                .map(link ->
+                        (isMutual(link, links) ? "between %s and %s" : "from %s to %s")
+                                .formatted(link.from(), link.to()))
                 .collect(Collectors.joining(", "));
     }
 

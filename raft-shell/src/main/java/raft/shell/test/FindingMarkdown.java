@@ -55,19 +55,16 @@ final class FindingMarkdown {
                 "Messages between the nodes",
                 diagnosis.messages().stream()
                         .filter(Diagnosis.Message::isProof)
-                        .map(
-                                one ->
-                                        "%s %s → %s %s%s"
-                                                .formatted(
-                                                        Diagnosis.time(one.seconds()),
-                                                        one.from(),
-                                                        one.to(),
-                                                        one.content().isEmpty()
-                                                                ? one.words()
-                                                                : one.words()
-                                                                        + "\n    "
-                                                                        + one.content(),
-                                                        one.fate())));
+                        .map(one ->
+                                "%s %s → %s %s%s"
+                                        .formatted(
+                                                Diagnosis.time(one.seconds()),
+                                                one.from(),
+                                                one.to(),
+                                                one.content().isEmpty()
+                                                        ? one.words()
+                                                        : one.words() + "\n    " + one.content(),
+                                                one.fate())));
         block(
                 "What the nodes printed",
                 Stream.concat(
@@ -75,13 +72,12 @@ final class FindingMarkdown {
                                 .filter(Diagnosis.Trace::isSuspicious)
                                 .map(one -> one.origin() + ": " + one.words()),
                         diagnosis.output().stream()
-                                .map(
-                                        line ->
-                                                Diagnosis.time(line.seconds())
-                                                        + " "
-                                                        + line.node()
-                                                        + " | "
-                                                        + line.words())));
+                                .map(line ->
+                                        Diagnosis.time(line.seconds())
+                                                + " "
+                                                + line.node()
+                                                + " | "
+                                                + line.words())));
         block(
                 "Where to look (a guess, not a proof)",
                 diagnosis.pointers().stream()

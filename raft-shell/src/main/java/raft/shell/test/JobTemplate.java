@@ -68,10 +68,9 @@ final class JobTemplate {
         String indent = INDENT.matcher(line).results().findFirst().orElseThrow().group();
         return PLACEHOLDER
                 .matcher(line)
-                .replaceAll(
-                        found -> {
-                            String value = Objects.requireNonNull(values.get(found.group(1)));
-                            return Matcher.quoteReplacement(value.replace("\n", "\n" + indent));
-                        });
+                .replaceAll(found -> {
+                    String value = Objects.requireNonNull(values.get(found.group(1)));
+                    return Matcher.quoteReplacement(value.replace("\n", "\n" + indent));
+                });
     }
 }

@@ -242,11 +242,10 @@ final class MatrixOptions {
             require(count >= 1 && count <= 9, "--nodes must be between 1 and 9, got " + count);
         }
         return Cell.matrix(workloads(subject), faults(subject), kinds, sizes).stream()
-                .filter(
-                        cell ->
-                                isGiven("--faults")
-                                        || cell.nodes() > 1
-                                        || !cell.faults().equals("partition"))
+                .filter(cell ->
+                        isGiven("--faults")
+                                || cell.nodes() > 1
+                                || !cell.faults().equals("partition"))
                 .toList();
     }
 
@@ -332,16 +331,13 @@ final class MatrixOptions {
             return List.of(all);
         }
         return faults.stream()
-                .filter(
-                        name ->
-                                subject.lacks().stream()
-                                        .noneMatch(family -> family.label().equals(name)))
-                .filter(
-                        name ->
-                                !name.equals("kill")
-                                        || !subject.policy()
-                                                .waived(waive.waived())
-                                                .contains(Promise.DURABILITY))
+                .filter(name ->
+                        subject.lacks().stream().noneMatch(family -> family.label().equals(name)))
+                .filter(name ->
+                        !name.equals("kill")
+                                || !subject.policy()
+                                        .waived(waive.waived())
+                                        .contains(Promise.DURABILITY))
                 .map(name -> name.equals("all") ? all : name)
                 .toList();
     }

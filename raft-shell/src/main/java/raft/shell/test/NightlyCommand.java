@@ -435,16 +435,13 @@ public class NightlyCommand implements Callable<Integer>, OptionGroups, ProjectF
             StringBuilder text = new StringBuilder();
             Thread reader =
                     Thread.ofVirtual()
-                            .start(
-                                    () -> {
-                                        try {
-                                            out.lines()
-                                                    .forEach(
-                                                            line -> text.append(line).append('\n'));
-                                        } catch (java.io.UncheckedIOException e) {
-                                            // The process was killed.
-                                        }
-                                    });
+                            .start(() -> {
+                                try {
+                                    out.lines().forEach(line -> text.append(line).append('\n'));
+                                } catch (java.io.UncheckedIOException e) {
+                                    // The process was killed.
+                                }
+                            });
             if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
                 // Process.destroy would close the pipe, in which the test still reports its
                 // findings.
@@ -512,10 +509,8 @@ public class NightlyCommand implements Callable<Integer>, OptionGroups, ProjectF
                 out.println(ListCommand.cut("  " + known + run.why(), histories.width()));
                 if (run.diagnosis() != null) {
                     run.details().stream()
-                            .flatMap(
-                                    detail ->
-                                            TextLines.wrap("  ", detail, histories.width())
-                                                    .stream())
+                            .flatMap(detail ->
+                                    TextLines.wrap("  ", detail, histories.width()).stream())
                             .forEach(out::println);
                 }
                 if (run.firstSeen() != null) {

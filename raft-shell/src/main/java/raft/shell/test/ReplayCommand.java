@@ -333,13 +333,12 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
         if (night != null) {
             return night.findings().stream()
                     .findFirst()
-                    .orElseThrow(
-                            () ->
-                                    new UsageException(
-                                            "the night "
-                                                    + run
-                                                    + " has no saved finding to replay; name one of"
-                                                    + " its runs"));
+                    .orElseThrow(() ->
+                            new UsageException(
+                                    "the night "
+                                            + run
+                                            + " has no saved finding to replay; name one of"
+                                            + " its runs"));
         }
         Path search = histories.runs().findSearch(run);
         if (search == null) {
@@ -349,11 +348,10 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
                 .map(SavedFinding::evidence)
                 .filter(Files::exists)
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new UsageException(
-                                        "the search "
-                                                + run
-                                                + " has no saved finding to replay; search again"));
+                .orElseThrow(() ->
+                        new UsageException(
+                                "the search "
+                                        + run
+                                        + " has no saved finding to replay; search again"));
     }
 }

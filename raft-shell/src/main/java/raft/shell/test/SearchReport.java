@@ -297,10 +297,9 @@ final class SearchReport {
         return coverage.isOfOwnNode()
                 ? coverage.never().stream().anyMatch(Sometimes::isExpected)
                 : Stream.of(CoverageGoal.values())
-                        .anyMatch(
-                                goal ->
-                                        coverage.goals().count(goal) == 0
-                                                && coverage.remedy(goal).isEmpty());
+                        .anyMatch(goal ->
+                                coverage.goals().count(goal) == 0
+                                        && coverage.remedy(goal).isEmpty());
     }
 
     private static String suspicions(WarmSearchResults totals) {

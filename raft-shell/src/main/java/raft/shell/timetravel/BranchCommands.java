@@ -59,17 +59,16 @@ public final class BranchCommands {
                 return 0;
             }
             if (name == null) {
-                kept.forEach(
-                        (label, present) ->
-                                say(
-                                        label
-                                                + "  #"
-                                                + present.event()
-                                                + ", "
-                                                + present.decisions().stream()
-                                                        .filter(Decision::byHand)
-                                                        .count()
-                                                + " changes by hand"));
+                kept.forEach((label, present) ->
+                        say(
+                                label
+                                        + "  #"
+                                        + present.event()
+                                        + ", "
+                                        + present.decisions().stream()
+                                                .filter(Decision::byHand)
+                                                .count()
+                                        + " changes by hand"));
                 if (kept.isEmpty()) {
                     say("no names yet; 'branch NAME' names this moment");
                 }
@@ -80,10 +79,8 @@ public final class BranchCommands {
                 kept.put(
                         name,
                         cluster()
-                                .travel(
-                                        travel ->
-                                                new Session.Kept(
-                                                        travel.decisions(), travel.eventCount())));
+                                .travel(travel ->
+                                        new Session.Kept(travel.decisions(), travel.eventCount())));
                 if (isJson()) {
                     json(Map.of("kept", name));
                 }
@@ -92,11 +89,10 @@ public final class BranchCommands {
             }
             boolean reached =
                     cluster()
-                            .travel(
-                                    travel -> {
-                                        travel.restore(there.decisions());
-                                        return travel.goTo(there.event());
-                                    });
+                            .travel(travel -> {
+                                travel.restore(there.decisions());
+                                return travel.goTo(there.event());
+                            });
             here();
             return reached ? 0 : 2;
         }

@@ -458,10 +458,8 @@ public final class LoadCommand extends Verb {
                                 null,
                                 waivers(journey.options())));
         boolean same =
-                up.travel(
-                        travel ->
-                                travel.goTo(journey.eventCount())
-                                        && travel.digest() == journey.digest());
+                up.travel(travel ->
+                        travel.goTo(journey.eventCount()) && travel.digest() == journey.digest());
         sayOrTell(
                 same && !repeated.reenacted() ? "same" : "different",
                 loaded(journey.options().seed(), journey.decisions(), 0, bugId)

@@ -68,12 +68,11 @@ public final class MeddleCommands {
             String only = node == null ? null : node(node);
             List<Occurrence> pending =
                     cluster().travel(travel -> travel.world().pending()).stream()
-                            .filter(
-                                    event ->
-                                            (only == null
-                                                            || only.equals(event.node())
-                                                            || only.equals(event.from()))
-                                                    && (all || !isClientTimeout(event)))
+                            .filter(event ->
+                                    (only == null
+                                                    || only.equals(event.node())
+                                                    || only.equals(event.from()))
+                                            && (all || !isClientTimeout(event)))
                             .toList();
             long now = cluster().travel(Travel::nowNanos);
             LongFunction<String> clients = cluster().clientNames();
@@ -152,20 +151,19 @@ public final class MeddleCommands {
             String typed = typed();
             Occurrence event =
                     cluster()
-                            .travel(
-                                    travel -> {
-                                        Occurrence found =
-                                                travel.world().pending().stream()
-                                                        .filter(isMeant)
-                                                        .findFirst()
-                                                        .orElseThrow(this::notPending);
-                                        Act act = act(found);
-                                        if (act == null || !travel.decide(typed, act)) {
-                                            throw new UsageException(
-                                                    "'" + name() + "' cannot change " + which);
-                                        }
-                                        return found;
-                                    });
+                            .travel(travel -> {
+                                Occurrence found =
+                                        travel.world().pending().stream()
+                                                .filter(isMeant)
+                                                .findFirst()
+                                                .orElseThrow(this::notPending);
+                                Act act = act(found);
+                                if (act == null || !travel.decide(typed, act)) {
+                                    throw new UsageException(
+                                            "'" + name() + "' cannot change " + which);
+                                }
+                                return found;
+                            });
             if (isJson()) {
                 json(Map.of("done", done(event), "what", what(event)));
             } else {

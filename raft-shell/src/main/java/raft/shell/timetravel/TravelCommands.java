@@ -84,11 +84,10 @@ public final class TravelCommands {
             } else {
                 long nanos = new DurationOption().convert(far).toNanos();
                 cluster()
-                        .travel(
-                                travel -> {
-                                    travel.goToTime(Math.max(0, travel.nowNanos() - nanos));
-                                    return true;
-                                });
+                        .travel(travel -> {
+                            travel.goToTime(Math.max(0, travel.nowNanos() - nanos));
+                            return true;
+                        });
             }
             here();
             return 0;
@@ -136,11 +135,10 @@ public final class TravelCommands {
             boolean reached = true;
             if (place.equals("end")) {
                 cluster()
-                        .travel(
-                                travel -> {
-                                    travel.goToEnd();
-                                    return true;
-                                });
+                        .travel(travel -> {
+                            travel.goToEnd();
+                            return true;
+                        });
             } else if (namesEvent()) {
 
                 reached = cluster().travel(travel -> travel.goTo(event()));
@@ -217,11 +215,10 @@ public final class TravelCommands {
 
         private void goToTime(long nanos) throws InterruptedException {
             cluster()
-                    .travel(
-                            travel -> {
-                                travel.goToTime(nanos);
-                                return true;
-                            });
+                    .travel(travel -> {
+                        travel.goToTime(nanos);
+                        return true;
+                    });
         }
 
         /** Reaching the violation is a success, so a script can go on and explain it. */

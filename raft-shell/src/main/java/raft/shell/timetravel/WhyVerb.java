@@ -139,13 +139,10 @@ public final class WhyVerb extends TravelCommand {
                 cluster().travel(travel -> NodeFields.value(travel.world().view(node), name));
         List<Story.Line> story =
                 cluster()
-                        .travel(
-                                travel -> {
-                                    Moment changed = travel.lastChange(node, name);
-                                    return changed == null
-                                            ? List.of()
-                                            : Story.of(travel, changed, count);
-                                });
+                        .travel(travel -> {
+                            Moment changed = travel.lastChange(node, name);
+                            return changed == null ? List.of() : Story.of(travel, changed, count);
+                        });
         if (isJson()) {
             json(Map.of("field", wanted, "value", value));
         }

@@ -221,13 +221,8 @@ public final class DiagnosisView {
         List<String> quotes =
                 diagnosis.messages().stream()
                         .filter(message -> message.isProof() && !message.content().isEmpty())
-                        .map(
-                                message ->
-                                        message.from()
-                                                + " → "
-                                                + message.to()
-                                                + " "
-                                                + message.content())
+                        .map(message ->
+                                message.from() + " → " + message.to() + " " + message.content())
                         .distinct()
                         .toList();
         List<String> lines = new ArrayList<>();
@@ -243,13 +238,8 @@ public final class DiagnosisView {
         part(
                 "What the nodes printed:",
                 diagnosis.output().stream()
-                        .map(
-                                line ->
-                                        time(line.seconds())
-                                                + " "
-                                                + line.node()
-                                                + " | "
-                                                + line.words())
+                        .map(line ->
+                                time(line.seconds()) + " " + line.node() + " | " + line.words())
                         .toList(),
                 lines);
         List<Diagnosis.Trace> shown = suspicious();

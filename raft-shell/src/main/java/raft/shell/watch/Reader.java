@@ -99,14 +99,13 @@ final class Reader {
         up.logs(from, 2 * ENTRIES_MAX).forEach(log -> logs.put(log.node(), log));
         List<Node> nodes =
                 statuses.stream()
-                        .map(
-                                status ->
-                                        node(
-                                                status,
-                                                faults,
-                                                logs.getOrDefault(
-                                                        status.node(),
-                                                        LogWindow.missing(status.node(), "-"))))
+                        .map(status ->
+                                node(
+                                        status,
+                                        faults,
+                                        logs.getOrDefault(
+                                                status.node(),
+                                                LogWindow.missing(status.node(), "-"))))
                         .toList();
         for (Transition change : up.transitions(last)) {
             last.put(change.node(), change);
@@ -187,29 +186,26 @@ final class Reader {
                 (up.isLoaded() ? "recorded run" : up.nodes().size() + " simulated nodes")
                         + ", seed "
                         + up.seed();
-        return up.travel(
-                travel ->
-                        new Snapshot(
-                                title,
-                                "event "
-                                        + travel.eventCount()
-                                        + "  "
-                                        + RunTime.millis(travel.nowNanos())
-                                        + (up.isLoaded()
-                                                        && travel.nowNanos()
-                                                                <= travel.scriptEndNanos()
-                                                ? " of " + RunTime.millis(travel.scriptEndNanos())
-                                                : ""),
-                                speed,
-                                false,
-                                nodes(travel.world()),
-                                messages(travel, speed),
-                                traffic,
-                                faults,
-                                events(travel, speed == 0, clients),
-                                travel.brokenRules().isEmpty()
-                                        ? ""
-                                        : travel.brokenRules().getFirst().words()));
+        return up.travel(travel ->
+                new Snapshot(
+                        title,
+                        "event "
+                                + travel.eventCount()
+                                + "  "
+                                + RunTime.millis(travel.nowNanos())
+                                + (up.isLoaded() && travel.nowNanos() <= travel.scriptEndNanos()
+                                        ? " of " + RunTime.millis(travel.scriptEndNanos())
+                                        : ""),
+                        speed,
+                        false,
+                        nodes(travel.world()),
+                        messages(travel, speed),
+                        traffic,
+                        faults,
+                        events(travel, speed == 0, clients),
+                        travel.brokenRules().isEmpty()
+                                ? ""
+                                : travel.brokenRules().getFirst().words()));
     }
 
     private static List<Node> nodes(Steppable world) {
@@ -220,19 +216,18 @@ final class Reader {
                                 .map(view -> new long[] {view.commitIndex(), view.lastIndex()})
                                 .toList());
         return views.stream()
-                .map(
-                        view ->
-                                new Node(
-                                        view.node(),
-                                        switch (view.state()) {
-                                            case "up" -> State.UP;
-                                            case "paused" -> State.PAUSED;
-                                            default -> State.DEAD;
-                                        },
-                                        view.role(),
-                                        view.term(),
-                                        view.votedFor() == null ? "-" : view.votedFor(),
-                                        world.log(view.node(), from, 2 * ENTRIES_MAX)))
+                .map(view ->
+                        new Node(
+                                view.node(),
+                                switch (view.state()) {
+                                    case "up" -> State.UP;
+                                    case "paused" -> State.PAUSED;
+                                    default -> State.DEAD;
+                                },
+                                view.role(),
+                                view.term(),
+                                view.votedFor() == null ? "-" : view.votedFor(),
+                                world.log(view.node(), from, 2 * ENTRIES_MAX)))
                 .toList();
     }
 

@@ -342,27 +342,24 @@ public final class Watch {
         int before = pending.getAndIncrement();
         assert before >= 0;
         view = view.withAnswer(line + " …");
-        verbs.execute(
-                () -> {
-                    StringWriter said = new StringWriter();
-                    PrintWriter out = new PrintWriter(said);
-                    int status = new Engine(tree, session, out, out).line(line);
-                    // 'step' wraps its output, but only one line is shown. So join the lines.
-                    String text =
-                            line.equals("step")
-                                    ? said.toString().replaceAll("\n  (?! )", " ")
-                                    : said.toString();
-                    // Hide the answer of 'speed', because the title shows the speed.
-                    List<String> lines =
-                            line.startsWith("speed ") && status == 0
-                                    ? List.of()
-                                    : text.lines().toList();
-                    view =
-                            whole && lines.size() > 1
-                                    ? view.withPanel(lines)
-                                    : view.withAnswer(lines.isEmpty() ? "" : lines.getFirst());
-                    int left = pending.decrementAndGet();
-                    assert left >= 0;
-                });
+        verbs.execute(() -> {
+            StringWriter said = new StringWriter();
+            PrintWriter out = new PrintWriter(said);
+            int status = new Engine(tree, session, out, out).line(line);
+            // 'step' wraps its output, but only one line is shown. So join the lines.
+            String text =
+                    line.equals("step")
+                            ? said.toString().replaceAll("\n  (?! )", " ")
+                            : said.toString();
+            // Hide the answer of 'speed', because the title shows the speed.
+            List<String> lines =
+                    line.startsWith("speed ") && status == 0 ? List.of() : text.lines().toList();
+            view =
+                    whole && lines.size() > 1
+                            ? view.withPanel(lines)
+                            : view.withAnswer(lines.isEmpty() ? "" : lines.getFirst());
+            int left = pending.decrementAndGet();
+            assert left >= 0;
+        });
     }
 }

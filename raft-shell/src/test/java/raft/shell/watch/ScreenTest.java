@@ -92,15 +92,14 @@ final class ScreenTest {
                 null,
                 true,
                 IntStream.rangeClosed(1, 7)
-                        .mapToObj(
-                                i ->
-                                        node(
-                                                "frankfurt-" + i,
-                                                State.UP,
-                                                i == 4 ? "leader" : "follower",
-                                                12,
-                                                "1".repeat(300),
-                                                290 + i % 3))
+                        .mapToObj(i ->
+                                node(
+                                        "frankfurt-" + i,
+                                        State.UP,
+                                        i == 4 ? "leader" : "follower",
+                                        12,
+                                        "1".repeat(300),
+                                        290 + i % 3))
                         .toList(),
                 List.of(),
                 null,

@@ -275,13 +275,12 @@ public final class HistoryRecorder {
             for (int i = 0; i < count; i++) {
                 int number = i;
                 threads.add(
-                        pool.submit(
-                                () -> {
-                                    start.countDown();
-                                    start.await();
-                                    work.run(number);
-                                    return null;
-                                }));
+                        pool.submit(() -> {
+                            start.countDown();
+                            start.await();
+                            work.run(number);
+                            return null;
+                        }));
             }
         }
         for (Future<?> thread : threads) {

@@ -95,10 +95,9 @@ class HistoryRecorderTest {
 
     private static String failure(String method) {
         return run(method).failed().stream()
-                .map(
-                        event ->
-                                event.getRequiredPayload(
-                                        org.junit.platform.engine.TestExecutionResult.class))
+                .map(event ->
+                        event.getRequiredPayload(
+                                org.junit.platform.engine.TestExecutionResult.class))
                 .map(result -> result.getThrowable().orElseThrow().getMessage())
                 .findFirst()
                 .orElse("");
@@ -121,14 +120,13 @@ class HistoryRecorderTest {
     @Test
     void afterAnExceptionTheOperationMayHaveHappened() {
         var history = new HistoryRecorder();
-        assertThatThrownBy(
-                        () ->
-                                history.call(
-                                        "write",
-                                        7,
-                                        () -> {
-                                            throw new IOException("timeout");
-                                        }))
+        assertThatThrownBy(() ->
+                        history.call(
+                                "write",
+                                7,
+                                () -> {
+                                    throw new IOException("timeout");
+                                }))
                 .isInstanceOf(IOException.class);
         history.call("read", () -> 7);
         history.check();
@@ -173,15 +171,13 @@ class HistoryRecorderTest {
                                 history.transaction()
                                         .append("x", element)
                                         .read("x")
-                                        .run(
-                                                () -> {
-                                                    synchronized (list) {
-                                                        return element % 7 != 0 && list.add(element)
-                                                                ? Optional.of(
-                                                                        List.of(List.copyOf(list)))
-                                                                : Optional.empty();
-                                                    }
-                                                });
+                                        .run(() -> {
+                                            synchronized (list) {
+                                                return element % 7 != 0 && list.add(element)
+                                                        ? Optional.of(List.of(List.copyOf(list)))
+                                                        : Optional.empty();
+                                            }
+                                        });
                         assertThat(committed).isEqualTo(element % 7 != 0);
                     }
                 });

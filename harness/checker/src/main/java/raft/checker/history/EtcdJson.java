@@ -147,13 +147,12 @@ final class EtcdJson {
         boolean hasValues = !isSet(range.take("keysOnly"));
         List<KeyValue> found =
                 objects(json, "kvs").stream()
-                        .map(
-                                one ->
-                                        new KeyValue(
-                                                text(one, "key"),
-                                                hasValues ? value(one) : Value.NIL,
-                                                number(one, "modRevision"),
-                                                number(one, "version")))
+                        .map(one ->
+                                new KeyValue(
+                                        text(one, "key"),
+                                        hasValues ? value(one) : Value.NIL,
+                                        number(one, "modRevision"),
+                                        number(one, "version")))
                         .toList();
         return new Result(Math.max(number(json, "count"), number(json, "deleted")), found);
     }

@@ -62,14 +62,12 @@ public final class FailedWrites {
     public List<HistoryEvent> before(HistoryEvent answer, Predicate<HistoryEvent> hasError) {
         return writes.stream()
                 .filter(write -> hasError.test(write.getLast()))
-                .filter(
-                        write ->
-                                write.getFirst().index() < answer.index()
-                                        && write.getFirst().key().equals(answer.key()))
+                .filter(write ->
+                        write.getFirst().index() < answer.index()
+                                && write.getFirst().key().equals(answer.key()))
                 .max(
-                        Comparator.comparing(
-                                        (List<HistoryEvent> write) ->
-                                                write.getFirst().value().equals(answer.value()))
+                        Comparator.comparing((List<HistoryEvent> write) ->
+                                        write.getFirst().value().equals(answer.value()))
                                 .thenComparingLong(write -> write.getFirst().index()))
                 .orElse(List.of());
     }

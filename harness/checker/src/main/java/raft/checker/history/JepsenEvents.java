@@ -267,10 +267,8 @@ final class JepsenEvents {
             return false;
         }
         return Json.elements(asked).stream()
-                .allMatch(
-                        step ->
-                                Json.elements(step).size() == 3
-                                        && !TxnStep.function(step).isEmpty());
+                .allMatch(step ->
+                        Json.elements(step).size() == 3 && !TxnStep.function(step).isEmpty());
     }
 
     /** Returns whether a value is a list of micro-operations such as [:append 1 2]. */

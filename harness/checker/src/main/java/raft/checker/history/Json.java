@@ -81,9 +81,8 @@ final class Json {
             pairs.add(Value.of(Value.of(name), value(in)));
         }
         in.leave();
-        pairs.sort(
-                (one, other) ->
-                        ValueOrder.compare(elements(one).getFirst(), elements(other).getFirst()));
+        pairs.sort((one, other) ->
+                ValueOrder.compare(elements(one).getFirst(), elements(other).getFirst()));
         return new Value.Seq(pairs);
     }
 

@@ -88,15 +88,14 @@ final class Remarks {
 
     /** Passes on the warnings, each with the file's name. */
     void report(String file, Consumer<String> to) {
-        tallies.forEach(
-                (kind, tally) ->
-                        to.accept(
-                                file
-                                        + ": "
-                                        + kind.text().formatted(counted(tally.count, kind.noun()))
-                                        + (tally.count == 1 ? " (line " : " (from line ")
-                                        + tally.firstLine
-                                        + ")"));
+        tallies.forEach((kind, tally) ->
+                to.accept(
+                        file
+                                + ": "
+                                + kind.text().formatted(counted(tally.count, kind.noun()))
+                                + (tally.count == 1 ? " (line " : " (from line ")
+                                + tally.firstLine
+                                + ")"));
         warnings.forEach(clause -> to.accept(file + ": " + clause));
     }
 

@@ -56,12 +56,11 @@ public record TxnStep(boolean isRead, Value key, Value value, boolean isWrite) {
     public static Value value(List<TxnStep> steps) {
         return new Value.Seq(
                 steps.stream()
-                        .map(
-                                step ->
-                                        Value.of(
-                                                step.isRead ? READ : step.isWrite ? WRITE : APPEND,
-                                                step.key,
-                                                step.value))
+                        .map(step ->
+                                Value.of(
+                                        step.isRead ? READ : step.isWrite ? WRITE : APPEND,
+                                        step.key,
+                                        step.value))
                         .toList());
     }
 

@@ -93,9 +93,8 @@ final class EtcdAuthors {
                     puts
                             .getOrDefault(List.of(Value.of(first.key()), first.value()), List.of())
                             .stream()
-                            .filter(
-                                    change ->
-                                            seen.stream().allMatch(one -> change.writes(one.found)))
+                            .filter(change ->
+                                    seen.stream().allMatch(one -> change.writes(one.found)))
                             .toList();
             fitting.put(revision, changes);
             if (changes.isEmpty()) {

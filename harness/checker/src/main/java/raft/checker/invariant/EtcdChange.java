@@ -51,11 +51,10 @@ record EtcdChange(
     /** Returns whether this change writes what a range has found. */
     boolean writes(KeyValue found) {
         return steps.stream()
-                .anyMatch(
-                        step ->
-                                step instanceof Put put
-                                        && put.key().equals(found.key())
-                                        && (found.value() instanceof Value.Nil
-                                                || put.value().equals(found.value())));
+                .anyMatch(step ->
+                        step instanceof Put put
+                                && put.key().equals(found.key())
+                                && (found.value() instanceof Value.Nil
+                                        || put.value().equals(found.value())));
     }
 }

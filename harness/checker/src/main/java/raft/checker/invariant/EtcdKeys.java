@@ -100,19 +100,13 @@ final class EtcdKeys {
         for (EtcdChange change : changes) {
             Map<String, Set<State>> changed = new HashMap<>();
             change.steps()
-                    .forEach(
-                            step ->
-                                    changed.put(
-                                            step.key(),
-                                            after(
-                                                    step,
-                                                    changed.getOrDefault(
-                                                            step.key(), of(step.key())))));
+                    .forEach(step ->
+                            changed.put(
+                                    step.key(),
+                                    after(step, changed.getOrDefault(step.key(), of(step.key())))));
             leased(change.revokedLease()).forEach(key -> changed.put(key, ONLY_ABSENT));
-            changed.forEach(
-                    (key, its) ->
-                            possible.computeIfAbsent(key, first -> new HashSet<>(of(key)))
-                                    .addAll(its));
+            changed.forEach((key, its) ->
+                    possible.computeIfAbsent(key, first -> new HashSet<>(of(key))).addAll(its));
         }
         states.putAll(possible);
     }
@@ -122,11 +116,10 @@ final class EtcdKeys {
         boolean changes =
                 !leased(change.revokedLease()).isEmpty()
                         || change.steps().stream()
-                                .anyMatch(
-                                        step ->
-                                                step instanceof Put
-                                                        || (step instanceof Delete
-                                                                && may(step.key(), State::exists)));
+                                .anyMatch(step ->
+                                        step instanceof Put
+                                                || (step instanceof Delete
+                                                        && may(step.key(), State::exists)));
         return changes
                 && (change.succeeds()
                         ? change.conditions().stream()

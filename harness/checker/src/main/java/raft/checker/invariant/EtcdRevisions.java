@@ -201,10 +201,9 @@ final class EtcdRevisions implements Judge {
         List<EtcdChange> candidates = authors.candidates(revision);
         List<EtcdChange> possible =
                 Stream.concat(revoked.stream(), candidates.stream())
-                        .filter(
-                                change ->
-                                        change.call().begin() < first.getValue().end()
-                                                && keys.allows(change))
+                        .filter(change ->
+                                change.call().begin() < first.getValue().end()
+                                        && keys.allows(change))
                         .toList();
         if (possible.isEmpty() && !seen.isEmpty()) {
             throw EtcdAuthors.wrongValue(

@@ -57,11 +57,10 @@ final class EventualCounter implements Judge {
         List<Call> reads =
                 (hasMarks ? markedReads : lastCalls.values())
                         .stream()
-                                .filter(
-                                        call ->
-                                                call.isRead()
-                                                        && call.isOk()
-                                                        && call.begin() > lastAcknowledged)
+                                .filter(call ->
+                                        call.isRead()
+                                                && call.isOk()
+                                                && call.begin() > lastAcknowledged)
                                 .sorted(Comparator.comparingLong(Call::end))
                                 .toList();
         if (reads.isEmpty()) {

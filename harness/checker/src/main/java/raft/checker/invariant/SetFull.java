@@ -196,13 +196,12 @@ final class SetFull implements Judge {
         finalReads.stream()
                 .filter(read -> lacksAny(read, stable))
                 .findFirst()
-                .ifPresent(
-                        read ->
-                                remarks.add(
-                                        "The final reads differ: "
-                                                + read
-                                                + " lacks elements. As in Jepsen, only the read"
-                                                + " that began last decides."));
+                .ifPresent(read ->
+                        remarks.add(
+                                "The final reads differ: "
+                                        + read
+                                        + " lacks elements. As in Jepsen, only the read"
+                                        + " that began last decides."));
         return new Finding.Holds(remarks);
     }
 

@@ -24,26 +24,24 @@ final class SubsetSums {
                         Comparator.<Long>comparingLong(Math::abs)
                                 .thenComparing(Comparator.naturalOrder()));
         amounts.forEach(amount -> counts.merge(amount, 1L, Long::sum));
-        counts.forEach(
-                (amount, count) -> {
-                    // Groups of 1, 2, 4, … equal amounts can form each number of them.
-                    long left = count;
-                    for (long group = 1; left > 0; group *= 2) {
-                        allow(Math.multiplyExact(amount, Math.min(group, left)), limits);
-                        left -= group;
-                    }
-                });
+        counts.forEach((amount, count) -> {
+            // Groups of 1, 2, 4, … equal amounts can form each number of them.
+            long left = count;
+            for (long group = 1; left > 0; group *= 2) {
+                allow(Math.multiplyExact(amount, Math.min(group, left)), limits);
+                left -= group;
+            }
+        });
     }
 
     private void allow(long amount, Limits limits) {
         limits.holds(RANGE_BYTES * ranges.size());
         List<Range> all = new ArrayList<>(ranges);
-        ranges.forEach(
-                range ->
-                        all.add(
-                                new Range(
-                                        Math.addExact(range.from, amount),
-                                        Math.addExact(range.to, amount))));
+        ranges.forEach(range ->
+                all.add(
+                        new Range(
+                                Math.addExact(range.from, amount),
+                                Math.addExact(range.to, amount))));
         all.sort(Comparator.comparingLong(Range::from));
         ranges = new ArrayList<>();
         for (Range next : all) {

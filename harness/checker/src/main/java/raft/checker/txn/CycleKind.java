@@ -38,11 +38,10 @@ record CycleKind(Anomaly.Kind kind, boolean temporal) {
     static List<CycleKind> forbiddenBy(Isolation level) {
         return Stream.of(false, true)
                 .filter(temporal -> !temporal || level.order() != Isolation.Order.ANY)
-                .flatMap(
-                        temporal ->
-                                KINDS.stream()
-                                        .filter(kind -> kind.breaks(level))
-                                        .map(kind -> new CycleKind(kind, temporal)))
+                .flatMap(temporal ->
+                        KINDS.stream()
+                                .filter(kind -> kind.breaks(level))
+                                .map(kind -> new CycleKind(kind, temporal)))
                 .toList();
     }
 
@@ -51,11 +50,10 @@ record CycleKind(Anomaly.Kind kind, boolean temporal) {
         int misses = Collections.frequency(cycle, Dependency.READ_WRITE);
         boolean adjacent =
                 IntStream.range(0, cycle.size())
-                        .anyMatch(
-                                i ->
-                                        cycle.get(i) == Dependency.READ_WRITE
-                                                && cycle.get((i + 1) % cycle.size())
-                                                        == Dependency.READ_WRITE);
+                        .anyMatch(i ->
+                                cycle.get(i) == Dependency.READ_WRITE
+                                        && cycle.get((i + 1) % cycle.size())
+                                                == Dependency.READ_WRITE);
         Anomaly.Kind kind =
                 switch (misses) {
                     case 0 ->

@@ -42,15 +42,14 @@ final class Graph {
         }
         targets = new int[firstEdges[nodeCount]];
         dependencies = new byte[targets.length];
-        each(
-                (from, to, dependency) -> {
-                    int edge = --firstEdges[from];
-                    targets[edge] = to;
-                    dependencies[edge] = (byte) DEPENDENCIES.size();
-                    if (dependency != null) {
-                        dependencies[edge] = (byte) DEPENDENCIES.indexOf(dependency);
-                    }
-                });
+        each((from, to, dependency) -> {
+            int edge = --firstEdges[from];
+            targets[edge] = to;
+            dependencies[edge] = (byte) DEPENDENCIES.size();
+            if (dependency != null) {
+                dependencies[edge] = (byte) DEPENDENCIES.indexOf(dependency);
+            }
+        });
     }
 
     /** Returns an upper limit for the memory of a graph, and of the searches in it. */

@@ -32,11 +32,10 @@ record RegisterProof(Proof proof, Order order, int earlierStep, int laterStep) {
                 .map(finder::within)
                 .filter(Objects::nonNull)
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new IllegalStateException(
-                                        "the history does not show why %s precedes %s"
-                                                .formatted(txns.name(hop.from()), txns.name(to))));
+                .orElseThrow(() ->
+                        new IllegalStateException(
+                                "the history does not show why %s precedes %s"
+                                        .formatted(txns.name(hop.from()), txns.name(to))));
     }
 
     private record Finder(
@@ -99,11 +98,10 @@ record RegisterProof(Proof proof, Order order, int earlierStep, int laterStep) {
 
         private int[] meeting(int version) {
             return IntStream.range(0, txns.stepCount())
-                    .filter(
-                            step ->
-                                    step == version
-                                            || (registers.isFirstRead(step)
-                                                    && registers.version(step) == version))
+                    .filter(step ->
+                            step == version
+                                    || (registers.isFirstRead(step)
+                                            && registers.version(step) == version))
                     .toArray();
         }
 

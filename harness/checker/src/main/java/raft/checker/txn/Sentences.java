@@ -270,16 +270,14 @@ final class Sentences {
             Kind kind, Order order, String sentence, List<Proof> cycle, int... steps) {
         IntStream witnesses =
                 cycle.stream()
-                        .filter(
-                                proof ->
-                                        proof.dependency() == Dependency.WRITE_WRITE
-                                                && !proof.isAssumed(versions))
-                        .mapToInt(
-                                proof ->
-                                        firstRead(
-                                                versions.position(proof.toStep()) == Versions.UNSEEN
-                                                        ? proof.fromStep()
-                                                        : proof.toStep()));
+                        .filter(proof ->
+                                proof.dependency() == Dependency.WRITE_WRITE
+                                        && !proof.isAssumed(versions))
+                        .mapToInt(proof ->
+                                firstRead(
+                                        versions.position(proof.toStep()) == Versions.UNSEEN
+                                                ? proof.fromStep()
+                                                : proof.toStep()));
         return cycles.anomaly(
                 kind,
                 order,

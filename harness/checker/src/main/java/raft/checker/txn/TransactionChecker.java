@@ -178,16 +178,13 @@ public final class TransactionChecker {
                 .map(registers::initialRead)
                 .filter(read -> read != Transactions.NONE && txns.value(read) != Transactions.NIL)
                 .findFirst()
-                .ifPresent(
-                        read ->
-                                remarks.add(
-                                        "A value that nobody wrote is taken for the initial one, such as %s of key %s."
-                                                .formatted(
-                                                        Value.shown(txns.registerValue(read)),
-                                                        Value.shown(
-                                                                txns.lists()
-                                                                        .keyName(
-                                                                                txns.key(read))))));
+                .ifPresent(read ->
+                        remarks.add(
+                                "A value that nobody wrote is taken for the initial one, such as %s of key %s."
+                                        .formatted(
+                                                Value.shown(txns.registerValue(read)),
+                                                Value.shown(
+                                                        txns.lists().keyName(txns.key(read))))));
         return new Result(anomaly, List.of());
     }
 

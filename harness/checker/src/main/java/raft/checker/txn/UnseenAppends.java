@@ -116,11 +116,8 @@ final class UnseenAppends {
     private List<Pair> open(List<CycleSearch.Hop> cycle) {
         return IntStream.range(0, cycle.size())
                 .filter(i -> cycle.get(i).dependency() == Dependency.WRITE_WRITE)
-                .mapToObj(
-                        i ->
-                                new Pair(
-                                        cycle.get(i).from(),
-                                        cycle.get((i + 1) % cycle.size()).from()))
+                .mapToObj(i ->
+                        new Pair(cycle.get(i).from(), cycle.get((i + 1) % cycle.size()).from()))
                 .filter(pair -> assumed.contains(pair) && !fixed.contains(pair))
                 .toList();
     }

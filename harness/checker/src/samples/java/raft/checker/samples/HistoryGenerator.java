@@ -77,11 +77,10 @@ public final class HistoryGenerator {
     private final Shape shape;
     private long randomState;
     private final PriorityQueue<Event> queue =
-            new PriorityQueue<>(
-                    (a, b) ->
-                            a.time() != b.time()
-                                    ? Long.compare(a.time(), b.time())
-                                    : Long.compare(a.sequence(), b.sequence()));
+            new PriorityQueue<>((a, b) ->
+                    a.time() != b.time()
+                            ? Long.compare(a.time(), b.time())
+                            : Long.compare(a.sequence(), b.sequence()));
     private final List<HistoryEvent> events = new ArrayList<>();
     private final long[] current;
     private final long[] before;

@@ -73,11 +73,10 @@ public final class RandomHistories {
     private final Shape shape;
     private final SplittableRandom random;
     private final PriorityQueue<Step> steps =
-            new PriorityQueue<>(
-                    (a, b) ->
-                            a.time != b.time
-                                    ? Long.compare(a.time, b.time)
-                                    : Long.compare(a.sequence, b.sequence));
+            new PriorityQueue<>((a, b) ->
+                    a.time != b.time
+                            ? Long.compare(a.time, b.time)
+                            : Long.compare(a.sequence, b.sequence));
     private final List<HistoryEvent> events = new ArrayList<>();
     private final List<SampleObject> objects = new ArrayList<>();
     private final List<SampleObject> lagging = new ArrayList<>();

@@ -62,21 +62,18 @@ class EtcdRevisionsTest {
             }
             boolean succeeds =
                     txn.conditions().stream()
-                            .allMatch(
-                                    one ->
-                                            one.version() > 0
-                                                    ? get(one.key()).version() == one.version()
-                                                    : get(one.key()).revision() == one.revision());
+                            .allMatch(one ->
+                                    one.version() > 0
+                                            ? get(one.key()).version() == one.version()
+                                            : get(one.key()).revision() == one.revision());
             List<Result> results =
                     txn.branch(succeeds).stream()
-                            .map(
-                                    step ->
-                                            run(
-                                                    step,
-                                                    txn.revision() > 0
-                                                            ? revisions.get(
-                                                                    (int) txn.revision() - 1)
-                                                            : keys))
+                            .map(step ->
+                                    run(
+                                            step,
+                                            txn.revision() > 0
+                                                    ? revisions.get((int) txn.revision() - 1)
+                                                    : keys))
                             .toList();
             return new Reply(
                     with(keys),
@@ -188,15 +185,14 @@ class EtcdRevisionsTest {
         } else if (kind == 2) {
             keys.remove(key(random));
         } else {
-            keys.replaceAll(
-                    (key, old) ->
-                            new Stored(
-                                    new KeyValue(
-                                            key,
-                                            random.nextBoolean() ? value(random) : old.pair.value(),
-                                            old.pair.revision(),
-                                            old.pair.version() + random.nextInt(2)),
-                                    0));
+            keys.replaceAll((key, old) ->
+                    new Stored(
+                            new KeyValue(
+                                    key,
+                                    random.nextBoolean() ? value(random) : old.pair.value(),
+                                    old.pair.revision(),
+                                    old.pair.version() + random.nextInt(2)),
+                            0));
         }
         revisions.add(keys);
         return new Store(revisions);

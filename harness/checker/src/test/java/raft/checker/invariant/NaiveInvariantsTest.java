@@ -73,24 +73,21 @@ class NaiveInvariantsTest {
                 Invariant.UNIQUE_IDS,
                 (calls, random) ->
                         random.ints(6, 0, 20)
-                                .forEach(
-                                        id ->
-                                                calls.add(
-                                                        "generate",
-                                                        Value.NIL,
-                                                        Value.of(id),
-                                                        calls.outcome(),
-                                                        false)),
+                                .forEach(id ->
+                                        calls.add(
+                                                "generate",
+                                                Value.NIL,
+                                                Value.of(id),
+                                                calls.outcome(),
+                                                false)),
                 ops -> {
                     List<Op> ok = ops.stream().filter(Op::isOk).toList();
                     return each(
                             ok,
                             one ->
                                     ok.stream()
-                                                    .filter(
-                                                            other ->
-                                                                    other.result()
-                                                                            .equals(one.result()))
+                                                    .filter(other ->
+                                                            other.result().equals(one.result()))
                                                     .count()
                                             == 1);
                 });
@@ -255,10 +252,8 @@ class NaiveInvariantsTest {
                 read ->
                         balances(read).allMatch(one -> one >= least)
                                 && reads(ops).stream()
-                                        .allMatch(
-                                                other ->
-                                                        balances(other).sum()
-                                                                == balances(read).sum()));
+                                        .allMatch(other ->
+                                                balances(other).sum() == balances(read).sum()));
     }
 
     private static LongStream balances(Op read) {

@@ -205,13 +205,9 @@ final class ListStore {
         txn.committed =
                 !design.takesSnapshots()
                         || appends.stream()
-                                .allMatch(
-                                        step ->
-                                                list(txn.snapshot, step.key())
-                                                        .equals(
-                                                                list(
-                                                                        states.size() - 1,
-                                                                        step.key())));
+                                .allMatch(step ->
+                                        list(txn.snapshot, step.key())
+                                                .equals(list(states.size() - 1, step.key())));
         if (!txn.committed || appends.isEmpty() || design == Design.NO_ISOLATION) {
             return;
         }

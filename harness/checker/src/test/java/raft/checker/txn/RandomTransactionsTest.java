@@ -153,11 +153,9 @@ class RandomTransactionsTest {
         assertThat(accused)
                 .containsExactlyElementsOf(
                         Stream.of(Isolation.values())
-                                .filter(
-                                        level ->
-                                                !kept.isAtLeast(level)
-                                                        && level.isAtLeast(
-                                                                Isolation.SNAPSHOT_ISOLATION))
+                                .filter(level ->
+                                        !kept.isAtLeast(level)
+                                                && level.isAtLeast(Isolation.SNAPSHOT_ISOLATION))
                                 .toList());
     }
 
@@ -194,11 +192,8 @@ class RandomTransactionsTest {
     void storeCommitsItsAnomaly(String name, Design design, Isolation level) {
         Anomaly found =
                 IntStream.range(0, 200_000)
-                        .mapToObj(
-                                seed ->
-                                        anomaly(
-                                                ListStore.history(design, seed, 4 + seed % 8),
-                                                level))
+                        .mapToObj(seed ->
+                                anomaly(ListStore.history(design, seed, 4 + seed % 8), level))
                         .filter(one -> one != null && one.name().equals(name))
                         .findFirst()
                         .orElseThrow();

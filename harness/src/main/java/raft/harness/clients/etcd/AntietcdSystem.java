@@ -61,13 +61,12 @@ public final class AntietcdSystem implements SystemUnderTest {
 
     @Override
     public void configure(Map<String, String> options) {
-        options.forEach(
-                (name, value) -> {
-                    if (!name.equals("version") || !value.matches("[0-9.]+")) {
-                        throw noOption(name, value, "for example version=1.1.4");
-                    }
-                    version = value;
-                });
+        options.forEach((name, value) -> {
+            if (!name.equals("version") || !value.matches("[0-9.]+")) {
+                throw noOption(name, value, "for example version=1.1.4");
+            }
+            version = value;
+        });
     }
 
     @Override
@@ -79,13 +78,12 @@ public final class AntietcdSystem implements SystemUnderTest {
     public Start start(Placement placement) {
         String cluster =
                 placement.addresses().entrySet().stream()
-                        .map(
-                                e ->
-                                        e.getKey()
-                                                + "=http://"
-                                                + e.getValue()
-                                                + ":"
-                                                + Placement.CLIENT_PORT)
+                        .map(e ->
+                                e.getKey()
+                                        + "=http://"
+                                        + e.getValue()
+                                        + ":"
+                                        + Placement.CLIENT_PORT)
                         .collect(Collectors.joining(","));
         return new Start(
                 List.of(

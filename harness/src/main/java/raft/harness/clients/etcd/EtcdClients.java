@@ -126,17 +126,14 @@ final class EtcdClients implements SystemClients {
         // The request's own timeout covers only the headers; the body may hang too.
         var ending =
                 network.orTimeout(response, timeoutMillis + 50)
-                        .handle(
-                                (answer, failure) -> {
-                                    String node = answer == null ? null : invocation.node();
-                                    end(
-                                            invocation,
-                                            node,
-                                            answer == null
-                                                    ? learnt(failure)
-                                                    : learnt(invocation, answer));
-                                    return node;
-                                });
+                        .handle((answer, failure) -> {
+                            String node = answer == null ? null : invocation.node();
+                            end(
+                                    invocation,
+                                    node,
+                                    answer == null ? learnt(failure) : learnt(invocation, answer));
+                            return node;
+                        });
         assert ending != null;
     }
 

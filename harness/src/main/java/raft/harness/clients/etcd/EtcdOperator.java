@@ -107,12 +107,11 @@ final class EtcdOperator implements Operator {
     private Map<String, String> ids(String via) throws IOException {
         Map<String, String> ids = new TreeMap<>();
         for (JsonNode member : post(via, "/v3/cluster/member/list", "{}").path("members")) {
-            peerUrls.forEach(
-                    (node, url) -> {
-                        if (member.path("peerURLs").path(0).asString("").equals(url)) {
-                            ids.put(node, member.path("ID").asString(""));
-                        }
-                    });
+            peerUrls.forEach((node, url) -> {
+                if (member.path("peerURLs").path(0).asString("").equals(url)) {
+                    ids.put(node, member.path("ID").asString(""));
+                }
+            });
         }
         return ids;
     }

@@ -75,22 +75,21 @@ public final class EtcdSystem implements SystemUnderTest {
 
     @Override
     public void configure(Map<String, String> options) {
-        options.forEach(
-                (name, value) -> {
-                    if (name.equals("reads") && value.matches("linearizable|serializable")) {
-                        serializableReads = value.equals("serializable");
-                    } else if (name.equals("fsync") && value.matches("on|off")) {
-                        syncs = value.equals("on");
-                    } else if (name.equals("version") && value.matches("3\\.[0-9]+\\.[0-9]+")) {
-                        wantedVersion = value;
-                    } else {
-                        throw noOption(
-                                name,
-                                value,
-                                "reads=linearizable or reads=serializable, fsync=off, or"
-                                        + " version=3.4.16");
-                    }
-                });
+        options.forEach((name, value) -> {
+            if (name.equals("reads") && value.matches("linearizable|serializable")) {
+                serializableReads = value.equals("serializable");
+            } else if (name.equals("fsync") && value.matches("on|off")) {
+                syncs = value.equals("on");
+            } else if (name.equals("version") && value.matches("3\\.[0-9]+\\.[0-9]+")) {
+                wantedVersion = value;
+            } else {
+                throw noOption(
+                        name,
+                        value,
+                        "reads=linearizable or reads=serializable, fsync=off, or"
+                                + " version=3.4.16");
+            }
+        });
     }
 
     @Override

@@ -85,10 +85,8 @@ final class ListTransactions {
                 .sorted(
                         byRevision.thenComparingInt(
                                 entry -> Integer.parseInt(text(entry, "value"))))
-                .map(
-                        entry ->
-                                StoredText.value(
-                                        text(entry, "key").substring(list(read).length() + 1)))
+                .map(entry ->
+                        StoredText.value(text(entry, "key").substring(list(read).length() + 1)))
                 .toList();
     }
 

@@ -63,12 +63,11 @@ public final class GoTool {
         this.errors = scratch.resolve("errors");
         this.program =
                 FileTools.program("go", searchPath)
-                        .orElseThrow(
-                                () ->
-                                        new IOException(
-                                                "the lab builds your code with Go, but 'go' is not"
-                                                        + " in PATH; "
-                                                        + REMEDY))
+                        .orElseThrow(() ->
+                                new IOException(
+                                        "the lab builds your code with Go, but 'go' is not"
+                                                + " in PATH; "
+                                                + REMEDY))
                         .toAbsolutePath();
         this.modules =
                 goPath == null

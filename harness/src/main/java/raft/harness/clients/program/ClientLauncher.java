@@ -49,9 +49,8 @@ final class ClientLauncher implements AutoCloseable {
         this.host = host;
         this.secrets = secrets;
         this.program = program;
-        nodes.forEach(
-                (name, at) ->
-                        addresses.put(name, at.getAddress().getHostAddress() + ":" + at.getPort()));
+        nodes.forEach((name, at) ->
+                addresses.put(name, at.getAddress().getHostAddress() + ":" + at.getPort()));
         addresses.forEach(news.putObject("addresses")::put);
     }
 

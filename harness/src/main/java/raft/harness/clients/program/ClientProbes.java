@@ -194,14 +194,13 @@ final class ClientProbes {
         List<Future<?>> all = new ArrayList<>();
         for (String node : pool.names()) {
             all.add(
-                    threads.submit(
-                            () -> {
-                                try {
-                                    probe(node, begin, deadline);
-                                } catch (IOException e) {
-                                    problems.put(node, e);
-                                }
-                            }));
+                    threads.submit(() -> {
+                        try {
+                            probe(node, begin, deadline);
+                        } catch (IOException e) {
+                            problems.put(node, e);
+                        }
+                    }));
         }
         isRunning = true;
         try {

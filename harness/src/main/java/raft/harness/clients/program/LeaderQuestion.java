@@ -245,13 +245,10 @@ echo "status $status" >&2 && [[ $status = 200* ]]\
 
     private CompletableFuture<Answer> fetch(HttpClient http, HttpRequest request) {
         return http.sendAsync(request, HttpResponse.BodyHandlers.ofString())
-                .thenApply(
-                        got ->
-                                withText(
-                                        answer(
-                                                got.statusCode() == 200,
-                                                "status " + got.statusCode()),
-                                        got.body()));
+                .thenApply(got ->
+                        withText(
+                                answer(got.statusCode() == 200, "status " + got.statusCode()),
+                                got.body()));
     }
 
     /** Applies the pattern to the text of a successful answer. */
@@ -310,13 +307,10 @@ echo "status $status" >&2 && [[ $status = 200* ]]\
                                     work -> host.timeline().startThread("leader-text", work));
             CompletableFuture<Answer> answer =
                     process.onExit()
-                            .thenApply(
-                                    ended ->
-                                            answer(
-                                                    ended.exitValue() == 0,
-                                                    "exit status "
-                                                            + ended.exitValue()
-                                                            + lastLine(ended)))
+                            .thenApply(ended ->
+                                    answer(
+                                            ended.exitValue() == 0,
+                                            "exit status " + ended.exitValue() + lastLine(ended)))
                             .thenCombine(text, this::withText);
             return host.timeline()
                     .orElse(answer, unknown(TOO_LATE), LIMIT_MILLIS)

@@ -172,10 +172,9 @@ final class LifeSteps implements AutoCloseable {
     /** Names the nodes that may be of no use, because their step has not succeeded. */
     List<String> warnings() {
         return unfinished.entrySet().stream()
-                .map(
-                        node ->
-                                "the client's %s has not succeeded since %s last started: %s"
-                                        .formatted(EACH_START, node.getKey(), node.getValue()))
+                .map(node ->
+                        "the client's %s has not succeeded since %s last started: %s"
+                                .formatted(EACH_START, node.getKey(), node.getValue()))
                 .toList();
     }
 

@@ -76,11 +76,10 @@ final class Placeholders {
                 published == null
                         ? given
                         : port.matcher(explicit)
-                                .replaceAll(
-                                        found -> {
-                                            InetSocketAddress there = published.get(number(found));
-                                            return there == null ? "$0" : "$1" + there.getPort();
-                                        });
+                                .replaceAll(found -> {
+                                    InetSocketAddress there = published.get(number(found));
+                                    return there == null ? "$0" : "$1" + there.getPort();
+                                });
         String host = client.getAddress().getHostAddress();
         return text.replace("{address}", host + ":" + client.getPort()).replace("{host}", host);
     }

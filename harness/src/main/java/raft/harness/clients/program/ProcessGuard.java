@@ -152,46 +152,41 @@ public final class ProcessGuard {
      */
     public Map<String, String> endLeftBehind(Path folder) {
         Map<String, String> nodes = new HashMap<>();
-        marks.forEach(
-                (owner, mark) -> {
-                    if (owner.folder.equals(folder)) {
-                        nodes.put(mark, owner.node);
-                    }
-                });
+        marks.forEach((owner, mark) -> {
+            if (owner.folder.equals(folder)) {
+                nodes.put(mark, owner.node);
+            }
+        });
         if (nodes.isEmpty()) {
             return new TreeMap<>();
         }
         Map<String, List<ProcessHandle>> left = new TreeMap<>();
         new TreeMap<>(system.marks(prefix))
-                .forEach(
-                        (pid, mark) -> {
-                            String node = nodes.get(mark);
-                            ProcessHandle process = ProcessHandle.of(pid).orElse(null);
-                            // A process without a command has ended already.
-                            if (node != null
-                                    && process != null
-                                    && process.info().command().isPresent()) {
-                                left.computeIfAbsent(node, _ -> new ArrayList<>()).add(process);
-                            }
-                        });
+                .forEach((pid, mark) -> {
+                    String node = nodes.get(mark);
+                    ProcessHandle process = ProcessHandle.of(pid).orElse(null);
+                    // A process without a command has ended already.
+                    if (node != null && process != null && process.info().command().isPresent()) {
+                        left.computeIfAbsent(node, _ -> new ArrayList<>()).add(process);
+                    }
+                });
         marks.keySet().removeIf(owner -> owner.folder.equals(folder));
         Map<String, String> sentences = new TreeMap<>();
-        left.forEach(
-                (node, processes) -> {
-                    ProcessHandle first = processes.getFirst();
-                    sentences.put(
-                            node,
-                            node
-                                    + " left "
-                                    + (processes.size() == 1
-                                            ? "a process"
-                                            : processes.size() + " processes")
-                                    + " running ("
-                                    + first.info().command().orElse("number " + first.pid())
-                                    + "); the lab killed "
-                                    + (processes.size() == 1 ? "it" : "them"));
-                    processes.forEach(ProcessGuard::end);
-                });
+        left.forEach((node, processes) -> {
+            ProcessHandle first = processes.getFirst();
+            sentences.put(
+                    node,
+                    node
+                            + " left "
+                            + (processes.size() == 1
+                                    ? "a process"
+                                    : processes.size() + " processes")
+                            + " running ("
+                            + first.info().command().orElse("number " + first.pid())
+                            + "); the lab killed "
+                            + (processes.size() == 1 ? "it" : "them"));
+            processes.forEach(ProcessGuard::end);
+        });
         return sentences;
     }
 

@@ -101,12 +101,11 @@ final class RunningClient {
         var _ =
                 launcher.timeline()
                         .orElse(inTime, false, millis)
-                        .thenAccept(
-                                wasInTime -> {
-                                    if (!wasInTime) {
-                                        end();
-                                    }
-                                });
+                        .thenAccept(wasInTime -> {
+                            if (!wasInTime) {
+                                end();
+                            }
+                        });
         try {
             first.run();
             Message answer = next();

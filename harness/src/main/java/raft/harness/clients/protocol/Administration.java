@@ -39,15 +39,14 @@ public final class Administration {
      */
     public FaultOutcome snapshots(List<String> nodes) {
         Map<String, FaultOutcome> found = new LinkedHashMap<>();
-        waitFor(
-                () -> {
-                    for (String node : nodes) {
-                        if (!isTold(found.get(node))) {
-                            found.put(node, snapshot(node));
-                        }
-                    }
-                    return found.values().stream().allMatch(Administration::isTold);
-                });
+        waitFor(() -> {
+            for (String node : nodes) {
+                if (!isTold(found.get(node))) {
+                    found.put(node, snapshot(node));
+                }
+            }
+            return found.values().stream().allMatch(Administration::isTold);
+        });
         return Findings.all(List.copyOf(found.values()));
     }
 
@@ -89,21 +88,19 @@ public final class Administration {
         NodeStatus before = leader();
         long termBefore = newestTerm();
         AdminClient.Answer[] asked = {new AdminClient.Answer(null, null, "")};
-        waitFor(
-                () -> {
-                    asked[0] = client.ask(node, new Request.Admin.StartElection());
-                    return asked[0].ok() || asked[0].refusal() != null;
-                });
+        waitFor(() -> {
+            asked[0] = client.ask(node, new Request.Admin.StartElection());
+            return asked[0].ok() || asked[0].refusal() != null;
+        });
         AdminClient.Answer said = asked[0];
         if (!said.ok()) {
             return said.outcome();
         }
         boolean newer =
-                waitFor(
-                        () -> {
-                            NodeStatus now = leader();
-                            return now != null && now.term() > termBefore;
-                        });
+                waitFor(() -> {
+                    NodeStatus now = leader();
+                    return now != null && now.term() > termBefore;
+                });
         NodeStatus now = leader();
         return Findings.of(
                 newer ? Status.INSTALLED : Status.INDETERMINATE,

@@ -65,13 +65,12 @@ public final class LibrarySystem implements SystemUnderTest {
 
     @Override
     public void configure(Map<String, String> options) {
-        options.forEach(
-                (key, value) -> {
-                    if (!key.equals("version") || !value.matches("[0-9][0-9A-Za-z.-]*")) {
-                        throw noOption(key, value, "version=" + version + " or another version");
-                    }
-                    version = value;
-                });
+        options.forEach((key, value) -> {
+            if (!key.equals("version") || !value.matches("[0-9][0-9A-Za-z.-]*")) {
+                throw noOption(key, value, "version=" + version + " or another version");
+            }
+            version = value;
+        });
     }
 
     @Override

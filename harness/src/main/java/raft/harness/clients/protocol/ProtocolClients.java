@@ -89,13 +89,12 @@ public final class ProtocolClients implements SystemClients {
             LongSupplier nowNanos,
             Consumer<Completion> sink,
             ClientNetwork network) {
-        nodes.forEach(
-                (node, address) -> {
-                    if (address.isUnresolved()) {
-                        throw new IllegalArgumentException(
-                                "the address of " + node + " is not resolved: " + address);
-                    }
-                });
+        nodes.forEach((node, address) -> {
+            if (address.isUnresolved()) {
+                throw new IllegalArgumentException(
+                        "the address of " + node + " is not resolved: " + address);
+            }
+        });
         this.nodes = Map.copyOf(nodes);
         this.credentials = credentials;
         this.nowNanos = nowNanos;

@@ -75,13 +75,8 @@ public final class ProtocolSystem implements SystemUnderTest {
                         placement.clusterId(),
                         "RAFT_MEMBERS",
                         placement.members().entrySet().stream()
-                                .map(
-                                        e ->
-                                                e.getKey()
-                                                        + "="
-                                                        + e.getValue()
-                                                        + ":"
-                                                        + Placement.PEER_PORT)
+                                .map(e ->
+                                        e.getKey() + "=" + e.getValue() + ":" + Placement.PEER_PORT)
                                 .collect(Collectors.joining(",")),
                         "RAFT_PEER_LISTEN",
                         "0.0.0.0:" + Placement.PEER_PORT,

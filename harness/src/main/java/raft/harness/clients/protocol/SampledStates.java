@@ -106,11 +106,10 @@ final class SampledStates {
 
     List<Transition> transitions(Map<String, Transition> after) {
         List<Transition> all = new ArrayList<>();
-        nodes.forEach(
-                (name, node) -> {
-                    Transition last = after.get(name);
-                    all.addAll(node.state.transitionsAfter(last == null ? 0 : last.number()));
-                });
+        nodes.forEach((name, node) -> {
+            Transition last = after.get(name);
+            all.addAll(node.state.transitionsAfter(last == null ? 0 : last.number()));
+        });
         return all;
     }
 }

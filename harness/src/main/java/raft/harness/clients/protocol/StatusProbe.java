@@ -120,28 +120,20 @@ public final class StatusProbe implements Inspection, AutoCloseable {
                 accepts == null
                         ? system.status(http.join(), node, address, timeoutMillis)
                         : accepts.apply(node)
-                                .thenCompose(
-                                        yes ->
-                                                yes
-                                                        ? system.status(
-                                                                http.join(),
-                                                                node,
-                                                                address,
-                                                                timeoutMillis)
-                                                        : CompletableFuture.completedFuture(
-                                                                NodeStatus.unreachable(node)));
+                                .thenCompose(yes ->
+                                        yes
+                                                ? system.status(
+                                                        http.join(), node, address, timeoutMillis)
+                                                : CompletableFuture.completedFuture(
+                                                        NodeStatus.unreachable(node)));
         // The request's own timeout covers only the headers; the body may hang too.
         return timeline.orElse(answer, NodeStatus.unreachable(node), timeoutMillis)
-                .thenApply(
-                        status ->
-                                system.reportsRaftState()
-                                        ? sampled.see(status, askedNanos)
-                                        : status)
-                .handle(
-                        (status, failure) ->
-                                status == null
-                                        ? NodeStatus.unreachable(node)
-                                        : compareClock(status, askedMillis));
+                .thenApply(status ->
+                        system.reportsRaftState() ? sampled.see(status, askedNanos) : status)
+                .handle((status, failure) ->
+                        status == null
+                                ? NodeStatus.unreachable(node)
+                                : compareClock(status, askedMillis));
     }
 
     /** Measures the offset against the run's clock, which may be fast or virtual. */
@@ -178,13 +170,12 @@ public final class StatusProbe implements Inspection, AutoCloseable {
             return CompletableFuture.completedFuture(sampled.logs(fromIndex, count));
         }
         List<CompletableFuture<LogWindow>> answers = new ArrayList<>();
-        addresses.forEach(
-                (node, address) -> {
-                    String path = "/log?from=" + fromIndex + "&count=" + count;
-                    answers.add(
-                            read(address, path, timeoutMillis)
-                                    .handle((answer, failure) -> readLog(node, answer)));
-                });
+        addresses.forEach((node, address) -> {
+            String path = "/log?from=" + fromIndex + "&count=" + count;
+            answers.add(
+                    read(address, path, timeoutMillis)
+                            .handle((answer, failure) -> readLog(node, answer)));
+        });
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
                 .thenApply(done -> answers.stream().map(CompletableFuture::join).toList());
     }
@@ -213,14 +204,13 @@ public final class StatusProbe implements Inspection, AutoCloseable {
             return CompletableFuture.completedFuture(sampled.transitions(after));
         }
         List<CompletableFuture<List<Transition>>> answers = new ArrayList<>();
-        addresses.forEach(
-                (node, address) -> {
-                    Transition last = after.get(node);
-                    answers.add(
-                            last == null
-                                    ? allTransitions(node, address, timeoutMillis)
-                                    : transitionsSince(node, address, last, timeoutMillis));
-                });
+        addresses.forEach((node, address) -> {
+            Transition last = after.get(node);
+            answers.add(
+                    last == null
+                            ? allTransitions(node, address, timeoutMillis)
+                            : transitionsSince(node, address, last, timeoutMillis));
+        });
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
                 .thenApply(done -> answers.stream().flatMap(one -> one.join().stream()).toList());
     }
@@ -234,30 +224,24 @@ public final class StatusProbe implements Inspection, AutoCloseable {
             String node, InetSocketAddress address, Transition last, long timeoutMillis) {
         long askedMillis = clock.utcMillis();
         return transitions(node, address, last.number() - 1, timeoutMillis)
-                .thenCompose(
-                        answer -> {
-                            List<Transition> found = answer.orElse(null);
-                            if (found == null) {
-                                return CompletableFuture.completedFuture(List.of());
-                            }
-                            return !found.isEmpty() && times(node).isSame(found.getFirst(), last)
-                                    ? CompletableFuture.completedFuture(
-                                            place(
-                                                    node,
-                                                    found.subList(1, found.size()),
-                                                    askedMillis))
-                                    : allTransitions(node, address, timeoutMillis);
-                        });
+                .thenCompose(answer -> {
+                    List<Transition> found = answer.orElse(null);
+                    if (found == null) {
+                        return CompletableFuture.completedFuture(List.of());
+                    }
+                    return !found.isEmpty() && times(node).isSame(found.getFirst(), last)
+                            ? CompletableFuture.completedFuture(
+                                    place(node, found.subList(1, found.size()), askedMillis))
+                            : allTransitions(node, address, timeoutMillis);
+                });
     }
 
     private CompletableFuture<List<Transition>> allTransitions(
             String node, InetSocketAddress address, long timeoutMillis) {
         long askedMillis = clock.utcMillis();
         return transitions(node, address, 0, timeoutMillis)
-                .thenApply(
-                        answer ->
-                                answer.map(found -> place(node, found, askedMillis))
-                                        .orElse(List.of()));
+                .thenApply(answer ->
+                        answer.map(found -> place(node, found, askedMillis)).orElse(List.of()));
     }
 
     private List<Transition> place(String node, List<Transition> stamped, long askedMillis) {
@@ -268,11 +252,10 @@ public final class StatusProbe implements Inspection, AutoCloseable {
     private CompletableFuture<Optional<List<Transition>>> transitions(
             String node, InetSocketAddress address, long after, long timeoutMillis) {
         return read(address, "/trace?after=" + after, timeoutMillis)
-                .handle(
-                        (answer, failure) ->
-                                answer == null || answer.statusCode() != 200
-                                        ? Optional.empty()
-                                        : Optional.of(readTransitions(node, answer.body())));
+                .handle((answer, failure) ->
+                        answer == null || answer.statusCode() != 200
+                                ? Optional.empty()
+                                : Optional.of(readTransitions(node, answer.body())));
     }
 
     private static List<Transition> readTransitions(String node, String lines) {

@@ -78,20 +78,17 @@ public final class ZooKeeperSystem implements SystemUnderTest {
 
     @Override
     public void configure(Map<String, String> options) {
-        options.forEach(
-                (name, value) -> {
-                    Optional<Reads> chosen = Reads.of(value);
-                    if (name.equals("version") && VERSION.matcher(value).matches()) {
-                        version = value;
-                    } else if (name.equals("reads") && chosen.isPresent()) {
-                        reads = chosen.get();
-                    } else {
-                        throw noOption(
-                                name,
-                                value,
-                                "version=3.9.4 (3.5.0 or later) or reads=" + Reads.labels());
-                    }
-                });
+        options.forEach((name, value) -> {
+            Optional<Reads> chosen = Reads.of(value);
+            if (name.equals("version") && VERSION.matcher(value).matches()) {
+                version = value;
+            } else if (name.equals("reads") && chosen.isPresent()) {
+                reads = chosen.get();
+            } else {
+                throw noOption(
+                        name, value, "version=3.9.4 (3.5.0 or later) or reads=" + Reads.labels());
+            }
+        });
     }
 
     @Override

@@ -124,10 +124,9 @@ public final class ClientNames {
             }
         }
         Map<Long, NavigableMap<Long, Lifetime>> byGroup = new HashMap<>();
-        byProcess.forEach(
-                (process, lifetime) ->
-                        byGroup.computeIfAbsent(groupOf(process), _ -> new TreeMap<>())
-                                .put(process, lifetime));
+        byProcess.forEach((process, lifetime) ->
+                byGroup.computeIfAbsent(groupOf(process), _ -> new TreeMap<>())
+                        .put(process, lifetime));
         return byGroup;
     }
 

@@ -110,10 +110,8 @@ public record Counterexample(
                         .orElse(null);
         List<RawStoreAnswers.Answer> kept =
                 answers.stream()
-                        .filter(
-                                answer ->
-                                        proof.stream()
-                                                .anyMatch(event -> event.index() == answer.index()))
+                        .filter(answer ->
+                                proof.stream().anyMatch(event -> event.index() == answer.index()))
                         .toList();
         return of(failure.finding(), numbers, history, wrong, null, kept);
     }
@@ -232,20 +230,17 @@ public record Counterexample(
                                 ? step
                                 : step.answered(
                                         step.elements().stream()
-                                                .filter(
-                                                        element ->
-                                                                appends.contains(
-                                                                        TxnStep.append(
-                                                                                step.key(),
-                                                                                element)))
+                                                .filter(element ->
+                                                        appends.contains(
+                                                                TxnStep.append(
+                                                                        step.key(), element)))
                                                 .toList());
         return events.stream()
-                .map(
-                        event ->
-                                event.as(
-                                        TxnStep.FUNCTION,
-                                        Value.NIL,
-                                        TxnStep.value(steps(event).stream().map(own).toList())))
+                .map(event ->
+                        event.as(
+                                TxnStep.FUNCTION,
+                                Value.NIL,
+                                TxnStep.value(steps(event).stream().map(own).toList())))
                 .toList();
     }
 
@@ -261,11 +256,10 @@ public record Counterexample(
                 .filter(event -> event.type() == HistoryEvent.Type.OK)
                 .flatMap(event -> steps(event).stream())
                 .filter(isUnwritten)
-                .forEach(
-                        step ->
-                                unwritten
-                                        .computeIfAbsent(step.key(), _ -> new HashSet<>())
-                                        .add(step.value()));
+                .forEach(step ->
+                        unwritten
+                                .computeIfAbsent(step.key(), _ -> new HashSet<>())
+                                .add(step.value()));
         List<HistoryEvent> kept = new ArrayList<>(events);
         Map<Long, Integer> invocations = new HashMap<>();
         for (int i = 0; i < events.size(); i++) {
@@ -276,15 +270,11 @@ public record Counterexample(
             }
             List<TxnStep> own =
                     steps(end).stream()
-                            .filter(
-                                    step ->
-                                            !isUnwritten.test(step)
-                                                    || !step.isOfRegister()
-                                                    || unwritten
-                                                                    .getOrDefault(
-                                                                            step.key(), Set.of())
-                                                                    .size()
-                                                            == 1)
+                            .filter(step ->
+                                    !isUnwritten.test(step)
+                                            || !step.isOfRegister()
+                                            || unwritten.getOrDefault(step.key(), Set.of()).size()
+                                                    == 1)
                             .toList();
             List<TxnStep> asked =
                     own.stream()

@@ -154,10 +154,8 @@ public record DiagnosedRun(
         Set<Rule> told = new HashSet<>(Set.of(failures.getFirst().rule()));
         Diagnosis.WrongStep step = diagnosis.step();
         return failures.stream()
-                .filter(
-                        one ->
-                                told.add(one.rule())
-                                        && (step == null || !step.words().equals(one.claim())))
+                .filter(one ->
+                        told.add(one.rule()) && (step == null || !step.words().equals(one.claim())))
                 .map(DetectedFailure::claim)
                 .toList();
     }
@@ -259,16 +257,14 @@ public record DiagnosedRun(
                 prefersMessages ? Map.of() : changes,
                 starts,
                 lanes.stream()
-                        .flatMap(
-                                lane ->
-                                        lane.logs().stream()
-                                                .map(
-                                                        line ->
-                                                                new RecordedFacts.Printed(
-                                                                        line.micros() * 1000,
-                                                                        lane.id(),
-                                                                        line.text(),
-                                                                        line.isError())))
+                        .flatMap(lane ->
+                                lane.logs().stream()
+                                        .map(line ->
+                                                new RecordedFacts.Printed(
+                                                        line.micros() * 1000,
+                                                        lane.id(),
+                                                        line.text(),
+                                                        line.isError())))
                         .toList(),
                 lanes.stream().flatMap(lane -> lane.exceptions().stream()).toList(),
                 ThreadDumps.read(run.folder(), roles.keySet()),
@@ -281,17 +277,11 @@ public record DiagnosedRun(
                         reportsLog,
                         !lanes.isEmpty(),
                         roles.keySet().stream()
-                                .anyMatch(
-                                        node ->
-                                                NodeOutput.file(run.folder(), node)
-                                                                .toFile()
-                                                                .length()
-                                                        > 0),
+                                .anyMatch(node ->
+                                        NodeOutput.file(run.folder(), node).toFile().length() > 0),
                         lanes.stream()
-                                .allMatch(
-                                        lane ->
-                                                lane.logs().size()
-                                                        < RecordedNodeActivity.LINES_MAX),
+                                .allMatch(lane ->
+                                        lane.logs().size() < RecordedNodeActivity.LINES_MAX),
                         raw.isFull(messages)),
                 SourceProjectFinder.of(run));
     }

@@ -57,12 +57,11 @@ final class DiagnosisSection {
                     part(
                             entry.title(),
                             entry.events().stream()
-                                    .map(
-                                            event ->
-                                                    Html.text(
-                                                            Diagnosis.time(event.seconds())
-                                                                    + ": "
-                                                                    + event.words()))
+                                    .map(event ->
+                                            Html.text(
+                                                    Diagnosis.time(event.seconds())
+                                                            + ": "
+                                                            + event.words()))
                                     .toList()));
         }
         return out.append(

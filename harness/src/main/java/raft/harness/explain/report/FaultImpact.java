@@ -44,15 +44,11 @@ public record FaultImpact(
                 fault -> kinds.computeIfAbsent(fault.kind(), _ -> new ArrayList<>()).add(fault));
         List<Unavailability> outages = Unavailability.of(history, MILLI);
         SortedMap<String, FaultImpact> impacts = new TreeMap<>();
-        kinds.forEach(
-                (kind, all) -> {
-                    List<Results.Outage> figures =
-                            all.stream()
-                                    .map(fault -> figures(fault, recorded, history, outages))
-                                    .toList();
-                    impacts.put(
-                            kind, of(figures, history, new FaultPeriods(history, all)::overlaps));
-                });
+        kinds.forEach((kind, all) -> {
+            List<Results.Outage> figures =
+                    all.stream().map(fault -> figures(fault, recorded, history, outages)).toList();
+            impacts.put(kind, of(figures, history, new FaultPeriods(history, all)::overlaps));
+        });
         var periods = new FaultPeriods(history, faults);
         impacts.put(NO_FAULT, of(List.of(), history, i -> !periods.overlaps(i)));
         return impacts;

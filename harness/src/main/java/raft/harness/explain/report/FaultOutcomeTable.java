@@ -54,23 +54,22 @@ final class FaultOutcomeTable {
                         .collect(
                                 Collectors.groupingBy(
                                         FaultResult::kind, TreeMap::new, Collectors.toList()));
-        kinds.forEach(
-                (kind, all) -> {
-                    long outage =
-                            all.stream()
-                                    .mapToLong(fault -> fault.worst().longestUnavailableMillis())
-                                    .max()
-                                    .orElse(-1);
-                    lines.add(
-                            String.format(
-                                    KIND,
-                                    kind,
-                                    all.size(),
-                                    provenCount(all, FaultResult::injected),
-                                    provenCount(all, FaultResult::healed),
-                                    TerminalSummary.seconds(outage)));
-                    lines.addAll(firstDoubt(all));
-                });
+        kinds.forEach((kind, all) -> {
+            long outage =
+                    all.stream()
+                            .mapToLong(fault -> fault.worst().longestUnavailableMillis())
+                            .max()
+                            .orElse(-1);
+            lines.add(
+                    String.format(
+                            KIND,
+                            kind,
+                            all.size(),
+                            provenCount(all, FaultResult::injected),
+                            provenCount(all, FaultResult::healed),
+                            TerminalSummary.seconds(outage)));
+            lines.addAll(firstDoubt(all));
+        });
         return lines;
     }
 
@@ -86,10 +85,8 @@ final class FaultOutcomeTable {
     /** Returns a line that says why one of these faults is not proven, or no line. */
     private static List<String> firstDoubt(List<FaultResult> faults) {
         return faults.stream()
-                .filter(
-                        fault ->
-                                !proven(fault.injected()).equals(YES)
-                                        && !fault.injectEvidence().isEmpty())
+                .filter(fault ->
+                        !proven(fault.injected()).equals(YES) && !fault.injectEvidence().isEmpty())
                 .map(fault -> "    " + fault.injectEvidence().getLast())
                 .limit(1)
                 .toList();

@@ -68,11 +68,8 @@ public final class HtmlPageFrame {
 
     private static Map<String, Object> withoutNan(Chart chart) {
         Map<String, Object> lines = new java.util.LinkedHashMap<>();
-        chart.lines.forEach(
-                (name, values) ->
-                        lines.put(
-                                name,
-                                values.stream().<Object>map(v -> v.isNaN() ? "" : v).toList()));
+        chart.lines.forEach((name, values) ->
+                lines.put(name, values.stream().<Object>map(v -> v.isNaN() ? "" : v).toList()));
         return Map.of("title", chart.title, "times", chart.utcSeconds, "lines", lines);
     }
 

@@ -24,13 +24,8 @@ public final class MessageAnalysisSection {
         String items =
                 Stream.of(CoverageGoal.values())
                         .filter(goal -> counts.containsKey(goal.label()))
-                        .map(
-                                goal ->
-                                        "<li>"
-                                                + goal.words()
-                                                + ": "
-                                                + counts.get(goal.label())
-                                                + "</li>")
+                        .map(goal ->
+                                "<li>" + goal.words() + ": " + counts.get(goal.label()) + "</li>")
                         .collect(Collectors.joining());
         return items.isEmpty()
                 ? ""

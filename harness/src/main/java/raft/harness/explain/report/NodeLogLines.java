@@ -22,16 +22,14 @@ public final class NodeLogLines {
     public static List<Line> between(
             Path runFolder, long fromNanos, long toNanos, Consumer<String> problems) {
         return RecordedNodeActivity.read(runFolder, Long.MAX_VALUE, problems).stream()
-                .flatMap(
-                        lane ->
-                                lane.logs().stream()
-                                        .map(
-                                                log ->
-                                                        new Line(
-                                                                log.micros() * 1000,
-                                                                lane.id(),
-                                                                log.level() > 0,
-                                                                log.text())))
+                .flatMap(lane ->
+                        lane.logs().stream()
+                                .map(log ->
+                                        new Line(
+                                                log.micros() * 1000,
+                                                lane.id(),
+                                                log.level() > 0,
+                                                log.text())))
                 .filter(line -> line.timeNanos() >= fromNanos && line.timeNanos() < toNanos)
                 .sorted(Comparator.comparingLong(Line::timeNanos))
                 .toList();

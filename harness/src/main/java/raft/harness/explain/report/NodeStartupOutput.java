@@ -50,14 +50,11 @@ public record NodeStartupOutput(List<Diagnosis.Trace> exceptions, List<String> b
                     .lines()
                     .filter(line -> !line.isBlank() && !DeliveryRules.isReport(line))
                     .limit(LINES_MAX)
-                    .map(
-                            line ->
-                                    node
-                                            + " | "
-                                            + Ascii.truncate(
-                                                    SentenceFormat.harmless(line),
-                                                    LINE_CHARS_MAX,
-                                                    "…"))
+                    .map(line ->
+                            node
+                                    + " | "
+                                    + Ascii.truncate(
+                                            SentenceFormat.harmless(line), LINE_CHARS_MAX, "…"))
                     .toList();
         } catch (IOException e) {
             return List.of();

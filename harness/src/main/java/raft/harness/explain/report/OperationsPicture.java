@@ -90,11 +90,10 @@ public final class OperationsPicture {
             Object row = alone ? operation : operation.process;
             picture.draw(operation, rows.computeIfAbsent(row, _ -> picture.blank()));
         }
-        rows.forEach(
-                (row, drawn) -> {
-                    String name = row instanceof Operation one ? name(one) : "process " + row;
-                    lines.add(picture.row(name, new String(drawn)));
-                });
+        rows.forEach((row, drawn) -> {
+            String name = row instanceof Operation one ? name(one) : "process " + row;
+            lines.add(picture.row(name, new String(drawn)));
+        });
         lines.add("");
         lines.add(TextTimeline.LEGEND);
         return lines;

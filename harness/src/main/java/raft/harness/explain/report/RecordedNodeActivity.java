@@ -250,10 +250,8 @@ record RecordedNodeActivity(
             output.read(runFolder, beginMicros, problems);
             List<Long> starts =
                     all.stream()
-                            .filter(
-                                    change ->
-                                            change.topic().equals("role")
-                                                    && change.value().isEmpty())
+                            .filter(change ->
+                                    change.topic().equals("role") && change.value().isEmpty())
                             .map(change -> change.micros() * 1000)
                             .toList();
             return new RecordedNodeActivity(

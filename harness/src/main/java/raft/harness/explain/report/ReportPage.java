@@ -517,15 +517,14 @@ public final class ReportPage {
         out.append("</tr></thead><tbody>");
         statistics
                 .functions()
-                .forEach(
-                        (f, c) -> {
-                            out.append("<tr><td>").append(Html.text(f)).append("</td>");
-                            number(out, c.invoked());
-                            number(out, c.ok());
-                            number(out, c.failed());
-                            number(out, c.unknown() + c.open());
-                            out.append("</tr>");
-                        });
+                .forEach((f, c) -> {
+                    out.append("<tr><td>").append(Html.text(f)).append("</td>");
+                    number(out, c.invoked());
+                    number(out, c.ok());
+                    number(out, c.failed());
+                    number(out, c.unknown() + c.open());
+                    out.append("</tr>");
+                });
         out.append("</tbody></table></div><p class=\"small muted\">");
         out.append(
                 String.format(
@@ -612,14 +611,11 @@ public final class ReportPage {
         out.append("<div class=\"scroll\"><table><tbody>");
         statistics.errors().entrySet().stream()
                 .limit(10)
-                .forEach(
-                        error -> {
-                            out.append("<tr>");
-                            number(out, error.getValue());
-                            out.append("<td>")
-                                    .append(Html.text(error.getKey()))
-                                    .append("</td></tr>");
-                        });
+                .forEach(error -> {
+                    out.append("<tr>");
+                    number(out, error.getValue());
+                    out.append("<td>").append(Html.text(error.getKey())).append("</td></tr>");
+                });
         out.append("</tbody></table></div>");
         if (statistics.errors().size() > 10) {
             out.append("<p class=\"small muted\">and ").append(statistics.errors().size() - 10);

@@ -196,13 +196,12 @@ public record Results(
                     : new AnomalyResult(
                             anomaly.name(),
                             anomaly.cycle().stream()
-                                    .map(
-                                            link ->
-                                                    new CycleStep(
-                                                            link.from(),
-                                                            link.to(),
-                                                            link.dependency().label(),
-                                                            link.why()))
+                                    .map(link ->
+                                            new CycleStep(
+                                                    link.from(),
+                                                    link.to(),
+                                                    link.dependency().label(),
+                                                    link.why()))
                                     .toList());
         }
     }

@@ -193,9 +193,8 @@ public final class RunList {
 
     private void save(Map<String, Line> runs) {
         StringBuilder text = new StringBuilder();
-        runs.forEach(
-                (name, line) ->
-                        text.append(String.join("\t", name, line.stamp, line.json)).append('\n'));
+        runs.forEach((name, line) ->
+                text.append(String.join("\t", name, line.stamp, line.json)).append('\n'));
         try {
             FileTools.replace(root.resolve(INDEX), text.toString());
         } catch (IOException e) {
@@ -298,10 +297,9 @@ public final class RunList {
     private List<String> namesWith(String word, boolean ofSearches) throws IOException {
         return found(load()).stream()
                 .map(Found::name)
-                .filter(
-                        name ->
-                                name.contains(word)
-                                        && SearchSummary.isSearch(root.resolve(name)) == ofSearches)
+                .filter(name ->
+                        name.contains(word)
+                                && SearchSummary.isSearch(root.resolve(name)) == ofSearches)
                 .toList();
     }
 }

@@ -233,13 +233,11 @@ public record RunParameters(
      */
     public String otherVersion(RunParameters other) {
         return versions.stream()
-                .filter(
-                        own ->
-                                other.versions.stream()
-                                        .noneMatch(
-                                                theirs ->
-                                                        (own + " ").startsWith(theirs + " ")
-                                                                || theirs.startsWith(own + " ")))
+                .filter(own ->
+                        other.versions.stream()
+                                .noneMatch(theirs ->
+                                        (own + " ").startsWith(theirs + " ")
+                                                || theirs.startsWith(own + " ")))
                 .findFirst()
                 .orElse("");
     }

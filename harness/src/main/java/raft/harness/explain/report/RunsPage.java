@@ -32,15 +32,12 @@ public final class RunsPage {
         }
         Map<String, Integer> counts = new TreeMap<>();
         runs.forEach(run -> counts.merge(run.verdict(), 1, Integer::sum));
-        counts.forEach(
-                (verdict, count) ->
-                        body.append("<li>")
-                                .append(
-                                        Html.text(
-                                                Html.verdictName(verdict).toLowerCase(Locale.ROOT)))
-                                .append(" <b>")
-                                .append(count)
-                                .append("</b></li>"));
+        counts.forEach((verdict, count) ->
+                body.append("<li>")
+                        .append(Html.text(Html.verdictName(verdict).toLowerCase(Locale.ROOT)))
+                        .append(" <b>")
+                        .append(count)
+                        .append("</b></li>"));
         body.append("</ul></div></div>");
         if (runs.isEmpty()) {
             body.append("<section><p>There are no runs yet. <code>./raft test</code> starts");
@@ -117,16 +114,15 @@ public final class RunsPage {
         body.append("<thead><tr><th>workload · faults</th>");
         columns.forEach(c -> body.append("<th>").append(Html.text(c)).append("</th>"));
         body.append("</tr></thead><tbody>");
-        rows.forEach(
-                (row, cells) -> {
-                    body.append("<tr><td>").append(Html.text(row)).append("</td>");
-                    for (String column : columns) {
-                        body.append("<td>");
-                        cell(body, cells.getOrDefault(column, List.of()));
-                        body.append("</td>");
-                    }
-                    body.append("</tr>");
-                });
+        rows.forEach((row, cells) -> {
+            body.append("<tr><td>").append(Html.text(row)).append("</td>");
+            for (String column : columns) {
+                body.append("<td>");
+                cell(body, cells.getOrDefault(column, List.of()));
+                body.append("</td>");
+            }
+            body.append("</tr>");
+        });
         body.append("</tbody></table></div></section>");
     }
 
@@ -139,11 +135,10 @@ public final class RunsPage {
         boolean violation = runs.stream().anyMatch(run -> run.verdict().equals("violation"));
         RunSummary shown =
                 runs.stream()
-                        .filter(
-                                run ->
-                                        violation
-                                                ? run.verdict().equals("violation")
-                                                : !run.verdict().equals("valid"))
+                        .filter(run ->
+                                violation
+                                        ? run.verdict().equals("violation")
+                                        : !run.verdict().equals("valid"))
                         .findFirst()
                         .orElse(runs.getFirst());
         boolean all = valid == runs.size();

@@ -93,12 +93,11 @@ public final class SourceProjectFinder {
             return recorded;
         }
         return Stream.of(runFolder, Path.of(""))
-                .flatMap(
-                        start ->
-                                Stream.iterate(
-                                        start.toAbsolutePath().normalize(),
-                                        Objects::nonNull,
-                                        Path::getParent))
+                .flatMap(start ->
+                        Stream.iterate(
+                                start.toAbsolutePath().normalize(),
+                                Objects::nonNull,
+                                Path::getParent))
                 .filter(this::holdsProject)
                 .findFirst()
                 .orElse(recorded);

@@ -120,16 +120,15 @@ public final class TerminalSummary {
 
     private static void addWhatHappened(Results results, List<String> lines) {
         results.counts()
-                .forEach(
-                        (f, byOutcome) ->
-                                lines.add(
-                                        String.format(
-                                                "  %-6s %7d   ok %d, failed %d, unknown %d",
-                                                f,
-                                                count(byOutcome, "invoke"),
-                                                count(byOutcome, "ok"),
-                                                count(byOutcome, "fail"),
-                                                count(byOutcome, "info"))));
+                .forEach((f, byOutcome) ->
+                        lines.add(
+                                String.format(
+                                        "  %-6s %7d   ok %d, failed %d, unknown %d",
+                                        f,
+                                        count(byOutcome, "invoke"),
+                                        count(byOutcome, "ok"),
+                                        count(byOutcome, "fail"),
+                                        count(byOutcome, "info"))));
         if (!results.faults().isEmpty()) {
             lines.add("");
             lines.addAll(FaultOutcomeTable.lines(results.faults()));
@@ -225,10 +224,9 @@ public final class TerminalSummary {
     /** The names of some invariants are sentences, which must not seem to hold. */
     private static boolean beginsWithInvariant(Results results) {
         return results.brokenRules().stream()
-                .anyMatch(
-                        broken ->
-                                broken.words().equals(results.reasons().getFirst())
-                                        && !Rules.speaksForItself(Rules.named(broken.rule())));
+                .anyMatch(broken ->
+                        broken.words().equals(results.reasons().getFirst())
+                                && !Rules.speaksForItself(Rules.named(broken.rule())));
     }
 
     private static String verdict(Results results) {

@@ -92,10 +92,8 @@ public final class TextTimeline {
         if (oneByOne) {
             lanes.entrySet().stream()
                     .sorted(Map.Entry.comparingByKey())
-                    .forEach(
-                            lane ->
-                                    timeline.lane(
-                                            rows.label().apply(lane.getKey()), lane.getValue()));
+                    .forEach(lane ->
+                            timeline.lane(rows.label().apply(lane.getKey()), lane.getValue()));
             timeline.lines.add("");
             timeline.lines.add(LEGEND);
         } else {

@@ -59,11 +59,10 @@ record TrafficAndDiskRecords(Path folder, long beginMicros) {
     List<FileChange> fileChanges(Collection<String> nodes) {
         return nodes.stream()
                 .map(node -> NodeOutput.file(folder, node).resolveSibling(FileChange.FILE))
-                .flatMap(
-                        file ->
-                                FileFormat.FILE_CHANGE_LINES
-                                        .readLines(file, FileChange.class, FileChange.ADDED_FIELDS)
-                                        .stream())
+                .flatMap(file ->
+                        FileFormat.FILE_CHANGE_LINES
+                                .readLines(file, FileChange.class, FileChange.ADDED_FIELDS)
+                                .stream())
                 .map(change -> change.since(beginMicros))
                 .toList();
     }

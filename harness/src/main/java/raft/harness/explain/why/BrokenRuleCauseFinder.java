@@ -225,19 +225,13 @@ final class BrokenRuleCauseFinder {
         // The judge may have seen it already. A node can handle two appends in either order.
         return shown.stream()
                 .filter(sent -> sent.is(Kind.APPEND) && sent.to().equals(node))
-                .filter(
-                        sent ->
-                                sent.end() < longest.end()
-                                        && failure.rule().equals(Rules.ACKNOWLEDGED_ARE_KEPT))
-                .filter(
-                        sent ->
-                                shown.stream()
-                                        .noneMatch(
-                                                answer ->
-                                                        answer.isNo()
-                                                                && sent.equals(
-                                                                        messages.requestOf(
-                                                                                answer))))
+                .filter(sent ->
+                        sent.end() < longest.end()
+                                && failure.rule().equals(Rules.ACKNOWLEDGED_ARE_KEPT))
+                .filter(sent ->
+                        shown.stream()
+                                .noneMatch(answer ->
+                                        answer.isNo() && sent.equals(messages.requestOf(answer))))
                 .findFirst()
                 .map(List::of)
                 .orElseGet(() -> new LogTruncationFinder(messages, longest).find(nanos));
@@ -246,11 +240,10 @@ final class BrokenRuleCauseFinder {
     /** Returns when the node last showed that it had the entries of an append. */
     private long lastHeld(SentMessage append) {
         return messages.accepted().stream()
-                .filter(
-                        one ->
-                                one.request().to().equals(node)
-                                        && one.request().term() == append.term()
-                                        && one.request().end() >= append.end())
+                .filter(one ->
+                        one.request().to().equals(node)
+                                && one.request().term() == append.term()
+                                && one.request().end() >= append.end())
                 .mapToLong(one -> one.answer().nanos())
                 .filter(answered -> answered <= nanos)
                 .reduce(append.arrivedNanos(), Math::max);
@@ -261,15 +254,11 @@ final class BrokenRuleCauseFinder {
         return List.of(Rules.ACKNOWLEDGED_ARE_KEPT, Rules.UP_TO_DATE).contains(failure.rule())
                 ? shown.stream()
                         .filter(sent -> sent.to().equals(node) && sent.carriesData())
-                        .filter(
-                                sent ->
-                                        shown.stream()
-                                                .anyMatch(
-                                                        answer ->
-                                                                answer.isYes()
-                                                                        && sent.equals(
-                                                                                messages.requestOf(
-                                                                                        answer))))
+                        .filter(sent ->
+                                shown.stream()
+                                        .anyMatch(answer ->
+                                                answer.isYes()
+                                                        && sent.equals(messages.requestOf(answer))))
                         .max(Comparator.comparingLong(SentMessage::end))
                         .orElse(null)
                 : null;
@@ -280,10 +269,8 @@ final class BrokenRuleCauseFinder {
         SentMessage longest = Objects.requireNonNull(acknowledged());
         Stream<SentMessage> promise =
                 shown.stream()
-                        .filter(
-                                sent ->
-                                        sent.equals(longest)
-                                                || longest.equals(messages.requestOf(sent)));
+                        .filter(sent ->
+                                sent.equals(longest) || longest.equals(messages.requestOf(sent)));
         String words =
                 "%s had index %d until it handled this %s; its later messages show the loss."
                         .formatted(
@@ -380,11 +367,9 @@ final class BrokenRuleCauseFinder {
                                     != null;
             return isReported
                     || facts.failures().stream()
-                            .anyMatch(
-                                    other ->
-                                            other.node().equals(node)
-                                                    && other.rule()
-                                                            .equals(Rules.ACKNOWLEDGED_ARE_KEPT));
+                            .anyMatch(other ->
+                                    other.node().equals(node)
+                                            && other.rule().equals(Rules.ACKNOWLEDGED_ARE_KEPT));
         }
         return rule.equals(Rules.ONE_VOTE) || (rule.equals(Rules.TERMS) && !hasKeptTerm(ending));
     }
@@ -394,10 +379,9 @@ final class BrokenRuleCauseFinder {
      */
     private boolean showsLogAfter(FaultSpan ending) {
         return messages.accepted().stream()
-                .filter(
-                        one ->
-                                one.request().to().equals(node)
-                                        && one.answer().nanos() > ending.installedNanos())
+                .filter(one ->
+                        one.request().to().equals(node)
+                                && one.answer().nanos() > ending.installedNanos())
                 .findFirst()
                 .map(one -> one.request().named() != null)
                 .orElse(false);
@@ -443,10 +427,9 @@ final class BrokenRuleCauseFinder {
                         .toList();
         ReconstructedRaftLogs.Event lost =
                 own.stream()
-                        .filter(
-                                event ->
-                                        event.deed() == ReconstructedRaftLogs.Deed.FORGETS
-                                                && event.nanos() >= failure.toNanos())
+                        .filter(event ->
+                                event.deed() == ReconstructedRaftLogs.Deed.FORGETS
+                                        && event.nanos() >= failure.toNanos())
                         .findFirst()
                         .orElse(null);
         long lastNanos =
@@ -644,10 +627,9 @@ final class BrokenRuleCauseFinder {
         Rule rule = failure.rule();
         if (rule.equals(Rules.COMMIT_RULE) || rule.equals(Rules.COMMITTED_ON_MAJORITY)) {
             return logs.events()
-                    .filter(
-                            event ->
-                                    event.deed() == ReconstructedRaftLogs.Deed.COMMITS
-                                            && event.node().equals(node))
+                    .filter(event ->
+                            event.deed() == ReconstructedRaftLogs.Deed.COMMITS
+                                    && event.node().equals(node))
                     .filter(event -> event.nanos() <= nanos + MILLI)
                     .map(ReconstructedRaftLogs.Event::entry)
                     .reduce((_, last) -> last)

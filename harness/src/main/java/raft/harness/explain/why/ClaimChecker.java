@@ -115,24 +115,22 @@ record ClaimChecker(RecordedFacts facts, MessageIndex messages, HealthyBaseline 
                             .reduce(Long.MIN_VALUE, Math::max);
             return facts.reportsAt(claim.node(), startNanos)
                     && facts.changes().getOrDefault(claim.node(), List.of()).stream()
-                            .noneMatch(
-                                    change ->
-                                            change.micros() * 1000 == startNanos
-                                                    && change.topic().equals("log")
-                                                    && change.value().equals(claim.subject()));
+                            .noneMatch(change ->
+                                    change.micros() * 1000 == startNanos
+                                            && change.topic().equals("log")
+                                            && change.value().equals(claim.subject()));
         }
         return sent(claim).anyMatch(sent -> messages.showsLackOf(entry, sent));
     }
 
     private Stream<LinkTraffic> traffic(NonOccurrenceClaim claim) {
         return facts.links().traffic().stream()
-                .filter(
-                        one ->
-                                claim.covers(
-                                        one.from(),
-                                        one.to(),
-                                        one.firstMicros() * 1000,
-                                        one.lastMicros() * 1000));
+                .filter(one ->
+                        claim.covers(
+                                one.from(),
+                                one.to(),
+                                one.firstMicros() * 1000,
+                                one.lastMicros() * 1000));
     }
 
     private Stream<SentMessage> sent(NonOccurrenceClaim claim) {

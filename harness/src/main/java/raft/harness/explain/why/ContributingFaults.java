@@ -56,10 +56,9 @@ final class ContributingFaults {
         long nanos = step.nanos();
         return evidence.logs().of(entry).stream()
                 .limit(1)
-                .flatMap(
-                        birth ->
-                                facts.nodes().stream()
-                                        .map(node -> facts.ending(node, birth.nanos(), nanos)))
+                .flatMap(birth ->
+                        facts.nodes().stream()
+                                .map(node -> facts.ending(node, birth.nanos(), nanos)))
                 .filter(fault -> fault != null && fault.isPowerLoss())
                 .findFirst()
                 .orElse(null);
@@ -95,23 +94,20 @@ final class ContributingFaults {
             return "";
         }
         return facts.faults().reversed().stream()
-                .filter(
-                        fault ->
-                                fault.tookEffect(failure.toNanos())
-                                        && fault.isOf(FaultKind.Family.DISK)
-                                        && !fault.isPowerLoss())
-                .filter(
-                        fault ->
-                                !fault.kind().startsWith(FaultKind.DISK_SLOW.label())
-                                        && fault.effect().disks().contains(failure.node()))
+                .filter(fault ->
+                        fault.tookEffect(failure.toNanos())
+                                && fault.isOf(FaultKind.Family.DISK)
+                                && !fault.isPowerLoss())
+                .filter(fault ->
+                        !fault.kind().startsWith(FaultKind.DISK_SLOW.label())
+                                && fault.effect().disks().contains(failure.node()))
                 .findFirst()
-                .map(
-                        fault ->
-                                "At %s, %s hit %s."
-                                        .formatted(
-                                                SentenceFormat.time(fault.askedNanos()),
-                                                fault.kind(),
-                                                failure.node()))
+                .map(fault ->
+                        "At %s, %s hit %s."
+                                .formatted(
+                                        SentenceFormat.time(fault.askedNanos()),
+                                        fault.kind(),
+                                        failure.node()))
                 .orElse("");
     }
 

@@ -39,11 +39,8 @@ final class CrashAnalysis {
                 facts.exceptions().stream()
                         .filter(one -> one.node().equals(crash.node()) && one.isUncaught())
                         .filter(one -> one.nanos() != RecordedFacts.Thrown.UNKNOWN_TIME)
-                        .filter(
-                                one ->
-                                        one.nanos()
-                                                < crash.toNanos()
-                                                        + FailureDiagnoser.JUDGES_LAG_NANOS)
+                        .filter(one ->
+                                one.nanos() < crash.toNanos() + FailureDiagnoser.JUDGES_LAG_NANOS)
                         .toList();
         return thrown.stream()
                 .filter(one -> one.words().equals(thrown.getLast().words()))

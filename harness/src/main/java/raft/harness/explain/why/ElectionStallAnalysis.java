@@ -51,13 +51,12 @@ final class ElectionStallAnalysis {
         String candidate = vote.to();
         List<String> voters =
                 stall
-                        .all(
-                                other ->
-                                        other.is(Kind.VOTE_ANSWER)
-                                                && other.isYes()
-                                                && other.to().equals(candidate)
-                                                && other.term() == vote.term()
-                                                && isInTime(other))
+                        .all(other ->
+                                other.is(Kind.VOTE_ANSWER)
+                                        && other.isYes()
+                                        && other.to().equals(candidate)
+                                        && other.term() == vote.term()
+                                        && isInTime(other))
                         .stream()
                         .map(SentMessage::from)
                         .distinct()
@@ -95,10 +94,8 @@ final class ElectionStallAnalysis {
         long count = flow.all().stream().filter(sent -> sent.term() == last.term()).count();
         boolean lasts =
                 flow.all().stream()
-                        .anyMatch(
-                                sent ->
-                                        sent.term() == last.term()
-                                                && sent.nanos() <= stall.fromNanos);
+                        .anyMatch(sent ->
+                                sent.term() == last.term() && sent.nanos() <= stall.fromNanos);
         String words =
                 "%s asked %s for its vote %d times in the same term %d. A new election needs a new term."
                         .formatted(last.from(), last.to(), count, last.term());
@@ -114,10 +111,8 @@ final class ElectionStallAnalysis {
         String voter = refusal.from();
         SentMessage request =
                 requests.stream()
-                        .filter(
-                                sent ->
-                                        sent.isOn(refusal.to(), voter)
-                                                && sent.term() == refusal.term())
+                        .filter(sent ->
+                                sent.isOn(refusal.to(), voter) && sent.term() == refusal.term())
                         .findFirst()
                         .orElse(null);
         LogEntryId theirs = request == null ? null : request.logEnd();
@@ -159,11 +154,10 @@ final class ElectionStallAnalysis {
     private Stream<SuspectNodeAction> unanswered(MessagesDuringStall flow) {
         List<SentMessage> got =
                 flow.all().stream()
-                        .filter(
-                                sent ->
-                                        sent.nanos() > stall.fromNanos
-                                                && sent.hasArrived()
-                                                && messages.mayAskForVote(sent))
+                        .filter(sent ->
+                                sent.nanos() > stall.fromNanos
+                                        && sent.hasArrived()
+                                        && messages.mayAskForVote(sent))
                         .toList();
         if (got.size() < StallPeriod.REPEATS_MIN || mayRefuseSilently(got.getLast())) {
             return Stream.empty();
@@ -190,10 +184,8 @@ final class ElectionStallAnalysis {
                 && requests.stream()
                         .filter(sent -> sent.from().equals(request.to()))
                         .map(SentMessage::logEnd)
-                        .anyMatch(
-                                ours ->
-                                        ours != null
-                                                && LogEntryId.BY_AGE.compare(ours, theirs) > 0);
+                        .anyMatch(ours ->
+                                ours != null && LogEntryId.BY_AGE.compare(ours, theirs) > 0);
     }
 
     /**
@@ -203,11 +195,10 @@ final class ElectionStallAnalysis {
     private Stream<SuspectNodeAction> passiveVoter(String voter) {
         List<SentMessage> answers =
                 stall.recent.stream()
-                        .filter(
-                                sent ->
-                                        sent.isOfElection()
-                                                && sent.from().equals(voter)
-                                                && stall.present.contains(sent.to()))
+                        .filter(sent ->
+                                sent.isOfElection()
+                                        && sent.from().equals(voter)
+                                        && stall.present.contains(sent.to()))
                         .toList();
         if (answers.size() < StallPeriod.REPEATS_MIN
                 || !answers.stream().allMatch(SentMessage::isNo)) {
@@ -263,31 +254,25 @@ final class ElectionStallAnalysis {
                                 SentenceFormat.list(stall.present));
         NonOccurrenceClaim[] claims =
                 stall.present.stream()
-                        .flatMap(
-                                node ->
-                                        Stream.of(
-                                                absent(NonOccurrenceClaim.Kind.NO_LEADER, node, ""),
-                                                absent(
-                                                        NonOccurrenceClaim.Kind.NO_CANDIDACY,
-                                                        node,
-                                                        "")))
+                        .flatMap(node ->
+                                Stream.of(
+                                        absent(NonOccurrenceClaim.Kind.NO_LEADER, node, ""),
+                                        absent(NonOccurrenceClaim.Kind.NO_CANDIDACY, node, "")))
                         .toArray(NonOccurrenceClaim[]::new);
         return Streams.findLast(
                         messages.stream()
-                                .filter(
-                                        sent ->
-                                                (sent.is(Kind.VOTE_REQUEST) || sent.is(Kind.APPEND))
-                                                        && stall.present.contains(sent.from())))
+                                .filter(sent ->
+                                        (sent.is(Kind.VOTE_REQUEST) || sent.is(Kind.APPEND))
+                                                && stall.present.contains(sent.from())))
                 .stream()
-                .map(
-                        last ->
-                                fails(
-                                                last.from(),
-                                                Behaviour.STOPS,
-                                                words,
-                                                SourcePattern.ELECTION_TIMER,
-                                                SourcePattern.START_ELECTION)
-                                        .claiming(claims));
+                .map(last ->
+                        fails(
+                                        last.from(),
+                                        Behaviour.STOPS,
+                                        words,
+                                        SourcePattern.ELECTION_TIMER,
+                                        SourcePattern.START_ELECTION)
+                                .claiming(claims));
     }
 
     private NonOccurrenceClaim absent(NonOccurrenceClaim.Kind kind, String node, String peer) {

@@ -231,13 +231,10 @@ public final class FailureDiagnoser {
         List<String> names =
                 facts.failures().stream()
                         .filter(one -> !one.isOfHistory() && !one.rule().equals(failure.rule()))
-                        .filter(
-                                one ->
-                                        step == null
-                                                || !(one.claim().equals(step.words())
-                                                        || one.rule()
-                                                                .name()
-                                                                .equals(step.rule().name())))
+                        .filter(one ->
+                                step == null
+                                        || !(one.claim().equals(step.words())
+                                                || one.rule().name().equals(step.rule().name())))
                         .map(one -> one.rule().name())
                         .distinct()
                         .toList();
@@ -298,16 +295,14 @@ public final class FailureDiagnoser {
         Set<String> seen = new HashSet<>();
         Stream<SentMessage> before =
                 facts.messages().reversed().stream()
-                        .filter(
-                                sent ->
-                                        failure.hasMoment()
-                                                && sent.nanos() <= nanos + 999_999
-                                                && sent.nanos() > nanos - JUDGES_LAG_NANOS)
-                        .filter(
-                                sent ->
-                                        node.isEmpty()
-                                                || sent.from().equals(node)
-                                                || sent.to().equals(node))
+                        .filter(sent ->
+                                failure.hasMoment()
+                                        && sent.nanos() <= nanos + 999_999
+                                        && sent.nanos() > nanos - JUDGES_LAG_NANOS)
+                        .filter(sent ->
+                                node.isEmpty()
+                                        || sent.from().equals(node)
+                                        || sent.to().equals(node))
                         .filter(sent -> seen.add(sent.from() + sent.to() + sent.words()))
                         .limit(MESSAGES_AROUND);
         return Stream.concat(proof.stream(), before)
@@ -315,18 +310,17 @@ public final class FailureDiagnoser {
                 .sorted(
                         Comparator.comparingLong(SentMessage::nanos)
                                 .thenComparingLong(SentMessage::arrivedNanos))
-                .map(
-                        sent ->
-                                new Message(
-                                        sent.nanos() / 1e9,
-                                        sent.arrivedNanos() == SentMessage.LOST
-                                                ? null
-                                                : sent.arrivedNanos() / 1e9,
-                                        sent.from(),
-                                        sent.to(),
-                                        sent.words(),
-                                        SentenceFormat.harmless(sent.content()),
-                                        proof.contains(sent)))
+                .map(sent ->
+                        new Message(
+                                sent.nanos() / 1e9,
+                                sent.arrivedNanos() == SentMessage.LOST
+                                        ? null
+                                        : sent.arrivedNanos() / 1e9,
+                                sent.from(),
+                                sent.to(),
+                                sent.words(),
+                                SentenceFormat.harmless(sent.content()),
+                                proof.contains(sent)))
                 .toList();
     }
 

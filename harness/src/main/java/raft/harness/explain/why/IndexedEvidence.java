@@ -76,20 +76,18 @@ record IndexedEvidence(
         }
         List<LogEntryId> twins =
                 writes.entriesOf(source.invocation()).stream()
-                        .filter(
-                                entry ->
-                                        logs.isCommitted(entry)
-                                                && logs.of(entry).getFirst().nanos()
-                                                        < wrong.first().end().timeNanos())
+                        .filter(entry ->
+                                logs.isCommitted(entry)
+                                        && logs.of(entry).getFirst().nanos()
+                                                < wrong.first().end().timeNanos())
                         .toList();
         boolean isBetween =
                 twins.size() >= 2
                         && writes.entriesOf(lacked.invocation()).stream()
                                 .filter(logs::isCommitted)
-                                .anyMatch(
-                                        entry ->
-                                                entry.index() > twins.getFirst().index()
-                                                        && entry.index() < twins.getLast().index());
+                                .anyMatch(entry ->
+                                        entry.index() > twins.getFirst().index()
+                                                && entry.index() < twins.getLast().index());
         return isBetween ? twins.getLast() : null;
     }
 
@@ -132,26 +130,20 @@ record IndexedEvidence(
                         .toList();
         boolean hadPartition =
                 facts.faults().stream()
-                        .anyMatch(
-                                fault ->
-                                        fault.mayBeActive(from, to)
-                                                && fault.effect().sort() == FaultEffect.Sort.CUT);
+                        .anyMatch(fault ->
+                                fault.mayBeActive(from, to)
+                                        && fault.effect().sort() == FaultEffect.Sort.CUT);
         boolean hitMajority =
                 endings.stream()
-                        .anyMatch(
-                                one ->
-                                        endings.stream()
-                                                        .filter(
-                                                                other ->
-                                                                        !hadPartition
-                                                                                || other
-                                                                                        .mayBeActive(
-                                                                                                one
-                                                                                                        .askedNanos(),
-                                                                                                one
-                                                                                                        .askedNanos()))
-                                                        .count()
-                                                > facts.nodes().size() / 2);
+                        .anyMatch(one ->
+                                endings.stream()
+                                                .filter(other ->
+                                                        !hadPartition
+                                                                || other.mayBeActive(
+                                                                        one.askedNanos(),
+                                                                        one.askedNanos()))
+                                                .count()
+                                        > facts.nodes().size() / 2);
         return hitMajority ? facts.ending(answer.node(), from, to) : null;
     }
 
@@ -170,25 +162,17 @@ record IndexedEvidence(
                 facts.writeNanos(restartNanos, Long.MAX_VALUE).findFirst().orElse(Long.MAX_VALUE);
         boolean persists =
                 facts.wrongAnswers().stream()
-                        .filter(
-                                wrong ->
-                                        wrong.write() != null
-                                                && wrong.write().end().timeNanos() < restartNanos)
+                        .filter(wrong ->
+                                wrong.write() != null
+                                        && wrong.write().end().timeNanos() < restartNanos)
                         .map(WrongAnswer::first)
-                        .anyMatch(
-                                first ->
-                                        !first.isRead()
-                                                || facts.successes(writtenNanos, Long.MAX_VALUE)
-                                                        .anyMatch(
-                                                                event ->
-                                                                        event.key()
-                                                                                        .equals(
-                                                                                                first.end()
-                                                                                                        .key())
-                                                                                && event.value()
-                                                                                        .equals(
-                                                                                                first
-                                                                                                        .found())));
+                        .anyMatch(first ->
+                                !first.isRead()
+                                        || facts.successes(writtenNanos, Long.MAX_VALUE)
+                                                .anyMatch(event ->
+                                                        event.key().equals(first.end().key())
+                                                                && event.value()
+                                                                        .equals(first.found())));
         return persists ? null : ending;
     }
 
@@ -237,10 +221,9 @@ record IndexedEvidence(
                         && role.isLeader()
                         && role.term() > 0
                         && LeadershipPeriod.upTo(facts.roles(), nanos / 1000).stream()
-                                .anyMatch(
-                                        other ->
-                                                other.term() > role.term()
-                                                        && !other.node().equals(answer.node()));
+                                .anyMatch(other ->
+                                        other.term() > role.term()
+                                                && !other.node().equals(answer.node()));
         return isDeposed || facts.isCutOff(answer.node(), answer.invocation().timeNanos(), nanos);
     }
 }

@@ -25,10 +25,9 @@ final class LastKnownNodeState {
         long began =
                 step.messages().stream()
                         .filter(_ -> !asks)
-                        .filter(
-                                sent ->
-                                        sent.to().equals(node)
-                                                && sent.arrivedNanos() <= step.nanos() + 999_999)
+                        .filter(sent ->
+                                sent.to().equals(node)
+                                        && sent.arrivedNanos() <= step.nanos() + 999_999)
                         .mapToLong(SentMessage::arrivedNanos)
                         .max()
                         .orElse(step.nanos());
@@ -94,10 +93,9 @@ final class LastKnownNodeState {
         return snapshot != null
                 && evidence.logs()
                         .events()
-                        .noneMatch(
-                                event ->
-                                        event.node().equals(node)
-                                                && event.nanos() > snapshot.arrivedNanos()
-                                                && event.nanos() < nanos);
+                        .noneMatch(event ->
+                                event.node().equals(node)
+                                        && event.nanos() > snapshot.arrivedNanos()
+                                        && event.nanos() < nanos);
     }
 }

@@ -92,11 +92,10 @@ final class LogDivergenceAnalysis {
         }
         for (SentMessage vote :
                 messages.stream()
-                        .filter(
-                                sent ->
-                                        sent.is(Kind.VOTE_ANSWER)
-                                                && sent.isYes()
-                                                && sent.nanos() < untilNanos)
+                        .filter(sent ->
+                                sent.is(Kind.VOTE_ANSWER)
+                                        && sent.isYes()
+                                        && sent.nanos() < untilNanos)
                         .toList()) {
             String candidate = vote.to();
             SentMessage request =
@@ -120,12 +119,9 @@ final class LogDivergenceAnalysis {
                             != null;
             boolean hasRival =
                     logs.rivals(entry)
-                            .anyMatch(
-                                    rival ->
-                                            logs.first(
-                                                            rival,
-                                                            event -> event.node().equals(candidate))
-                                                    != null);
+                            .anyMatch(rival ->
+                                    logs.first(rival, event -> event.node().equals(candidate))
+                                            != null);
             // A snapshot gives the candidate entries that no append has shown.
             boolean hadSnapshot =
                     messages.lastReceived(candidate, vote.nanos(), sent -> sent.is(Kind.SNAPSHOT))

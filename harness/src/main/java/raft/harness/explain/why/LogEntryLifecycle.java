@@ -48,11 +48,9 @@ final class LogEntryLifecycle {
         }
         List<Event> told =
                 events.stream()
-                        .filter(
-                                event ->
-                                        !event.equals(birth)
-                                                && (event.deed() != Deed.COMMITS
-                                                        || event.equals(commit)))
+                        .filter(event ->
+                                !event.equals(birth)
+                                        && (event.deed() != Deed.COMMITS || event.equals(commit)))
                         .toList();
         Call write = evidence.writes().in(entry);
         if (write != null && write.isAcknowledged()) {
@@ -100,10 +98,9 @@ final class LogEntryLifecycle {
 
     private static boolean isAnyBetween(List<Line> lines, Event first, Event last) {
         return lines.stream()
-                .anyMatch(
-                        line ->
-                                line.seconds() > first.nanos() / 1e9
-                                        && line.seconds() <= last.nanos() / 1e9);
+                .anyMatch(line ->
+                        line.seconds() > first.nanos() / 1e9
+                                && line.seconds() <= last.nanos() / 1e9);
     }
 
     /** Adds the first snapshot of each node that may cover the entry. */
@@ -113,44 +110,35 @@ final class LogEntryLifecycle {
         for (String node : evidence.facts().nodes()) {
             evidence.messages().stream()
                     .filter(sent -> sent.is(RaftFields.Kind.SNAPSHOT) && sent.to().equals(node))
-                    .filter(
-                            sent ->
-                                    sent.arrivedNanos() >= bornNanos
-                                            && sent.arrivedNanos() <= untilNanos)
-                    .filter(
-                            sent ->
-                                    sent.index() == SentMessage.NONE
-                                            || sent.index() >= entry.index())
+                    .filter(sent ->
+                            sent.arrivedNanos() >= bornNanos && sent.arrivedNanos() <= untilNanos)
+                    .filter(sent ->
+                            sent.index() == SentMessage.NONE || sent.index() >= entry.index())
                     .findFirst()
-                    .ifPresent(
-                            sent ->
-                                    lines.add(
-                                            new Line(
-                                                    sent.arrivedNanos() / 1e9,
-                                                    node,
-                                                    node
-                                                            + " got a snapshot from "
-                                                            + sent.from()
-                                                            + (sent.index() == SentMessage.NONE
-                                                                    ? ""
-                                                                    : ", up to index "
-                                                                            + sent.index()))));
+                    .ifPresent(sent ->
+                            lines.add(
+                                    new Line(
+                                            sent.arrivedNanos() / 1e9,
+                                            node,
+                                            node
+                                                    + " got a snapshot from "
+                                                    + sent.from()
+                                                    + (sent.index() == SentMessage.NONE
+                                                            ? ""
+                                                            : ", up to index " + sent.index()))));
             reports(evidence, node, "snapshot", bornNanos, untilNanos)
-                    .filter(
-                            change ->
-                                    ReconstructedRaftLogs.index(change) >= entry.index()
-                                            && ReconstructedRaftLogs.index(change)
-                                                    != ReconstructedRaftLogs.NO_INDEX)
+                    .filter(change ->
+                            ReconstructedRaftLogs.index(change) >= entry.index()
+                                    && ReconstructedRaftLogs.index(change)
+                                            != ReconstructedRaftLogs.NO_INDEX)
                     .findFirst()
-                    .ifPresent(
-                            change ->
-                                    lines.add(
-                                            reported(
-                                                    change,
-                                                    node,
-                                                    "had a snapshot up to index "
-                                                            + ReconstructedRaftLogs.index(
-                                                                    change))));
+                    .ifPresent(change ->
+                            lines.add(
+                                    reported(
+                                            change,
+                                            node,
+                                            "had a snapshot up to index "
+                                                    + ReconstructedRaftLogs.index(change))));
         }
     }
 
@@ -165,15 +153,13 @@ final class LogEntryLifecycle {
         for (String node : evidence.facts().nodes()) {
             reports(evidence, node, "config", bornNanos, untilNanos)
                     .findFirst()
-                    .ifPresent(
-                            change ->
-                                    lines.add(
-                                            reported(
-                                                    change,
-                                                    node,
-                                                    "reported "
-                                                            + SentenceFormat.harmless(
-                                                                    change.words()))));
+                    .ifPresent(change ->
+                            lines.add(
+                                    reported(
+                                            change,
+                                            node,
+                                            "reported "
+                                                    + SentenceFormat.harmless(change.words()))));
         }
         MembershipChanges members = new MembershipChanges(evidence, bornNanos, untilNanos);
         lines.addAll(members.lines());
@@ -202,11 +188,10 @@ final class LogEntryLifecycle {
     private static Stream<LogOrVoteChange> reports(
             IndexedEvidence evidence, String node, String topic, long fromNanos, long toNanos) {
         return evidence.facts().changes().getOrDefault(node, List.of()).stream()
-                .filter(
-                        change ->
-                                change.topic().equals(topic)
-                                        && change.micros() * 1000 >= fromNanos
-                                        && change.micros() * 1000 <= toNanos);
+                .filter(change ->
+                        change.topic().equals(topic)
+                                && change.micros() * 1000 >= fromNanos
+                                && change.micros() * 1000 <= toNanos);
     }
 
     private static boolean isOfAuthor(RecordedFacts facts, Event event) {

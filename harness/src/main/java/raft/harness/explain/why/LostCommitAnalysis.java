@@ -33,11 +33,10 @@ final class LostCommitAnalysis {
                 entry == null
                         ? null
                         : messages.stream()
-                                .filter(
-                                        sent ->
-                                                sent.is(Kind.APPEND)
-                                                        && sent.term() >= entry.term()
-                                                        && sent.commit() >= entry.index())
+                                .filter(sent ->
+                                        sent.is(Kind.APPEND)
+                                                && sent.term() >= entry.term()
+                                                && sent.commit() >= entry.index())
                                 .findFirst()
                                 .orElse(null);
         if (entry == null
@@ -53,17 +52,15 @@ final class LostCommitAnalysis {
         }
         List<String> reached =
                 messages.stream()
-                        .filter(
-                                sent ->
-                                        sent.arrivedNanos() <= commit.nanos()
-                                                && sent.term() == entry.term())
-                        .filter(
-                                sent ->
-                                        sent.is(Kind.APPEND)
-                                                ? sent.end() >= entry.index()
-                                                : sent.is(Kind.SNAPSHOT)
-                                                        && (sent.index() == SentMessage.NONE
-                                                                || sent.index() >= entry.index()))
+                        .filter(sent ->
+                                sent.arrivedNanos() <= commit.nanos()
+                                        && sent.term() == entry.term())
+                        .filter(sent ->
+                                sent.is(Kind.APPEND)
+                                        ? sent.end() >= entry.index()
+                                        : sent.is(Kind.SNAPSHOT)
+                                                && (sent.index() == SentMessage.NONE
+                                                        || sent.index() >= entry.index()))
                         .map(SentMessage::to)
                         .distinct()
                         .sorted()
@@ -157,24 +154,19 @@ final class LostCommitAnalysis {
         // A leader need not save an entry that a majority has without it (thesis §10.2.1).
         long otherCount =
                 facts.nodes().stream()
-                        .filter(
-                                node ->
-                                        !node.equals(leader)
-                                                && evidence.logs().has(node, entry, nanos + 1))
+                        .filter(node ->
+                                !node.equals(leader) && evidence.logs().has(node, entry, nanos + 1))
                         .count();
         // Once another leader has changed its log, the loss may be that leader's work.
         SentMessage sign =
                 messages.stream()
-                        .filter(
-                                sent ->
-                                        sent.from().equals(leader)
-                                                && sent.nanos() > nanos
-                                                && sent.nanos() <= untilNanos)
+                        .filter(sent ->
+                                sent.from().equals(leader)
+                                        && sent.nanos() > nanos
+                                        && sent.nanos() <= untilNanos)
                         .takeWhile(sent -> !(sent.is(Kind.APPEND_ANSWER) && sent.isYes()))
-                        .filter(
-                                sent ->
-                                        messages.showsLackOf(entry, sent)
-                                                || votesWithout(entry, sent))
+                        .filter(sent ->
+                                messages.showsLackOf(entry, sent) || votesWithout(entry, sent))
                         .min(Comparator.comparing(sent -> sent.is(Kind.VOTE_ANSWER)))
                         .orElse(null);
         FaultSpan ending = sign == null ? null : facts.ending(leader, nanos, sign.nanos());
@@ -215,10 +207,9 @@ final class LostCommitAnalysis {
         return vote.is(Kind.VOTE_ANSWER)
                 && vote.isYes()
                 && messages.stream()
-                        .anyMatch(
-                                sent ->
-                                        sent.from().equals(vote.to())
-                                                && sent.term() == vote.term()
-                                                && messages.showsLackOf(entry, sent));
+                        .anyMatch(sent ->
+                                sent.from().equals(vote.to())
+                                        && sent.term() == vote.term()
+                                        && messages.showsLackOf(entry, sent));
     }
 }

@@ -59,12 +59,10 @@ final class MembershipChanges {
     String words() {
         return requests.stream()
                 .skip(Math.max(0, requests.size() - REQUESTS_TOLD))
-                .map(
-                        one ->
-                                "At %s, %s."
-                                        .formatted(
-                                                SentenceFormat.time(one.fault.askedNanos()),
-                                                one.words()))
+                .map(one ->
+                        "At %s, %s."
+                                .formatted(
+                                        SentenceFormat.time(one.fault.askedNanos()), one.words()))
                 .collect(Collectors.joining(" "));
     }
 
@@ -72,22 +70,20 @@ final class MembershipChanges {
     String electors(SentMessage append) {
         List<SentMessage> votes =
                 evidence.messages().stream()
-                        .filter(
-                                sent ->
-                                        sent.is(Kind.VOTE_ANSWER)
-                                                && sent.isYes()
-                                                && sent.term() != SentMessage.NONE)
+                        .filter(sent ->
+                                sent.is(Kind.VOTE_ANSWER)
+                                        && sent.isYes()
+                                        && sent.term() != SentMessage.NONE)
                         .toList();
         if (votes.isEmpty() || append.nanos() < 0) {
             return "";
         }
         List<String> voters =
                 votes.stream()
-                        .filter(
-                                vote ->
-                                        vote.to().equals(append.from())
-                                                && vote.term() == append.term()
-                                                && vote.arrivedNanos() <= append.nanos())
+                        .filter(vote ->
+                                vote.to().equals(append.from())
+                                        && vote.term() == append.term()
+                                        && vote.arrivedNanos() <= append.nanos())
                         .map(SentMessage::from)
                         .distinct()
                         .sorted()
@@ -115,12 +111,10 @@ final class MembershipChanges {
             long untilNanos = second.fault.activeUntil(Long.MAX_VALUE);
             boolean hasServed =
                     facts.successes(nanos, untilNanos)
-                            .anyMatch(
-                                    event ->
-                                            leader.equals(event.node())
-                                                    && !event.f().equals("read")
-                                                    && facts.mayLackMajority(
-                                                            leader, event.timeNanos()));
+                            .anyMatch(event ->
+                                    leader.equals(event.node())
+                                            && !event.f().equals("read")
+                                            && facts.mayLackMajority(leader, event.timeNanos()));
             if (hasServed && leader.equals(first.removal.via())) {
                 String words =
                         "%s was asked to remove %s, and %s later %s too. It then acknowledged writes without a majority of the old members."

@@ -52,9 +52,8 @@ final class MessageIndex {
                     (one, other) -> one.arrivedNanos() == SentMessage.LOST ? other : one);
             raftFields
                     .names()
-                    .forEach(
-                            (word, own) ->
-                                    names.computeIfAbsent(word, _ -> new HashSet<>()).addAll(own));
+                    .forEach((word, own) ->
+                            names.computeIfAbsent(word, _ -> new HashSet<>()).addAll(own));
             SentMessage request = requestOf(sent);
             boolean accepts =
                     request != null
@@ -124,10 +123,8 @@ final class MessageIndex {
                 ? last != null && LogEntryId.BY_AGE.compare(last, entry) < 0
                 : sent.term() > entry.term()
                         && sent.entries().stream()
-                                .anyMatch(
-                                        own ->
-                                                own.term() == sent.term()
-                                                        && own.index() <= entry.index());
+                                .anyMatch(own ->
+                                        own.term() == sent.term() && own.index() <= entry.index());
     }
 
     /** Returns the program's own words for each of the paper's. */

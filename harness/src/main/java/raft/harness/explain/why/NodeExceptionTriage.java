@@ -175,10 +175,9 @@ public final class NodeExceptionTriage {
         for (String one : facts.nodes()) {
             LongSummaryStatistics times =
                     same.stream()
-                            .filter(
-                                    thrown ->
-                                            thrown.node().equals(one)
-                                                    && thrown.nanos() != Thrown.UNKNOWN_TIME)
+                            .filter(thrown ->
+                                    thrown.node().equals(one)
+                                            && thrown.nanos() != Thrown.UNKNOWN_TIME)
                             .mapToLong(Thrown::nanos)
                             .summaryStatistics();
             if (times.getCount() == 0) {
@@ -206,9 +205,8 @@ public final class NodeExceptionTriage {
         StackTraceParser.Frame inner =
                 frames.stream()
                         .min(
-                                Comparator.comparing(
-                                        (StackTraceParser.Frame frame) ->
-                                                frame.isOfLibrary() && !frame.isOfRaft()))
+                                Comparator.comparing((StackTraceParser.Frame frame) ->
+                                        frame.isOfLibrary() && !frame.isOfRaft()))
                         .orElse(null);
         // The frame of a Raft library says more than the line that has called it.
         boolean lacksSource =
@@ -223,10 +221,8 @@ public final class NodeExceptionTriage {
                                         Stream.of(inner.pointer(SourceLocator.THREW)),
                                         own.stream()
                                                 .limit(1)
-                                                .map(
-                                                        place ->
-                                                                place.because(
-                                                                        "is further up its stack")))
+                                                .map(place ->
+                                                        place.because("is further up its stack")))
                                 .toList()
                         : own;
         // The folders in a stack are those of a build or a container, and may not exist here.

@@ -64,25 +64,17 @@ final class NodeOutputExcerpts {
     static List<Printed> plain(RecordedFacts facts, Predicate<Printed> fits) {
         Set<String> ofTraces =
                 facts.exceptions().stream()
-                        .flatMap(
-                                thrown ->
-                                        (thrown.trace() + "\n" + thrown.words())
-                                                .lines()
-                                                .map(line -> thrown.node() + line))
+                        .flatMap(thrown ->
+                                (thrown.trace() + "\n" + thrown.words())
+                                        .lines()
+                                        .map(line -> thrown.node() + line))
                         .collect(Collectors.toSet());
         return facts.output().stream()
                 .filter(fits)
-                .filter(
-                        line ->
-                                !line.text().isBlank()
-                                        && !ofTraces.contains(line.node() + line.text()))
-                .map(
-                        line ->
-                                new Printed(
-                                        line.nanos(),
-                                        line.node(),
-                                        gist(line.text()),
-                                        line.isError()))
+                .filter(line ->
+                        !line.text().isBlank() && !ofTraces.contains(line.node() + line.text()))
+                .map(line ->
+                        new Printed(line.nanos(), line.node(), gist(line.text()), line.isError()))
                 .toList();
     }
 
@@ -130,9 +122,8 @@ final class NodeOutputExcerpts {
         Stream<Printed> telling =
                 near.stream()
                         .sorted(
-                                Comparator.comparing(
-                                                (Printed line) ->
-                                                        !TELLING.matcher(line.text()).find())
+                                Comparator.comparing((Printed line) ->
+                                                !TELLING.matcher(line.text()).find())
                                         .thenComparingLong(line -> Math.abs(line.nanos() - nanos)));
         List<Printed> errors = rareErrors(facts, nodes, failureNanos);
         Set<Printed> chosen =
@@ -166,9 +157,8 @@ final class NodeOutputExcerpts {
         return byTemplate.values().stream()
                 .filter(same -> same.size() <= RARE_COUNT_MAX)
                 .sorted(
-                        Comparator.comparing(
-                                        (List<Printed> same) ->
-                                                !nodes.contains(same.getLast().node()))
+                        Comparator.comparing((List<Printed> same) ->
+                                        !nodes.contains(same.getLast().node()))
                                 .thenComparingInt(List::size)
                                 .thenComparingLong(same -> -same.getLast().nanos()))
                 .map(List::getLast)

@@ -42,16 +42,15 @@ final class PrintStatementFinder {
     private final List<Statement> all = new ArrayList<>();
 
     PrintStatementFinder(Map<Path, String> texts) {
-        texts.forEach(
-                (file, text) -> {
-                    int number = 0;
-                    for (String line : text.lines().toList()) {
-                        number++;
-                        if (!line.strip().matches("(?://|#|\\*).*")) {
-                            add(file, number, line);
-                        }
-                    }
-                });
+        texts.forEach((file, text) -> {
+            int number = 0;
+            for (String line : text.lines().toList()) {
+                number++;
+                if (!line.strip().matches("(?://|#|\\*).*")) {
+                    add(file, number, line);
+                }
+            }
+        });
     }
 
     private void add(Path file, int number, String line) {

@@ -195,9 +195,8 @@ final class ReconstructedRaftLogs {
 
     private void drop(String node, long from, Deed deed, long nanos) {
         Map<Long, Long> tail = log(node).tailMap(from, true);
-        tail.forEach(
-                (index, term) ->
-                        events.add(new Event(nanos, node, deed, new LogEntryId(index, term))));
+        tail.forEach((index, term) ->
+                events.add(new Event(nanos, node, deed, new LogEntryId(index, term))));
         tail.clear();
         commits.computeIfPresent(node, (_, commit) -> Math.min(commit, from - 1));
     }
@@ -208,14 +207,10 @@ final class ReconstructedRaftLogs {
             commits.put(node, index);
             log(node)
                     .subMap(before, false, index, true)
-                    .forEach(
-                            (at, term) ->
-                                    events.add(
-                                            new Event(
-                                                    nanos,
-                                                    node,
-                                                    Deed.COMMITS,
-                                                    new LogEntryId(at, term))));
+                    .forEach((at, term) ->
+                            events.add(
+                                    new Event(
+                                            nanos, node, Deed.COMMITS, new LogEntryId(at, term))));
         }
     }
 
@@ -286,11 +281,10 @@ final class ReconstructedRaftLogs {
     /** Returns whether a node is known to have had an entry just before a moment. */
     boolean has(String node, LogEntryId entry, long nanos) {
         return of(entry).stream()
-                .filter(
-                        event ->
-                                event.node.equals(node)
-                                        && event.nanos < nanos
-                                        && event.deed != Deed.COMMITS)
+                .filter(event ->
+                        event.node.equals(node)
+                                && event.nanos < nanos
+                                && event.deed != Deed.COMMITS)
                 .reduce((_, last) -> last)
                 .filter(Event::gains)
                 .isPresent();

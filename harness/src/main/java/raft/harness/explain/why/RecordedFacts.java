@@ -147,10 +147,9 @@ public record RecordedFacts(
         return events.stream()
                 .dropWhile(event -> event.timeNanos() <= fromNanos)
                 .takeWhile(event -> event.timeNanos() <= toNanos)
-                .filter(
-                        event ->
-                                event.type() == HistoryEvent.Type.OK
-                                        && event.process() != HistoryEvent.NEMESIS);
+                .filter(event ->
+                        event.type() == HistoryEvent.Type.OK
+                                && event.process() != HistoryEvent.NEMESIS);
     }
 
     /** Returns the operation of a completion, or null if the history lacks its invocation. */
@@ -202,11 +201,10 @@ public record RecordedFacts(
     boolean isCutOff(String node, long fromNanos, long toNanos) {
         long lostCount =
                 nodes().stream()
-                        .filter(
-                                other ->
-                                        faults.stream()
-                                                .filter(fault -> fault.lasts(fromNanos, toNanos))
-                                                .anyMatch(fault -> fault.separates(node, other)))
+                        .filter(other ->
+                                faults.stream()
+                                        .filter(fault -> fault.lasts(fromNanos, toNanos))
+                                        .anyMatch(fault -> fault.separates(node, other)))
                         .count();
         // While a member is away, fewer nodes may be a majority.
         int memberCount =

@@ -29,17 +29,14 @@ final class RemoteExceptionFilter {
                 .sorted(Comparator.comparingLong(Thrown::nanos))
                 .forEach(one -> firsts.putIfAbsent(List.of(one.node(), one.words()), one));
         Set<List<String>> remote = new HashSet<>();
-        firsts.forEach(
-                (key, first) -> {
-                    if (firsts.values().stream().anyMatch(other -> repeats(first, other))) {
-                        remote.add(key);
-                    }
-                });
+        firsts.forEach((key, first) -> {
+            if (firsts.values().stream().anyMatch(other -> repeats(first, other))) {
+                remote.add(key);
+            }
+        });
         return all.stream()
-                .filter(
-                        one ->
-                                one.isUncaught()
-                                        || !remote.contains(List.of(one.node(), one.words())))
+                .filter(one ->
+                        one.isUncaught() || !remote.contains(List.of(one.node(), one.words())))
                 .toList();
     }
 

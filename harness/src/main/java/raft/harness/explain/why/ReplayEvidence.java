@@ -49,20 +49,18 @@ final class ReplayEvidence {
         long untilNanos = step == null ? failure.toNanos() : step.nanos();
         List<FileChange> relevant =
                 facts.fileChanges().stream()
-                        .filter(
-                                change ->
-                                        change.endMicros() * 1000 <= untilNanos + MILLI
-                                                && isRelevant(change, ending))
+                        .filter(change ->
+                                change.endMicros() * 1000 <= untilNanos + MILLI
+                                        && isRelevant(change, ending))
                         .toList();
         FileChange last =
                 relevant.stream().max(Comparator.comparingLong(FileChange::endMicros)).orElse(null);
         this.changes =
                 relevant.stream()
-                        .filter(
-                                change ->
-                                        last != null
-                                                && change.node().equals(last.node())
-                                                && change.endMicros() == last.endMicros())
+                        .filter(change ->
+                                last != null
+                                        && change.node().equals(last.node())
+                                        && change.endMicros() == last.endMicros())
                         .sorted(
                                 Comparator.comparing(ReplayEvidence::isMinor)
                                         .thenComparingLong(FileChange::micros)
@@ -261,10 +259,9 @@ final class ReplayEvidence {
                 : source
                         .all(frames(ReplayExperiment.Kind.STACK_AT_SEND, sent.from(), source))
                         .stream()
-                        .dropWhile(
-                                place ->
-                                        RaftFunctionNamePatterns.isTransport(place.file())
-                                                || SENDER.matcher(place.function()).matches())
+                        .dropWhile(place ->
+                                RaftFunctionNamePatterns.isTransport(place.file())
+                                        || SENDER.matcher(place.function()).matches())
                         .toList();
     }
 
@@ -299,25 +296,22 @@ final class ReplayEvidence {
     List<String> sentences(@Nullable SourceLocator source) {
         List<String> all = new ArrayList<>();
         experiments(ReplayExperiment.Kind.REAL_TIME)
-                .forEach(
-                        one ->
-                                all.add(
-                                        one.hasFailed()
-                                                ? "The same plan also fails in real time."
-                                                : passInRealTime()));
+                .forEach(one ->
+                        all.add(
+                                one.hasFailed()
+                                        ? "The same plan also fails in real time."
+                                        : passInRealTime()));
         experiments(ReplayExperiment.Kind.REAL_TIME_UNFINISHED)
-                .forEach(
-                        _ ->
-                                all.add(
-                                        ONLY_SIMULATED
-                                                + "a run in real time lacked one of its faults, or"
-                                                + " ended in another way."));
+                .forEach(_ ->
+                        all.add(
+                                ONLY_SIMULATED
+                                        + "a run in real time lacked one of its faults, or"
+                                        + " ended in another way."));
         experiments(ReplayExperiment.Kind.WITHOUT_DATA_LOSS)
-                .forEach(
-                        one ->
-                                all.add(
-                                        "With a plain kill in place of each power loss, the run "
-                                                + (one.hasFailed() ? "fails too." : "passes.")));
+                .forEach(one ->
+                        all.add(
+                                "With a plain kill in place of each power loss, the run "
+                                        + (one.hasFailed() ? "fails too." : "passes.")));
         LossSeverity mildest = MildestPowerLoss.of(facts.experiments());
         if (mildest != null) {
             all.add(MildestPowerLoss.sentence(mildest));
@@ -363,20 +357,14 @@ final class ReplayEvidence {
 
     private List<String> faults(boolean hasFailed) {
         return facts.faults().stream()
-                .filter(
-                        fault ->
-                                experiments(ReplayExperiment.Kind.WITHOUT_FAULT)
-                                        .anyMatch(
-                                                one ->
-                                                        one.subject().equals(fault.name())
-                                                                && one.hasFailed() == hasFailed))
-                .map(
-                        fault ->
-                                String.format(
-                                        Locale.ROOT,
-                                        "%s (%.1f s)",
-                                        fault.kind(),
-                                        fault.askedNanos() / 1e9))
+                .filter(fault ->
+                        experiments(ReplayExperiment.Kind.WITHOUT_FAULT)
+                                .anyMatch(one ->
+                                        one.subject().equals(fault.name())
+                                                && one.hasFailed() == hasFailed))
+                .map(fault ->
+                        String.format(
+                                Locale.ROOT, "%s (%.1f s)", fault.kind(), fault.askedNanos() / 1e9))
                 .toList();
     }
 }

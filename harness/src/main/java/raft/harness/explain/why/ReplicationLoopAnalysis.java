@@ -38,11 +38,10 @@ final class ReplicationLoopAnalysis {
                         .flatMap(this::ofSnapshots),
                 stall.loops(sent -> isRejection(sent) && sent.to().equals(leader))
                         .flatMap(this::ofRejections),
-                stall.loops(
-                                sent ->
-                                        sent.is(Kind.APPEND)
-                                                && sent.carriesData()
-                                                && sent.from().equals(leader))
+                stall.loops(sent ->
+                                sent.is(Kind.APPEND)
+                                        && sent.carriesData()
+                                        && sent.from().equals(leader))
                         .flatMap(this::ofEntries));
     }
 
@@ -53,17 +52,13 @@ final class ReplicationLoopAnalysis {
     /** A node in a higher term is right to reject or ignore the leader. */
     private Stream<SuspectNodeAction> ignoredTerm() {
         return evidence.messages().stream()
-                .filter(
-                        sent ->
-                                sent.to().equals(leader)
-                                        && sent.hasArrived()
-                                        && stall.isAmongPresent(sent))
-                .filter(
-                        sent ->
-                                term != SentMessage.NONE
-                                        && sent.term() > term
-                                        && !sent.is(Kind.PRE_VOTE)
-                                        && !sent.isUnknown())
+                .filter(sent ->
+                        sent.to().equals(leader) && sent.hasArrived() && stall.isAmongPresent(sent))
+                .filter(sent ->
+                        term != SentMessage.NONE
+                                && sent.term() > term
+                                && !sent.is(Kind.PRE_VOTE)
+                                && !sent.isUnknown())
                 .limit(1)
                 .flatMap(this::ignored);
     }
@@ -71,12 +66,11 @@ final class ReplicationLoopAnalysis {
     private Stream<SuspectNodeAction> ignored(SentMessage news) {
         List<SentMessage> later =
                 evidence.messages().stream()
-                        .filter(
-                                sent ->
-                                        sent.isOn(leader, news.from())
-                                                && sent.is(Kind.APPEND)
-                                                && sent.term() == term
-                                                && sent.nanos() > news.arrivedNanos())
+                        .filter(sent ->
+                                sent.isOn(leader, news.from())
+                                        && sent.is(Kind.APPEND)
+                                        && sent.term() == term
+                                        && sent.nanos() > news.arrivedNanos())
                         .toList();
         if (later.size() < StallPeriod.REPEATS_MIN) {
             return Stream.empty();
@@ -216,11 +210,10 @@ final class ReplicationLoopAnalysis {
     /** A leader is right not to go back behind what a follower has acknowledged in its term. */
     private @Nullable SentMessage lastAcceptance(String follower, long index) {
         return evidence.messages().accepted().reversed().stream()
-                .filter(
-                        one ->
-                                one.request().isOn(leader, follower)
-                                        && one.request().term() == term
-                                        && one.request().end() >= Math.max(1, index))
+                .filter(one ->
+                        one.request().isOn(leader, follower)
+                                && one.request().term() == term
+                                && one.request().end() >= Math.max(1, index))
                 .map(MessageIndex.Exchange::answer)
                 .findFirst()
                 .orElse(null);
@@ -260,11 +253,8 @@ final class ReplicationLoopAnalysis {
             return Stream.empty();
         }
         List<SentMessage> appends =
-                stall.all(
-                        sent ->
-                                sent.isOn(leader, follower)
-                                        && sent.is(Kind.APPEND)
-                                        && sent.hasArrived());
+                stall.all(sent ->
+                        sent.isOn(leader, follower) && sent.is(Kind.APPEND) && sent.hasArrived());
         long emptyCount = appends.stream().filter(sent -> !sent.carriesData()).count();
         long unexplainedCount = answers.size() - emptyCount;
         List<SentMessage> confirming =

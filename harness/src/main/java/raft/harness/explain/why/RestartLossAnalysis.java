@@ -46,15 +46,13 @@ final class RestartLossAnalysis {
     private @Nullable SuspectNodeAction forgotten() {
         Event event =
                 logs.events(Deed.FORGETS, untilNanos)
-                        .filter(
-                                one ->
-                                        logs.first(
-                                                        one.entry(),
-                                                        other ->
-                                                                other.deed() == Deed.COMMITS
-                                                                        && other.nanos()
-                                                                                < one.nanos())
-                                                != null)
+                        .filter(one ->
+                                logs.first(
+                                                one.entry(),
+                                                other ->
+                                                        other.deed() == Deed.COMMITS
+                                                                && other.nanos() < one.nanos())
+                                        != null)
                         .findFirst()
                         .orElse(null);
         if (event == null) {
@@ -65,10 +63,8 @@ final class RestartLossAnalysis {
                         .formatted(event.node(), event.entry());
         long aliveNanos =
                 logs.events()
-                        .filter(
-                                one ->
-                                        one.node().equals(event.node())
-                                                && one.nanos() < event.nanos())
+                        .filter(one ->
+                                one.node().equals(event.node()) && one.nanos() < event.nanos())
                         .mapToLong(Event::nanos)
                         .max()
                         .orElse(0);
@@ -96,32 +92,27 @@ final class RestartLossAnalysis {
         Stream<Event> sent =
                 messages.stream()
                         .filter(append -> append.is(Kind.APPEND) && append.nanos() < untilNanos)
-                        .flatMap(
-                                append ->
-                                        Stream.concat(
-                                                        Stream.ofNullable(append.named()),
-                                                        append.entries().stream())
-                                                .map(
-                                                        entry ->
-                                                                new Event(
-                                                                        append.nanos(),
-                                                                        append.from(),
-                                                                        Deed.SHOWS,
-                                                                        entry)));
+                        .flatMap(append ->
+                                Stream.concat(
+                                                Stream.ofNullable(append.named()),
+                                                append.entries().stream())
+                                        .map(entry ->
+                                                new Event(
+                                                        append.nanos(),
+                                                        append.from(),
+                                                        Deed.SHOWS,
+                                                        entry)));
         Set<List<Object>> seen = new HashSet<>();
         // One entry that the node is known to have stored settles the cause for all.
         return Stream.concat(logs.events(Deed.SHOWS, untilNanos), sent)
-                .filter(
-                        shown ->
-                                isExchanged(shown, committed.get(shown.entry().index()))
-                                        && seen.add(List.of(shown.node(), shown.entry())))
+                .filter(shown ->
+                        isExchanged(shown, committed.get(shown.entry().index()))
+                                && seen.add(List.of(shown.node(), shown.entry())))
                 .limit(EXCHANGES_MAX)
-                .map(
-                        shown ->
-                                exchanged(
-                                        shown,
-                                        Objects.requireNonNull(
-                                                committed.get(shown.entry().index()))))
+                .map(shown ->
+                        exchanged(
+                                shown,
+                                Objects.requireNonNull(committed.get(shown.entry().index()))))
                 .filter(Objects::nonNull)
                 .min(
                         Comparator.comparing((SuspectNodeAction step) -> step.ending() == null)
@@ -183,11 +174,10 @@ final class RestartLossAnalysis {
                                                         || sent.entries().contains(entry)))
                         != null
                 || messages.accepted().stream()
-                        .anyMatch(
-                                one ->
-                                        one.answer().from().equals(node)
-                                                && one.answer().nanos() < nanos
-                                                && entry.equals(one.request().named()));
+                        .anyMatch(one ->
+                                one.answer().from().equals(node)
+                                        && one.answer().nanos() < nanos
+                                        && entry.equals(one.request().named()));
     }
 
     /**

@@ -183,10 +183,9 @@ final class SourceLocator {
 
     private boolean isAmong(SourceFile file, Line line, List<Pointer> places) {
         return places.stream()
-                .anyMatch(
-                        one ->
-                                one.function().equals(line.function())
-                                        && one.file().equals(project.shown(file.path())));
+                .anyMatch(one ->
+                        one.function().equals(line.function())
+                                && one.file().equals(project.shown(file.path())));
     }
 
     /** Returns the place that has a printed text, unless several functions have it. */
@@ -194,12 +193,11 @@ final class SourceLocator {
         List<Pointer> places =
                 prints.get().of(text).stream()
                         .filter(one -> one.line() <= parsed(one.file()).lines().size())
-                        .map(
-                                one ->
-                                        pointer(
-                                                parsed(one.file()),
-                                                parsed(one.file()).lines().get(one.line() - 1),
-                                                reason))
+                        .map(one ->
+                                pointer(
+                                        parsed(one.file()),
+                                        parsed(one.file()).lines().get(one.line() - 1),
+                                        reason))
                         .toList();
         return places.stream().map(Pointer::function).distinct().count() == 1
                 ? Stream.of(places.getFirst())

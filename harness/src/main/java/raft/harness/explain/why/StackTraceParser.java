@@ -144,10 +144,9 @@ final class StackTraceParser {
     static List<Frame> withoutLogging(List<Frame> frames) {
         List<Frame> rest =
                 frames.stream()
-                        .dropWhile(
-                                frame ->
-                                        REPORTING.matcher(frame.function()).matches()
-                                                || frame.file().contains("/zap"))
+                        .dropWhile(frame ->
+                                REPORTING.matcher(frame.function()).matches()
+                                        || frame.file().contains("/zap"))
                         .toList();
         return rest.isEmpty() ? frames : rest;
     }

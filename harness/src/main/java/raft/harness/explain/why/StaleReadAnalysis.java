@@ -107,13 +107,11 @@ final class StaleReadAnalysis {
         }
         boolean hasCommitted =
                 logs.events()
-                        .anyMatch(
-                                event ->
-                                        event.deed() == Deed.COMMITS
-                                                && event.node().equals(node)
-                                                && event.entry().term() == role.term()
-                                                && event.nanos()
-                                                        <= answer.invocation().timeNanos());
+                        .anyMatch(event ->
+                                event.deed() == Deed.COMMITS
+                                        && event.node().equals(node)
+                                        && event.entry().term() == role.term()
+                                        && event.nanos() <= answer.invocation().timeNanos());
 
         boolean lacksEntry = entry != null && !logs.has(node, entry, nanos);
         return hasCommitted
@@ -139,14 +137,12 @@ final class StaleReadAnalysis {
                         .findFirst()
                         .orElse(Long.MAX_VALUE);
         return facts.wrongAnswers().stream()
-                .anyMatch(
-                        other ->
-                                other.first().node().equals(node)
-                                        && other.first().invocation().timeNanos() > servedNanos
-                                        && other.write() != null
-                                        && other.write().end().timeNanos() < nanos
-                                        && !facts.restarted(
-                                                node, nanos, other.first().end().timeNanos()));
+                .anyMatch(other ->
+                        other.first().node().equals(node)
+                                && other.first().invocation().timeNanos() > servedNanos
+                                && other.write() != null
+                                && other.write().end().timeNanos() < nanos
+                                && !facts.restarted(node, nanos, other.first().end().timeNanos()));
     }
 
     /** A store that has heartbeats of their own type confirms its reads with those. */

@@ -79,14 +79,13 @@ final class StallAnalysis {
     /** A leader that can only send keeps the others from electing. */
     private boolean hasAbsentLeader() {
         return evidence.messages().stream()
-                .anyMatch(
-                        sent ->
-                                sent.is(Kind.APPEND)
-                                        && sent.nanos() >= stall.fromNanos
-                                        && sent.arrivedNanos()
-                                                < stall.endNanos - FailureDiagnoser.JUDGES_LAG_NANOS
-                                        && !stall.present.contains(sent.from())
-                                        && stall.present.contains(sent.to()));
+                .anyMatch(sent ->
+                        sent.is(Kind.APPEND)
+                                && sent.nanos() >= stall.fromNanos
+                                && sent.arrivedNanos()
+                                        < stall.endNanos - FailureDiagnoser.JUDGES_LAG_NANOS
+                                && !stall.present.contains(sent.from())
+                                && stall.present.contains(sent.to()));
     }
 
     /**
@@ -96,22 +95,16 @@ final class StallAnalysis {
     private Stream<SuspectNodeAction> silentNodes() {
         List<String> silent =
                 stall.present.stream()
-                        .filter(
-                                node ->
-                                        lastSentNanos(node) > Long.MIN_VALUE
-                                                && lastSentNanos(node) < stall.fromNanos
-                                                && !needsNoAnswer(node)
-                                                && !mayBeLearner(node))
+                        .filter(node ->
+                                lastSentNanos(node) > Long.MIN_VALUE
+                                        && lastSentNanos(node) < stall.fromNanos
+                                        && !needsNoAnswer(node)
+                                        && !mayBeLearner(node))
                         .sorted(
-                                Comparator.comparingInt(
-                                                (String node) ->
-                                                        -unanswered(node).size()
-                                                                / StallPeriod.REPEATS_MIN)
-                                        .thenComparing(
-                                                node ->
-                                                        !evidence.facts()
-                                                                .threadDumps()
-                                                                .containsKey(node))
+                                Comparator.comparingInt((String node) ->
+                                                -unanswered(node).size() / StallPeriod.REPEATS_MIN)
+                                        .thenComparing(node ->
+                                                !evidence.facts().threadDumps().containsKey(node))
                                         .thenComparingLong(this::lastSentNanos))
                         .toList();
         if (silent.isEmpty()) {
@@ -148,13 +141,12 @@ final class StallAnalysis {
                         .shownBy(unanswered.stream().limit(1).toList())
                         .claiming(
                                 silent.stream()
-                                        .map(
-                                                one ->
-                                                        stall.claim(
-                                                                NonOccurrenceClaim.Kind.SILENT,
-                                                                one,
-                                                                "",
-                                                                lastSentNanos(one)))
+                                        .map(one ->
+                                                stall.claim(
+                                                        NonOccurrenceClaim.Kind.SILENT,
+                                                        one,
+                                                        "",
+                                                        lastSentNanos(one)))
                                         .toArray(NonOccurrenceClaim[]::new)));
     }
 
@@ -173,10 +165,8 @@ final class StallAnalysis {
     private long lastSentNanos(String node) {
         SentMessage last = evidence.messages().lastSent(node, stall.endNanos, _ -> true);
         return evidence.facts().links().traffic().stream()
-                .filter(
-                        one ->
-                                one.from().equals(node)
-                                        && one.firstMicros() * 1000 <= stall.endNanos)
+                .filter(one ->
+                        one.from().equals(node) && one.firstMicros() * 1000 <= stall.endNanos)
                 .mapToLong(one -> one.lastMicros() * 1000)
                 .reduce(last == null ? Long.MIN_VALUE : last.nanos(), Math::max);
     }
@@ -184,11 +174,10 @@ final class StallAnalysis {
     private List<SentMessage> unanswered(String node) {
         long sinceNanos = lastSentNanos(node);
         return evidence.messages().stream()
-                .filter(
-                        sent ->
-                                sent.to().equals(node)
-                                        && sent.arrivedNanos() > sinceNanos
-                                        && sent.arrivedNanos() <= stall.endNanos)
+                .filter(sent ->
+                        sent.to().equals(node)
+                                && sent.arrivedNanos() > sinceNanos
+                                && sent.arrivedNanos() <= stall.endNanos)
                 .toList();
     }
 
@@ -207,10 +196,8 @@ final class StallAnalysis {
                 stall.recent.stream().filter(sent -> sent.to().equals(node)).toList();
         return !got.isEmpty()
                 && got.stream()
-                        .allMatch(
-                                sent ->
-                                        !answersHeartbeats
-                                                && (sent.isUnknown() || sent.isHeartbeat()));
+                        .allMatch(sent ->
+                                !answersHeartbeats && (sent.isUnknown() || sent.isHeartbeat()));
     }
 
     private Stream<SuspectNodeAction> unservedReads(@Nullable SentMessage led) {

@@ -30,14 +30,11 @@ final class StallClientOutcomes {
         this.endNanos = endNanos;
         this.ended =
                 facts.events().stream()
-                        .filter(
-                                event ->
-                                        event.timeNanos() > calmNanos
-                                                && event.timeNanos() <= endNanos)
-                        .filter(
-                                event ->
-                                        event.process() != HistoryEvent.NEMESIS
-                                                && event.type() != HistoryEvent.Type.INVOKE)
+                        .filter(event ->
+                                event.timeNanos() > calmNanos && event.timeNanos() <= endNanos)
+                        .filter(event ->
+                                event.process() != HistoryEvent.NEMESIS
+                                        && event.type() != HistoryEvent.Type.INVOKE)
                         .toList();
         long readNanos =
                 successes(true).mapToLong(HistoryEvent::timeNanos).reduce(calmNanos, Math::max);
@@ -52,10 +49,8 @@ final class StallClientOutcomes {
 
     private Stream<HistoryEvent> after(boolean ofReads, long nanos) {
         return ended.stream()
-                .filter(
-                        event ->
-                                event.timeNanos() > nanos
-                                        && RecordedFacts.isRead(event) == ofReads);
+                .filter(event ->
+                        event.timeNanos() > nanos && RecordedFacts.isRead(event) == ofReads);
     }
 
     private Stream<HistoryEvent> successes(boolean ofReads) {
@@ -114,10 +109,8 @@ final class StallClientOutcomes {
      */
     String usualError(String node) {
         return after(isOfReads, sinceNanos)
-                .filter(
-                        event ->
-                                event.node() != null
-                                        && (node.isEmpty() || node.equals(event.node())))
+                .filter(event ->
+                        event.node() != null && (node.isEmpty() || node.equals(event.node())))
                 .map(HistoryEvent::error)
                 .filter(Objects::nonNull)
                 .collect(

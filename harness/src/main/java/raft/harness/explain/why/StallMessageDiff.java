@@ -35,40 +35,32 @@ final class StallMessageDiff {
         this.stall = stall;
         List<SentMessage> shown = step == null ? List.of() : step.messages();
         this.byRelevance =
-                Comparator.comparing(
-                                (SentMessage sent) ->
-                                        shown.stream()
-                                                .noneMatch(
-                                                        one ->
-                                                                one.isOn(sent.from(), sent.to())
-                                                                        && one.label()
-                                                                                .equals(
-                                                                                        sent
-                                                                                                .label())))
+                Comparator.comparing((SentMessage sent) ->
+                                shown.stream()
+                                        .noneMatch(one ->
+                                                one.isOn(sent.from(), sent.to())
+                                                        && one.label().equals(sent.label())))
                         .thenComparing(sent -> !sent.carriesData())
                         .thenComparing(SentMessage::isUnknown);
         SentMessage led = stall.lastOfLeader();
         Map<String, SentMessage> lastOfType = new TreeMap<>();
         evidence.messages().stream()
-                .filter(
-                        sent ->
-                                sent.nanos() <= stall.endNanos
-                                        && isReachable(sent.from())
-                                        && isReachable(sent.to()))
+                .filter(sent ->
+                        sent.nanos() <= stall.endNanos
+                                && isReachable(sent.from())
+                                && isReachable(sent.to()))
                 .forEach(sent -> lastOfType.put(sent.label(), sent));
         this.stopped =
                 lastOfType.values().stream()
-                        .filter(
-                                last ->
-                                        last.nanos() <= stall.fromNanos
-                                                && evidence.healthy().isRegular(last.label()))
+                        .filter(last ->
+                                last.nanos() <= stall.fromNanos
+                                        && evidence.healthy().isRegular(last.label()))
                         .filter(last -> !last.isHeartbeat())
                         // What a leader has answered as a follower is rightly over.
-                        .filter(
-                                last ->
-                                        !(last.is(RaftFields.Kind.APPEND_ANSWER)
-                                                && led != null
-                                                && led.from().equals(last.from())))
+                        .filter(last ->
+                                !(last.is(RaftFields.Kind.APPEND_ANSWER)
+                                        && led != null
+                                        && led.from().equals(last.from())))
                         // Without requests for writes, no entries are due.
                         .filter(last -> !last.carriesData() || !stall.clients.isOfReads)
                         .filter(last -> evidence.checker().confirms(claim(last)))
@@ -95,11 +87,10 @@ final class StallMessageDiff {
         // A busy leader may need no heartbeats.
         Stream<MessagesDuringStall> fresh =
                 stall.flows.stream()
-                        .filter(
-                                flow ->
-                                        flow.repeats()
-                                                && !evidence.healthy().hasType(flow.last().label())
-                                                && !flow.last().isHeartbeat())
+                        .filter(flow ->
+                                flow.repeats()
+                                        && !evidence.healthy().hasType(flow.last().label())
+                                        && !flow.last().isHeartbeat())
                         .sorted(Comparator.comparing(MessagesDuringStall::last, byRelevance))
                         .filter(flow -> types.add(flow.last().label()))
                         .limit(EACH_MAX);

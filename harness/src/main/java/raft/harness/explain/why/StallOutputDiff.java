@@ -61,16 +61,14 @@ final class StallOutputDiff {
     private Stream<List<Printed>> repeated() {
         return lines.values().stream()
                 .filter(all -> !usual.contains(NodeOutputExcerpts.template(all.getLast().text())))
-                .map(
-                        all ->
-                                all.stream()
-                                        .filter(line -> line.nanos() > stall.clients.sinceNanos)
-                                        .toList())
-                .filter(
-                        same ->
-                                same.size() >= REPEATS_MIN
-                                        && same.getLast().nanos() > stall.fromNanos
-                                        && !isAboutFault(same.getLast()));
+                .map(all ->
+                        all.stream()
+                                .filter(line -> line.nanos() > stall.clients.sinceNanos)
+                                .toList())
+                .filter(same ->
+                        same.size() >= REPEATS_MIN
+                                && same.getLast().nanos() > stall.fromNanos
+                                && !isAboutFault(same.getLast()));
     }
 
     /** Every node complains about a peer that a fault keeps away. */
@@ -82,11 +80,10 @@ final class StallOutputDiff {
     /** Returns whether a node repeats an error when these messages reach it. */
     boolean complainsAt(String node, List<SentMessage> messages) {
         return repeated()
-                .anyMatch(
-                        same ->
-                                same.getLast().node().equals(node)
-                                        && NodeOutputExcerpts.isAlarming(same.getLast().text())
-                                        && accompanies(same, messages));
+                .anyMatch(same ->
+                        same.getLast().node().equals(node)
+                                && NodeOutputExcerpts.isAlarming(same.getLast().text())
+                                && accompanies(same, messages));
     }
 
     private static boolean accompanies(List<Printed> same, List<SentMessage> messages) {
@@ -103,12 +100,10 @@ final class StallOutputDiff {
     List<List<Printed>> telling(@Nullable SuspectNodeAction step) {
         List<SentMessage> exchange =
                 stall.flows.stream()
-                        .filter(
-                                flow ->
-                                        step != null
-                                                && !evidence.healthy().hasType(flow.last().label())
-                                                && step.messages().stream()
-                                                        .anyMatch(flow.all()::contains))
+                        .filter(flow ->
+                                step != null
+                                        && !evidence.healthy().hasType(flow.last().label())
+                                        && step.messages().stream().anyMatch(flow.all()::contains))
                         .flatMap(flow -> flow.all().stream())
                         .toList();
         ListMultimap<Integer, List<Printed>> byWeight =
@@ -142,15 +137,13 @@ final class StallOutputDiff {
         long writtenNanos =
                 evidence.facts().writeNanos(0, stall.clients.sinceNanos).max().orElse(0);
         return lines.row(node).values().stream()
-                .filter(
-                        same ->
-                                same.getFirst().nanos() > writtenNanos
-                                        && !usual.contains(
-                                                NodeOutputExcerpts.template(same.getLast().text())))
-                .filter(
-                        same ->
-                                NodeOutputExcerpts.isAlarming(same.getLast().text())
-                                        && !NodeOutputExcerpts.isOfNetwork(same.getLast().text()))
+                .filter(same ->
+                        same.getFirst().nanos() > writtenNanos
+                                && !usual.contains(
+                                        NodeOutputExcerpts.template(same.getLast().text())))
+                .filter(same ->
+                        NodeOutputExcerpts.isAlarming(same.getLast().text())
+                                && !NodeOutputExcerpts.isOfNetwork(same.getLast().text()))
                 .max(Comparator.comparingLong(same -> same.getLast().nanos()))
                 .stream()
                 .toList();
@@ -159,45 +152,36 @@ final class StallOutputDiff {
     /** The healthy periods may be too short for a line that a timer prints. */
     private boolean isOfStallOnly(Printed line) {
         return lines.column(NodeOutputExcerpts.template(line.text())).values().stream()
-                .noneMatch(
-                        same ->
-                                evidence.facts()
-                                        .tookWrite(
-                                                same.getFirst().nanos()
-                                                        + NodeOutputExcerpts.AFTER_NANOS,
-                                                stall.clients.sinceNanos));
+                .noneMatch(same ->
+                        evidence.facts()
+                                .tookWrite(
+                                        same.getFirst().nanos() + NodeOutputExcerpts.AFTER_NANOS,
+                                        stall.clients.sinceNanos));
     }
 
     Stream<Difference> differences(@Nullable SuspectNodeAction step) {
         Stream<Difference> fresh =
                 telling(step).stream()
-                        .map(
-                                same ->
-                                        new Difference(
-                                                same.getLast().node(),
-                                                "",
-                                                same.getLast().text(),
-                                                same.size(),
-                                                same.getFirst().nanos() / 1e9));
+                        .map(same ->
+                                new Difference(
+                                        same.getLast().node(),
+                                        "",
+                                        same.getLast().text(),
+                                        same.size(),
+                                        same.getFirst().nanos() / 1e9));
         Stream<Difference> stopped =
                 Multisets.copyHighestCountFirst(usual).elementSet().stream()
                         .filter(template -> usual.count(template) >= StallPeriod.REPEATS_MIN)
-                        .flatMap(
-                                template ->
-                                        lines.column(template).values().stream()
-                                                .map(List::getLast)
-                                                .max(Comparator.comparingLong(Printed::nanos))
-                                                .stream())
+                        .flatMap(template ->
+                                lines.column(template).values().stream()
+                                        .map(List::getLast)
+                                        .max(Comparator.comparingLong(Printed::nanos))
+                                        .stream())
                         .filter(last -> last.nanos() <= stall.fromNanos)
                         .limit(1)
-                        .map(
-                                last ->
-                                        new Difference(
-                                                last.node(),
-                                                "",
-                                                last.text(),
-                                                0,
-                                                last.nanos() / 1e9));
+                        .map(last ->
+                                new Difference(
+                                        last.node(), "", last.text(), 0, last.nanos() / 1e9));
         return Stream.concat(fresh, stopped);
     }
 }

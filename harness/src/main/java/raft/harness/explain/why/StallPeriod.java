@@ -69,14 +69,10 @@ final class StallPeriod {
         Set<Long> numbers = new HashSet<>();
         List<SentMessage> all =
                 evidence.messages().stream()
-                        .filter(
-                                sent ->
-                                        sent.nanos() > clients.sinceNanos
-                                                && sent.nanos() <= endNanos)
-                        .filter(
-                                sent ->
-                                        reachable.contains(sent.from())
-                                                && reachable.contains(sent.to()))
+                        .filter(sent ->
+                                sent.nanos() > clients.sinceNanos && sent.nanos() <= endNanos)
+                        .filter(sent ->
+                                reachable.contains(sent.from()) && reachable.contains(sent.to()))
                         .filter(sent -> sent.gist() == null || numbers.add(sent.gist().number()))
                         .toList();
         this.recent = all.stream().filter(sent -> sent.nanos() > fromNanos).toList();
@@ -96,12 +92,9 @@ final class StallPeriod {
 
     private long calmSince() {
         return facts.faults().stream()
-                .flatMapToLong(
-                        fault ->
-                                LongStream.of(
-                                        fault.askedNanos(),
-                                        fault.healAskedNanos(),
-                                        fault.healedNanos()))
+                .flatMapToLong(fault ->
+                        LongStream.of(
+                                fault.askedNanos(), fault.healAskedNanos(), fault.healedNanos()))
                 .filter(nanos -> nanos < failureNanos - LAST_HEALS_NANOS)
                 .reduce(0, Math::max);
     }
@@ -110,10 +103,9 @@ final class StallPeriod {
     private boolean isKeptAway(String node) {
         return facts.mayLackMajority(node, fromNanos)
                 || facts.faults().stream()
-                        .anyMatch(
-                                fault ->
-                                        fault.mayBeActive(fromNanos, fromNanos)
-                                                && fault.effect().nodes().contains(node));
+                        .anyMatch(fault ->
+                                fault.mayBeActive(fromNanos, fromNanos)
+                                        && fault.effect().nodes().contains(node));
     }
 
     /** Returns some of the recent messages between the present nodes. */
@@ -128,11 +120,8 @@ final class StallPeriod {
     /** Returns the repeating flows between the present nodes whose last message fits. */
     Stream<MessagesDuringStall> loops(Predicate<SentMessage> fits) {
         return flows.stream()
-                .filter(
-                        flow ->
-                                flow.repeats()
-                                        && isAmongPresent(flow.last())
-                                        && fits.test(flow.last()));
+                .filter(flow ->
+                        flow.repeats() && isAmongPresent(flow.last()) && fits.test(flow.last()));
     }
 
     /**
@@ -145,11 +134,10 @@ final class StallPeriod {
                 .sorted(Comparator.comparingInt(flow -> -flow.all().size()))
                 .map(MessagesDuringStall::last)
                 .filter(sent -> present.contains(sent.to()))
-                .filter(
-                        sent ->
-                                sent.is(Kind.APPEND)
-                                        || sent.is(Kind.SNAPSHOT)
-                                        || evidence.healthy().isOnlyOfLeaders(sent.label()))
+                .filter(sent ->
+                        sent.is(Kind.APPEND)
+                                || sent.is(Kind.SNAPSHOT)
+                                || evidence.healthy().isOnlyOfLeaders(sent.label()))
                 .max(Comparator.comparingLong(sent -> ledTerm(sent.from())))
                 .orElse(null);
     }

@@ -45,11 +45,10 @@ final class StalledWriteAnalysis {
     Stream<SuspectNodeAction> uncommitted() {
         long commit = commitBy(stall.endNanos);
         List<SentMessage> telling =
-                stall.all(
-                        sent ->
-                                sent.from().equals(leader)
-                                        && sent.is(Kind.APPEND)
-                                        && sent.commit() == commit);
+                stall.all(sent ->
+                        sent.from().equals(leader)
+                                && sent.is(Kind.APPEND)
+                                && sent.commit() == commit);
         if (commit == SentMessage.NONE || telling.size() < StallPeriod.REPEATS_MIN) {
             return Stream.empty();
         }
@@ -86,12 +85,11 @@ final class StalledWriteAnalysis {
 
     private long commitBy(long nanos) {
         return messages.stream()
-                .filter(
-                        sent ->
-                                sent.from().equals(leader)
-                                        && sent.is(Kind.APPEND)
-                                        && sent.term() == term
-                                        && sent.nanos() <= nanos)
+                .filter(sent ->
+                        sent.from().equals(leader)
+                                && sent.is(Kind.APPEND)
+                                && sent.term() == term
+                                && sent.nanos() <= nanos)
                 .mapToLong(SentMessage::commit)
                 .max()
                 .orElse(SentMessage.NONE);
@@ -173,12 +171,11 @@ final class StalledWriteAnalysis {
         long sinceNanos = answer == null ? stall.clients.sinceNanos : answer.nanos();
         List<SentMessage> data =
                 messages.stream()
-                        .filter(
-                                sent ->
-                                        sent.isOn(leader, follower)
-                                                && sent.carriesData()
-                                                && sent.nanos() > sinceNanos
-                                                && sent.arrivedNanos() <= stall.endNanos)
+                        .filter(sent ->
+                                sent.isOn(leader, follower)
+                                        && sent.carriesData()
+                                        && sent.nanos() > sinceNanos
+                                        && sent.arrivedNanos() <= stall.endNanos)
                         .toList();
         boolean isAhead =
                 messages.lastSent(
@@ -267,25 +264,23 @@ final class StalledWriteAnalysis {
                             .shownBy(Stream.of(data, answer).filter(Objects::nonNull).toList()));
         }
         return accounts.stream()
-                .map(
-                        step ->
-                                step.claiming(
-                                        stall.claim(
-                                                NonOccurrenceClaim.Kind.NO_ENTRIES,
-                                                leader,
-                                                follower,
-                                                sinceNanos)));
+                .map(step ->
+                        step.claiming(
+                                stall.claim(
+                                        NonOccurrenceClaim.Kind.NO_ENTRIES,
+                                        leader,
+                                        follower,
+                                        sinceNanos)));
     }
 
     /** Returns how far the leader's appends to a node have gone; for "", to any node. */
     private long reachedIndex(String node) {
         return messages.stream()
-                .filter(
-                        sent ->
-                                sent.from().equals(leader)
-                                        && sent.is(Kind.APPEND)
-                                        && sent.term() == term
-                                        && (node.isEmpty() || sent.to().equals(node)))
+                .filter(sent ->
+                        sent.from().equals(leader)
+                                && sent.is(Kind.APPEND)
+                                && sent.term() == term
+                                && (node.isEmpty() || sent.to().equals(node)))
                 .mapToLong(SentMessage::end)
                 .reduce(0, Math::max);
     }
@@ -313,13 +308,12 @@ final class StalledWriteAnalysis {
                         .shownBy(List.of(led))
                         .claiming(
                                 followers.stream()
-                                        .map(
-                                                peer ->
-                                                        stall.claim(
-                                                                NonOccurrenceClaim.Kind.NO_ENTRIES,
-                                                                leader,
-                                                                peer,
-                                                                sinceNanos))
+                                        .map(peer ->
+                                                stall.claim(
+                                                        NonOccurrenceClaim.Kind.NO_ENTRIES,
+                                                        leader,
+                                                        peer,
+                                                        sinceNanos))
                                         .toArray(NonOccurrenceClaim[]::new)));
     }
 

@@ -74,19 +74,15 @@ final class SuspectRanking {
                         .orElse(List.of());
         List<Pointer> printed =
                 differences.stream()
-                        .filter(
-                                one ->
-                                        one.peer().isEmpty()
-                                                && one.count() > 0
-                                                && (step == null || step.node().equals(one.node())))
+                        .filter(one ->
+                                one.peer().isEmpty()
+                                        && one.count() > 0
+                                        && (step == null || step.node().equals(one.node())))
                         .limit(1)
-                        .flatMap(
-                                one ->
-                                        source.printing(
-                                                one.words(),
-                                                "has the words that "
-                                                        + one.node()
-                                                        + " has printed"))
+                        .flatMap(one ->
+                                source.printing(
+                                        one.words(),
+                                        "has the words that " + one.node() + " has printed"))
                         .toList();
         List<Pointer> errors =
                 printed.stream()

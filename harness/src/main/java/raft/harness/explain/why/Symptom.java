@@ -96,11 +96,8 @@ record Symptom(
         List<WrongAnswer> found = evidence.facts().wrongAnswers();
         List<WrongAnswer> all =
                 IntStream.range(0, found.size())
-                        .mapToObj(
-                                i ->
-                                        i < REFINED_MAX
-                                                ? refined(evidence, found.get(i))
-                                                : found.get(i))
+                        .mapToObj(i ->
+                                i < REFINED_MAX ? refined(evidence, found.get(i)) : found.get(i))
                         .toList();
         WrongAnswer worst = all.stream().min(WrongAnswer.WORST_FIRST).orElseThrow();
         Call first = worst.first();
@@ -149,15 +146,13 @@ record Symptom(
         boolean isReplaced =
                 wrong.seenAgain() == null
                         && evidence.writes().entriesOf(write.invocation()).stream()
-                                .flatMap(
-                                        entry ->
-                                                logs.rivals(entry)
-                                                        .filter(
-                                                                rival ->
-                                                                        !logs.has(
-                                                                                answer.node(),
-                                                                                entry,
-                                                                                Long.MAX_VALUE)))
+                                .flatMap(entry ->
+                                        logs.rivals(entry)
+                                                .filter(rival ->
+                                                        !logs.has(
+                                                                answer.node(),
+                                                                entry,
+                                                                Long.MAX_VALUE)))
                                 .anyMatch(logs::isCommitted);
         if (isReplaced || (write.isAcknowledged() && !evidence.uncommitted(write).isEmpty())) {
             return wrong.as(WrongAnswer.Kind.LOST_WRITE);
@@ -177,13 +172,9 @@ record Symptom(
                                 && write.node().equals(seenAgain.node()));
         boolean isKept =
                 evidence.writes().entriesOf(write.invocation()).stream()
-                        .anyMatch(
-                                entry ->
-                                        evidence.logs()
-                                                .has(
-                                                        answer.node(),
-                                                        entry,
-                                                        answer.end().timeNanos()));
+                        .anyMatch(entry ->
+                                evidence.logs()
+                                        .has(answer.node(), entry, answer.end().timeNanos()));
         FaultSpan ending = evidence.wipedOut(write, answer);
         isKept &= !evidence.hasShownLackOf(write, answer);
         boolean isLost =

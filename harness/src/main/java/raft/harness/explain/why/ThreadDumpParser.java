@@ -79,22 +79,21 @@ final class ThreadDumpParser {
     static List<Pointer> stuck(String dump, boolean isSilent, SourceLocator source) {
         List<String> all = threads(dump).toList();
         return all.stream()
-                .flatMap(
-                        thread -> {
-                            List<StackTraceParser.Frame> frames = StackTraceParser.of(thread);
-                            if (thread.lines().findFirst().orElse("").contains("[chan send")) {
-                                return source.all(frames).stream()
-                                        .limit(1)
-                                        .map(place -> place.because("waits to send on a channel"));
-                            }
-                            return source
-                                    .all(
-                                            frames.stream()
-                                                    .limit(isSilent && all.size() == 1 ? 1 : 0)
-                                                    .toList())
-                                    .stream()
-                                    .map(place -> place.because("is where its only thread stands"));
-                        })
+                .flatMap(thread -> {
+                    List<StackTraceParser.Frame> frames = StackTraceParser.of(thread);
+                    if (thread.lines().findFirst().orElse("").contains("[chan send")) {
+                        return source.all(frames).stream()
+                                .limit(1)
+                                .map(place -> place.because("waits to send on a channel"));
+                    }
+                    return source
+                            .all(
+                                    frames.stream()
+                                            .limit(isSilent && all.size() == 1 ? 1 : 0)
+                                            .toList())
+                            .stream()
+                            .map(place -> place.because("is where its only thread stands"));
+                })
                 .collect(
                         Collectors.groupingBy(
                                 place -> place, LinkedHashMap::new, Collectors.counting()))
@@ -116,24 +115,23 @@ final class ThreadDumpParser {
                                         LinkedHashMap::new,
                                         Collectors.toList()));
         Map<List<Pointer>, Stack> stacks = new LinkedHashMap<>();
-        threads.forEach(
-                (frames, same) -> {
-                    List<Pointer> own = source.all(frames);
-                    if (!own.isEmpty()) {
-                        String line = own.getFirst().text();
-                        Stack known = stacks.get(own);
-                        stacks.put(
-                                own,
-                                new Stack(
-                                        same.size() + (known == null ? 0 : known.count()),
-                                        AT_LOCK.matcher(same.getFirst()).find()
-                                                || LOCKING_LINE.matcher(line).find(),
-                                        !WAITING_LINE.matcher(line).find()
-                                                && mayHoldLock(same.getFirst())
-                                                && source.holdsLock(frames),
-                                        own));
-                    }
-                });
+        threads.forEach((frames, same) -> {
+            List<Pointer> own = source.all(frames);
+            if (!own.isEmpty()) {
+                String line = own.getFirst().text();
+                Stack known = stacks.get(own);
+                stacks.put(
+                        own,
+                        new Stack(
+                                same.size() + (known == null ? 0 : known.count()),
+                                AT_LOCK.matcher(same.getFirst()).find()
+                                        || LOCKING_LINE.matcher(line).find(),
+                                !WAITING_LINE.matcher(line).find()
+                                        && mayHoldLock(same.getFirst())
+                                        && source.holdsLock(frames),
+                                own));
+            }
+        });
         return stacks.values().stream()
                 .sorted(
                         Comparator.comparing(Stack::holdsLock)
@@ -159,14 +157,13 @@ final class ThreadDumpParser {
         }
         return stacks.stream()
                 .filter(Stack::holdsLock)
-                .map(
-                        stack ->
-                                stack.frames()
-                                        .getFirst()
-                                        .because(
-                                                stack.awaitsLock()
-                                                        ? "waits for a lock, and seems to hold one"
-                                                        : "stands still, and seems to hold a lock"))
+                .map(stack ->
+                        stack.frames()
+                                .getFirst()
+                                .because(
+                                        stack.awaitsLock()
+                                                ? "waits for a lock, and seems to hold one"
+                                                : "stands still, and seems to hold a lock"))
                 .toList();
     }
 }

@@ -77,10 +77,8 @@ final class TriggeringEventFinder {
 
     private @Nullable SentMessage lastOwn(List<SentMessage> shown) {
         return shown.reversed().stream()
-                .filter(
-                        sent ->
-                                sent.from().equals(node)
-                                        || (sent.to().equals(node) && sent.hasArrived()))
+                .filter(sent ->
+                        sent.from().equals(node) || (sent.to().equals(node) && sent.hasArrived()))
                 .findFirst()
                 .orElse(null);
     }
@@ -91,19 +89,16 @@ final class TriggeringEventFinder {
     private TriggeringEvent aroundRestart(SuspectNodeAction step, FaultSpan ending) {
         SentMessage promise =
                 step.messages().stream()
-                        .filter(
-                                sent ->
-                                        sent.from().equals(node)
-                                                && sent.nanos() <= ending.installedNanos() + MILLI)
+                        .filter(sent ->
+                                sent.from().equals(node)
+                                        && sent.nanos() <= ending.installedNanos() + MILLI)
                         .findFirst()
                         .orElse(null);
         boolean isEmpty =
                 step.messages().stream()
                         .filter(sent -> sent.from().equals(node) && sent.is(Kind.VOTE_REQUEST))
-                        .anyMatch(
-                                sent ->
-                                        sent.nanos() > ending.installedNanos()
-                                                && sent.index() <= 1);
+                        .anyMatch(sent ->
+                                sent.nanos() > ending.installedNanos() && sent.index() <= 1);
         if (promise == null || (isEmpty && !ending.isPowerLoss())) {
             return restart(ending);
         }
@@ -157,14 +152,12 @@ final class TriggeringEventFinder {
         long answeredNanos = answers.isEmpty() ? since : answers.getLast().arrivedNanos();
         HistoryEvent request =
                 facts.events().reversed().stream()
-                        .filter(
-                                event ->
-                                        event.type() == HistoryEvent.Type.INVOKE
-                                                && node.equals(event.node()))
-                        .filter(
-                                event ->
-                                        event.timeNanos() <= append.nanos()
-                                                && event.timeNanos() > answeredNanos)
+                        .filter(event ->
+                                event.type() == HistoryEvent.Type.INVOKE
+                                        && node.equals(event.node()))
+                        .filter(event ->
+                                event.timeNanos() <= append.nanos()
+                                        && event.timeNanos() > answeredNanos)
                         .findFirst()
                         .orElse(null);
         if (request != null && append.carriesData()) {

@@ -115,10 +115,8 @@ record WeightedSourceClue(int weight, String pattern, Scope scope) {
         return Pattern.compile(
                 PLACEHOLDER
                         .matcher(pattern)
-                        .replaceAll(
-                                found ->
-                                        Matcher.quoteReplacement(
-                                                spellings(found.group(1), names))));
+                        .replaceAll(found ->
+                                Matcher.quoteReplacement(spellings(found.group(1), names))));
     }
 
     /** A name that ends with "Tail" may be the end of a longer word. */

@@ -57,11 +57,8 @@ final class WriteToEntryMatcher {
         Map<List<String>, List<Call>> byNumbers = new HashMap<>();
         for (Call call : calls) {
             forms(call.invocation())
-                    .forEach(
-                            form ->
-                                    byNumbers
-                                            .computeIfAbsent(form, _ -> new ArrayList<>())
-                                            .add(call));
+                    .forEach(form ->
+                            byNumbers.computeIfAbsent(form, _ -> new ArrayList<>()).add(call));
         }
         logs.entries().forEach(entry -> assign(entry, logs, byNumbers));
     }
@@ -181,10 +178,8 @@ final class WriteToEntryMatcher {
     @Nullable Call of(Value key, Value value) {
         List<Call> all =
                 calls.stream()
-                        .filter(
-                                call ->
-                                        call.invocation().key().equals(key)
-                                                && call.written().equals(value))
+                        .filter(call ->
+                                call.invocation().key().equals(key) && call.written().equals(value))
                         .toList();
         return all.size() == 1 ? all.getFirst() : null;
     }

@@ -245,12 +245,11 @@ final class WrongAnswerAnalysis {
         long at = write.end().timeNanos();
         MessageIndex.Exchange accepted =
                 evidence.messages().accepted().stream()
-                        .filter(
-                                one ->
-                                        one.request().to().equals(write.node())
-                                                && one.request().arrivedNanos()
-                                                        > write.invocation().timeNanos()
-                                                && one.request().arrivedNanos() <= at)
+                        .filter(one ->
+                                one.request().to().equals(write.node())
+                                        && one.request().arrivedNanos()
+                                                > write.invocation().timeNanos()
+                                        && one.request().arrivedNanos() <= at)
                         .reduce((_, last) -> last)
                         .orElse(null);
         SentMessage append = accepted == null ? null : accepted.request();
@@ -302,21 +301,19 @@ final class WrongAnswerAnalysis {
         for (SentMessage append : ledTerm > 0 ? appends : List.<SentMessage>of()) {
             LogEntryId other =
                     append.entries().stream()
-                            .filter(
-                                    one ->
-                                            one.term() != ledTerm
-                                                    && (entry == null
-                                                            ? one.term() > ledTerm
-                                                            : one.index() == entry.index()))
+                            .filter(one ->
+                                    one.term() != ledTerm
+                                            && (entry == null
+                                                    ? one.term() > ledTerm
+                                                    : one.index() == entry.index()))
                             .findFirst()
                             .orElse(null);
             SentMessage commit =
                     appends.stream()
-                            .filter(
-                                    sent ->
-                                            other != null
-                                                    && sent.commit() >= other.index()
-                                                    && sent.arrivedNanos() >= append.arrivedNanos())
+                            .filter(sent ->
+                                    other != null
+                                            && sent.commit() >= other.index()
+                                            && sent.arrivedNanos() >= append.arrivedNanos())
                             .findFirst()
                             .orElse(null);
             if (commit != null) {
@@ -347,21 +344,16 @@ final class WrongAnswerAnalysis {
                         .formatted(write.node(), WriteToEntryMatcher.words(write), although);
         boolean hasCommitted =
                 writeToEntryMatcher.entriesOf(write.invocation()).stream()
-                        .anyMatch(
-                                entry ->
-                                        logs.first(
-                                                        entry,
-                                                        event ->
-                                                                event.deed() == Deed.COMMITS
-                                                                        && event.node()
-                                                                                .equals(
-                                                                                        write
-                                                                                                .node())
-                                                                        && event.nanos()
-                                                                                < write.end()
-                                                                                                .timeNanos()
-                                                                                        + 1_000_000_000)
-                                                != null);
+                        .anyMatch(entry ->
+                                logs.first(
+                                                entry,
+                                                event ->
+                                                        event.deed() == Deed.COMMITS
+                                                                && event.node().equals(write.node())
+                                                                && event.nanos()
+                                                                        < write.end().timeNanos()
+                                                                                + 1_000_000_000)
+                                        != null);
         long at = write.end().timeNanos();
         return hasCommitted
                 ? SuspectNodeAction.likely(
@@ -455,14 +447,12 @@ final class WrongAnswerAnalysis {
         }
         MessageIndex.Exchange accepted =
                 evidence.messages().accepted().stream()
-                        .filter(
-                                one ->
-                                        one.answer().from().equals(node)
-                                                && one.request().term() > then.term())
-                        .filter(
-                                one ->
-                                        one.request().arrivedNanos() > began
-                                                && one.request().arrivedNanos() <= nanos)
+                        .filter(one ->
+                                one.answer().from().equals(node)
+                                        && one.request().term() > then.term())
+                        .filter(one ->
+                                one.request().arrivedNanos() > began
+                                        && one.request().arrivedNanos() <= nanos)
                         .reduce((_, last) -> last)
                         .orElse(null);
         if (accepted == null) {

@@ -143,11 +143,8 @@ final class WrongAnswerContext {
     /** Returns the first leadership of a later term, or null. Without terms, none is known. */
     private @Nullable LeadershipPeriod successor(LeadershipPeriod own) {
         return leaderships.stream()
-                .filter(
-                        one ->
-                                own.term() > 0
-                                        && one.term() > own.term()
-                                        && !one.node().equals(node))
+                .filter(one ->
+                        own.term() > 0 && one.term() > own.term() && !one.node().equals(node))
                 .findFirst()
                 .orElse(null);
     }
@@ -219,17 +216,16 @@ final class WrongAnswerContext {
     private String claims(String too) {
         return leaderships.stream()
                 .filter(one -> one.isCurrent() && !one.node().equals(node))
-                .map(
-                        one ->
-                                " "
-                                        + one.node()
-                                        + " had claimed to be the leader"
-                                        + one.ofTerm()
-                                        + too
-                                        + (too.isEmpty() ? "" : ",")
-                                        + " for "
-                                        + since(one)
-                                        + ".")
+                .map(one ->
+                        " "
+                                + one.node()
+                                + " had claimed to be the leader"
+                                + one.ofTerm()
+                                + too
+                                + (too.isEmpty() ? "" : ",")
+                                + " for "
+                                + since(one)
+                                + ".")
                 .collect(Collectors.joining());
     }
 

@@ -82,18 +82,13 @@ final class WrongAppendAnalysis {
         List<SentMessage> unanswered =
                 messages.stream()
                         .filter(sent -> sent.to().equals(node) && sent.is(Kind.APPEND))
-                        .filter(
-                                sent ->
-                                        sent.arrivedNanos() > untilNanos - CRASH_LAG_NANOS
-                                                && sent.arrivedNanos() < untilNanos)
-                        .filter(
-                                sent ->
-                                        messages.stream()
-                                                .noneMatch(
-                                                        answer ->
-                                                                sent.equals(
-                                                                        messages.requestOf(
-                                                                                answer))))
+                        .filter(sent ->
+                                sent.arrivedNanos() > untilNanos - CRASH_LAG_NANOS
+                                        && sent.arrivedNanos() < untilNanos)
+                        .filter(sent ->
+                                messages.stream()
+                                        .noneMatch(
+                                                answer -> sent.equals(messages.requestOf(answer))))
                         .toList();
         for (SentMessage append : unanswered.reversed()) {
             LogEntryId unknown = unknownPrevious(append, append.arrivedNanos(), arrivals);
@@ -179,15 +174,10 @@ final class WrongAppendAnalysis {
         Map<LogEntryId, Long> arrivals = new HashMap<>();
         messages.stream()
                 .filter(sent -> sent.to().equals(node))
-                .forEach(
-                        sent ->
-                                sent.entries()
-                                        .forEach(
-                                                entry ->
-                                                        arrivals.merge(
-                                                                entry,
-                                                                sent.arrivedNanos(),
-                                                                Math::min)));
+                .forEach(sent ->
+                        sent.entries()
+                                .forEach(entry ->
+                                        arrivals.merge(entry, sent.arrivedNanos(), Math::min)));
         return arrivals;
     }
 
@@ -202,10 +192,8 @@ final class WrongAppendAnalysis {
                         || !logs.wasSent(previous)
                         || arrivals.getOrDefault(previous, SentMessage.LOST) <= nanos
                         || messages.stream()
-                                .filter(
-                                        sent ->
-                                                sent.is(Kind.APPEND)
-                                                        && sent.term() == previous.term())
+                                .filter(sent ->
+                                        sent.is(Kind.APPEND) && sent.term() == previous.term())
                                 .findFirst()
                                 .map(sent -> sent.from().equals(node))
                                 .orElse(true);

@@ -164,10 +164,9 @@ public final class AimedEpisodes {
                 .mapToLong(step -> step instanceof Trigger.Writes(long count) ? count : 0)
                 .filter(count -> count > plan.snapshotAbsence.writes())
                 .max()
-                .ifPresent(
-                        count ->
-                                plan.snapshotAbsence =
-                                        EventsMissedWhileAbsent.ofWrites(Math.toIntExact(count)));
+                .ifPresent(count ->
+                        plan.snapshotAbsence =
+                                EventsMissedWhileAbsent.ofWrites(Math.toIntExact(count)));
         return plan;
     }
 

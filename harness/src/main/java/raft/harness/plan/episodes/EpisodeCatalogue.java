@@ -119,10 +119,9 @@ public final class EpisodeCatalogue {
                                                     new ElectionOperation(),
                                                     new WriteOperation(),
                                                     new LogRepairOperation())
-                                            .flatMap(
-                                                    operation ->
-                                                            CrashPointInterruption.in(operation, 5)
-                                                                    .stream())
+                                            .flatMap(operation ->
+                                                    CrashPointInterruption.in(operation, 5)
+                                                            .stream())
                                             .toList())
                             .inRealTime(3),
                     new Series("plain_removal", 2, List.of(MEMBER_REMOVAL)));
@@ -196,10 +195,8 @@ public final class EpisodeCatalogue {
     private static List<Episode> interrupted(
             List<RaftOperation> operations, OperationInterruption... interruptions) {
         return operations.stream()
-                .flatMap(
-                        operation ->
-                                InterruptedOperation.allOf(operation, List.of(interruptions))
-                                        .stream())
+                .flatMap(operation ->
+                        InterruptedOperation.allOf(operation, List.of(interruptions)).stream())
                 .toList();
     }
 

@@ -41,11 +41,10 @@ final class EpisodeRotation {
      */
     @Nullable Place nextSimple(ClusterCapabilities cluster, boolean restarts) {
         return simpleCasesLeft(cluster).stream()
-                .filter(
-                        place ->
-                                restarts
-                                        || !(place.episode instanceof SimpleEpisode simple
-                                                && simple.restarts()))
+                .filter(place ->
+                        restarts
+                                || !(place.episode instanceof SimpleEpisode simple
+                                        && simple.restarts()))
                 .findFirst()
                 .map(this::taken)
                 .orElse(null);

@@ -370,11 +370,8 @@ public final class EpisodeSelector {
                         plan.faults().isEmpty()
                                 || (storm.sparesRestarts
                                         && plan.faults().stream()
-                                                .allMatch(
-                                                        fault ->
-                                                                fault.kind()
-                                                                        == FaultKind
-                                                                                .PAUSE_THREADS));
+                                                .allMatch(fault ->
+                                                        fault.kind() == FaultKind.PAUSE_THREADS));
                 if (!isEmpty) {
                     return storm.turn(episode, plan);
                 }

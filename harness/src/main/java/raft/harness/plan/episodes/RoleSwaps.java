@@ -47,11 +47,10 @@ public final class RoleSwaps {
         List<FaultPlan> all = new ArrayList<>();
         List<PlannedFault> mirrored =
                 faults.stream()
-                        .map(
-                                fault ->
-                                        mayHitAnyNode(fault)
-                                                ? fault.aimedAt(otherEnd(fault.target()))
-                                                : fault)
+                        .map(fault ->
+                                mayHitAnyNode(fault)
+                                        ? fault.aimedAt(otherEnd(fault.target()))
+                                        : fault)
                         .toList();
         if (!mirrored.equals(faults)) {
             all.add(plan.with(mirrored));
@@ -60,11 +59,10 @@ public final class RoleSwaps {
                     all.add(
                             plan.with(
                                     faults.stream()
-                                            .map(
-                                                    fault ->
-                                                            fault.on(
-                                                                    at(other, cue, fault.trigger()),
-                                                                    fault.until()))
+                                            .map(fault ->
+                                                    fault.on(
+                                                            at(other, cue, fault.trigger()),
+                                                            fault.until()))
                                             .toList()));
                 }
             }

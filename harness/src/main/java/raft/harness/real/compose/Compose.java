@@ -95,11 +95,10 @@ final class Compose {
         }
         List<String> wanted = List.of(System.getenv().getOrDefault(PROFILES, "").split(" *, *"));
         return profiles.entrySet().stream()
-                .filter(
-                        service ->
-                                service.getValue().isEmpty()
-                                        || wanted.contains("*")
-                                        || !Collections.disjoint(service.getValue(), wanted))
+                .filter(service ->
+                        service.getValue().isEmpty()
+                                || wanted.contains("*")
+                                || !Collections.disjoint(service.getValue(), wanted))
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
     }

@@ -50,11 +50,10 @@ final class ComposeContent {
         // A variable such as SSH_AUTH_SOCK names a file, which Compose may need.
         variables
                 .entrySet()
-                .removeIf(
-                        one ->
-                                !SecretVariables.isSecret(one.getKey(), one.getValue())
-                                        || (one.getValue().contains("/")
-                                                && isFile(files.getFirst(), one.getValue())));
+                .removeIf(one ->
+                        !SecretVariables.isSecret(one.getKey(), one.getValue())
+                                || (one.getValue().contains("/")
+                                        && isFile(files.getFirst(), one.getValue())));
         variables.replaceAll((_, _) -> NO_SECRET);
         if (resolved.has("name")) {
             variables.put("COMPOSE_PROJECT_NAME", "project");
@@ -118,10 +117,8 @@ final class ComposeContent {
     private static void addVariables(
             String path, ObjectNode owner, String field, Map<String, String> settings) {
         ComposeFile.entries(owner.path(field))
-                .forEach(
-                        (name, value) ->
-                                settings.put(
-                                        path + "." + name, SecretFreeText.ofVariable(name, value)));
+                .forEach((name, value) ->
+                        settings.put(path + "." + name, SecretFreeText.ofVariable(name, value)));
         owner.remove(field);
     }
 

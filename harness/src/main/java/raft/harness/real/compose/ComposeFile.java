@@ -139,11 +139,8 @@ public final class ComposeFile {
         SortedMap<String, List<String>> profiles = new TreeMap<>();
         tree.path("services")
                 .properties()
-                .forEach(
-                        service ->
-                                profiles.put(
-                                        service.getKey(),
-                                        texts(service.getValue().path("profiles"))));
+                .forEach(service ->
+                        profiles.put(service.getKey(), texts(service.getValue().path("profiles"))));
         return profiles;
     }
 
@@ -198,11 +195,8 @@ public final class ComposeFile {
         helpers.addAll(same.helpers);
         leftOut.addAll(same.leftOut);
         neutral = same.neutral;
-        drafts.forEach(
-                (name, draft) ->
-                        service(name)
-                                .put("image", draft.image())
-                                .remove(List.of("build", "pull_policy")));
+        drafts.forEach((name, draft) ->
+                service(name).put("image", draft.image()).remove(List.of("build", "pull_policy")));
     }
 
     /** Returns the services to test if the user names none. */
@@ -234,12 +228,8 @@ public final class ComposeFile {
                 // An optional dependency does not enable a service's profile.
                 conditions.remove(
                         conditions.propertyNames().stream()
-                                .filter(
-                                        name ->
-                                                !conditions
-                                                        .path(name)
-                                                        .path("required")
-                                                        .asBoolean(true))
+                                .filter(name ->
+                                        !conditions.path(name).path("required").asBoolean(true))
                                 .filter(name -> !enabled.contains(name) && !tested.contains(name))
                                 .toList());
             }
@@ -314,12 +304,11 @@ public final class ComposeFile {
         JsonNode service = service(name);
         Map<String, String> sysctls = new LinkedHashMap<>();
         entries(service.path("sysctls"))
-                .forEach(
-                        (key, value) -> {
-                            if (key.startsWith(NETWORK_SYSCTL)) {
-                                sysctls.put(key, value);
-                            }
-                        });
+                .forEach((key, value) -> {
+                    if (key.startsWith(NETWORK_SYSCTL)) {
+                        sysctls.put(key, value);
+                    }
+                });
         return new Deployment.Host(
                 port,
                 service.path("hostname").asString(""),
@@ -430,24 +419,22 @@ public final class ComposeFile {
     String forRun(Deployment.Site site, Map<String, Deployment.Fitting> fittings, Path copies)
             throws IOException {
         ObjectNode file = forRun(site, copies);
-        fittings.forEach(
-                (name, fitting) -> {
-                    ObjectNode service = (ObjectNode) file.path("services").path(name);
-                    if (!fitting.command().isEmpty()) {
-                        service.remove("command");
-                        ArrayNode words = service.putArray("entrypoint");
-                        fitting.command().forEach(word -> words.add(word.replace("$", "$$")));
-                    }
-                    fitting.volumes()
-                            .forEach(
-                                    (path, volume) -> {
-                                        Mounts.replace(service, path, volume);
-                                        file.withObjectProperty("volumes")
-                                                .putObject(volume)
-                                                .put("external", true)
-                                                .put("name", volume);
-                                    });
-                });
+        fittings.forEach((name, fitting) -> {
+            ObjectNode service = (ObjectNode) file.path("services").path(name);
+            if (!fitting.command().isEmpty()) {
+                service.remove("command");
+                ArrayNode words = service.putArray("entrypoint");
+                fitting.command().forEach(word -> words.add(word.replace("$", "$$")));
+            }
+            fitting.volumes()
+                    .forEach((path, volume) -> {
+                        Mounts.replace(service, path, volume);
+                        file.withObjectProperty("volumes")
+                                .putObject(volume)
+                                .put("external", true)
+                                .put("name", volume);
+                    });
+        });
         return file.toPrettyString();
     }
 
@@ -618,11 +605,10 @@ public final class ComposeFile {
             Map<String, String> variables = entries(service.path("environment"));
             variables
                     .keySet()
-                    .removeIf(
-                            name ->
-                                    !name.endsWith("_FILE")
-                                            || !SecretVariables.isSecret(
-                                                    name.replaceFirst("_FILE$", ""), "any value"));
+                    .removeIf(name ->
+                            !name.endsWith("_FILE")
+                                    || !SecretVariables.isSecret(
+                                            name.replaceFirst("_FILE$", ""), "any value"));
             for (JsonNode written : service.path("volumes")) {
                 ObjectNode mount = Mounts.longForm(written);
                 Path source = Path.of(mount.path("source").asString(""));
@@ -644,11 +630,10 @@ public final class ComposeFile {
     public boolean buildsWithSecrets() {
         return started().stream()
                 .map(service -> service.path("build"))
-                .anyMatch(
-                        build ->
-                                build.has("secrets")
-                                        || !SecretFreeText.ofCommand(build.toString())
-                                                .equals(build.toString()));
+                .anyMatch(build ->
+                        build.has("secrets")
+                                || !SecretFreeText.ofCommand(build.toString())
+                                        .equals(build.toString()));
     }
 
     /** Returns the folders and Dockerfiles from which the started services are built. */

@@ -70,16 +70,14 @@ public final class ServiceSettings {
         if (needed.isArray()) {
             needed.forEach(name -> all.put(name.asString(), Condition.STARTED));
         } else {
-            needed.forEachEntry(
-                    (name, how) ->
-                            all.put(
-                                    name,
-                                    switch (how.path("condition").asString("")) {
-                                        case "service_healthy" -> Condition.HEALTHY;
-                                        case "service_completed_successfully" ->
-                                                Condition.COMPLETED;
-                                        default -> Condition.STARTED;
-                                    }));
+            needed.forEachEntry((name, how) ->
+                    all.put(
+                            name,
+                            switch (how.path("condition").asString("")) {
+                                case "service_healthy" -> Condition.HEALTHY;
+                                case "service_completed_successfully" -> Condition.COMPLETED;
+                                default -> Condition.STARTED;
+                            }));
         }
         return all;
     }

@@ -63,20 +63,19 @@ final class Quotas implements Limits {
 
     @Override
     public FaultOutcome limitMemory(long fault, long headroomBytes) {
-        return applied(
-                () -> {
-                    long limit = Math.max(MEMORY_BYTES_MIN, usedBytes() + headroomBytes);
-                    if (limit >= memoryBytes) {
-                        return found(
-                                Status.SKIPPED,
-                                "uses so much memory that the new limit would not be below its"
-                                        + " normal "
-                                        + (memoryBytes >> 20)
-                                        + " MB");
-                    }
-                    memoryLimits.put(fault, limit);
-                    return applyMemory();
-                });
+        return applied(() -> {
+            long limit = Math.max(MEMORY_BYTES_MIN, usedBytes() + headroomBytes);
+            if (limit >= memoryBytes) {
+                return found(
+                        Status.SKIPPED,
+                        "uses so much memory that the new limit would not be below its"
+                                + " normal "
+                                + (memoryBytes >> 20)
+                                + " MB");
+            }
+            memoryLimits.put(fault, limit);
+            return applyMemory();
+        });
     }
 
     @Override

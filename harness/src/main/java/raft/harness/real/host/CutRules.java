@@ -60,32 +60,31 @@ public final class CutRules {
             // would block both directions.
             text.append(neighbourDiscovery(135)).append(neighbourDiscovery(136));
         }
-        peers.forEach(
-                (name, address) -> {
-                    if (cutSources.contains(name)) {
-                        text.append("-A ")
-                                .append(CHAIN)
-                                .append(" -s ")
-                                .append(address)
-                                .append(" -m comment --comment cut:")
-                                .append(name)
-                                .append(" -j DROP\n");
-                    } else if (lossPercent.containsKey(name)) {
-                        text.append("-A ")
-                                .append(CHAIN)
-                                .append(" -s ")
-                                .append(address)
-                                .append(" -m statistic --mode random --probability ")
-                                .append(
-                                        String.format(
-                                                Locale.ROOT,
-                                                "%.4f",
-                                                lossPercent.getOrDefault(name, 0.0) / 100))
-                                .append(" -m comment --comment loss:")
-                                .append(name)
-                                .append(" -j DROP\n");
-                    }
-                });
+        peers.forEach((name, address) -> {
+            if (cutSources.contains(name)) {
+                text.append("-A ")
+                        .append(CHAIN)
+                        .append(" -s ")
+                        .append(address)
+                        .append(" -m comment --comment cut:")
+                        .append(name)
+                        .append(" -j DROP\n");
+            } else if (lossPercent.containsKey(name)) {
+                text.append("-A ")
+                        .append(CHAIN)
+                        .append(" -s ")
+                        .append(address)
+                        .append(" -m statistic --mode random --probability ")
+                        .append(
+                                String.format(
+                                        Locale.ROOT,
+                                        "%.4f",
+                                        lossPercent.getOrDefault(name, 0.0) / 100))
+                        .append(" -m comment --comment loss:")
+                        .append(name)
+                        .append(" -j DROP\n");
+            }
+        });
         // Drop the probe after counting it. Otherwise the host would answer "unreachable", which
         // adds needless traffic.
         peers.forEach((name, address) -> text.append(probe(name, address, "passed", " -j DROP")));
@@ -172,10 +171,9 @@ public final class CutRules {
         saved.lines()
                 .map(COUNTED::matcher)
                 .filter(Matcher::matches)
-                .forEach(
-                        m ->
-                                (m.group(2).equals("arrived") ? arrived : passed)
-                                        .put(m.group(3), Long.parseLong(m.group(1))));
+                .forEach(m ->
+                        (m.group(2).equals("arrived") ? arrived : passed)
+                                .put(m.group(3), Long.parseLong(m.group(1))));
         Map<String, Count> counts = new LinkedHashMap<>();
         arrived.forEach(
                 (name, count) -> counts.put(name, new Count(count, passed.getOrDefault(name, 0L))));

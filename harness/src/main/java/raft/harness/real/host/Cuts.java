@@ -143,12 +143,11 @@ final class Cuts {
         active.clear();
         List<String> problems = new ArrayList<>();
         everyHost
-                .failures(
-                        host -> {
-                            for (String tool : families.keySet()) {
-                                host.shell().check(CutRules.removeCommand(tool), COMMAND_MILLIS);
-                            }
-                        })
+                .failures(host -> {
+                    for (String tool : families.keySet()) {
+                        host.shell().check(CutRules.removeCommand(tool), COMMAND_MILLIS);
+                    }
+                })
                 .forEach((node, failure) -> problems.add(failure));
         return problems;
     }
@@ -196,14 +195,11 @@ final class Cuts {
             }
         }
         Map<Link, Double> loss = new TreeMap<>();
-        kept.forEach(
-                (link, share) -> {
-                    if (share > 0
-                            && hosts.containsKey(link.from())
-                            && hosts.containsKey(link.to())) {
-                        loss.put(link, 100 * (1 - share));
-                    }
-                });
+        kept.forEach((link, share) -> {
+            if (share > 0 && hosts.containsKey(link.from()) && hosts.containsKey(link.to())) {
+                loss.put(link, 100 * (1 - share));
+            }
+        });
         return loss;
     }
 
@@ -215,12 +211,11 @@ final class Cuts {
                         .map(Link::from)
                         .collect(Collectors.toSet());
         Map<String, Double> lossBySource = new TreeMap<>();
-        loss.forEach(
-                (link, percent) -> {
-                    if (link.to().equals(receiver.node())) {
-                        lossBySource.put(link.from(), percent);
-                    }
-                });
+        loss.forEach((link, percent) -> {
+            if (link.to().equals(receiver.node())) {
+                lossBySource.put(link.from(), percent);
+            }
+        });
         for (Map.Entry<String, SortedMap<String, String>> family : families.entrySet()) {
             String rules =
                     CutRules.restoreInput(
@@ -249,10 +244,8 @@ final class Cuts {
             TreeSet<Link> dropped = new TreeSet<>();
             TreeSet<Link> open = new TreeSet<>();
             TreeSet<Link> lost = new TreeSet<>();
-            counts.forEach(
-                    (link, count) ->
-                            (count.arrived() == 0 ? lost : count.passed() == 0 ? dropped : open)
-                                    .add(link));
+            counts.forEach((link, count) ->
+                    (count.arrived() == 0 ? lost : count.passed() == 0 ? dropped : open).add(link));
             asExpected &= lost.isEmpty() && dropped.equals(blocked);
             String family = tool.equals("iptables") ? "IPv4" : "IPv6";
             evidence.add(
@@ -313,15 +306,14 @@ final class Cuts {
         }
         Map<Link, CutRules.Count> counts = new HashMap<>();
         for (int round = 0; round < PROBE_ROUNDS; round++) {
-            everyHost.check(
-                    host ->
-                            host.shell()
-                                    .check(
-                                            CutRules.probeCommand(
-                                                    peersOf(host, addresses).values(),
-                                                    CutRules.PROBE_PORT,
-                                                    each),
-                                            COMMAND_MILLIS));
+            everyHost.check(host ->
+                    host.shell()
+                            .check(
+                                    CutRules.probeCommand(
+                                            peersOf(host, addresses).values(),
+                                            CutRules.PROBE_PORT,
+                                            each),
+                                    COMMAND_MILLIS));
             for (int look = 0; look < 2; look++) {
                 counts = readCounts(tool);
                 if (counts.size() == addresses.size() * (addresses.size() - 1)
@@ -336,14 +328,11 @@ final class Cuts {
 
     private Map<Link, CutRules.Count> readCounts(String tool) throws IOException {
         Map<Link, CutRules.Count> counts = new ConcurrentHashMap<>();
-        everyHost.check(
-                host -> {
-                    String saved = host.shell().check(CutRules.countsCommand(tool), COMMAND_MILLIS);
-                    CutRules.counts(saved)
-                            .forEach(
-                                    (from, count) ->
-                                            counts.put(new Link(from, host.node()), count));
-                });
+        everyHost.check(host -> {
+            String saved = host.shell().check(CutRules.countsCommand(tool), COMMAND_MILLIS);
+            CutRules.counts(saved)
+                    .forEach((from, count) -> counts.put(new Link(from, host.node()), count));
+        });
         return counts;
     }
 

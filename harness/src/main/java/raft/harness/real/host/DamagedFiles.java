@@ -45,38 +45,36 @@ final class DamagedFiles {
     }
 
     FaultOutcome damage(long fault, FaultAction.LogDamage action) {
-        return process.guarded(
-                () -> {
-                    if (!process.isRunning()) {
-                        return found(Status.SKIPPED, "is down already");
-                    }
-                    if (action instanceof FaultAction.OldFile) {
-                        var _ = check("remember", 0, fault);
-                        LockSupport.parkNanos(AGE_NANOS);
-                    }
-                    FaultOutcome killed = process.kill(fault);
-                    if (killed.status() != Status.INSTALLED) {
-                        return killed;
-                    }
-                    Shell.Answer seen =
-                            switch (action) {
-                                case FaultAction.BitFlip _ -> run("flip", 0, fault);
-                                case FaultAction.DamagedLogEnd end ->
-                                        run("zero", end.zeroedBytes(), fault);
-                                case FaultAction.CutFile cut -> run("cut", cut.bytes(), fault);
-                                case FaultAction.MissingLog _ -> run("delete", 0, fault);
-                                case FaultAction.OldFile _ -> run("revert", 0, fault);
-                            };
-                    String damaged = host.node() + " " + seen.output().strip();
-                    if (seen.status() == NO_FILE) {
-                        var _ = process.restart(fault);
-                        return Findings.of(Status.SKIPPED, damaged);
-                    }
-                    return Findings.of(
-                            seen.ok() ? Status.INSTALLED : Status.INDETERMINATE,
-                            damaged,
-                            host.node() + " " + start(fault));
-                });
+        return process.guarded(() -> {
+            if (!process.isRunning()) {
+                return found(Status.SKIPPED, "is down already");
+            }
+            if (action instanceof FaultAction.OldFile) {
+                var _ = check("remember", 0, fault);
+                LockSupport.parkNanos(AGE_NANOS);
+            }
+            FaultOutcome killed = process.kill(fault);
+            if (killed.status() != Status.INSTALLED) {
+                return killed;
+            }
+            Shell.Answer seen =
+                    switch (action) {
+                        case FaultAction.BitFlip _ -> run("flip", 0, fault);
+                        case FaultAction.DamagedLogEnd end -> run("zero", end.zeroedBytes(), fault);
+                        case FaultAction.CutFile cut -> run("cut", cut.bytes(), fault);
+                        case FaultAction.MissingLog _ -> run("delete", 0, fault);
+                        case FaultAction.OldFile _ -> run("revert", 0, fault);
+                    };
+            String damaged = host.node() + " " + seen.output().strip();
+            if (seen.status() == NO_FILE) {
+                var _ = process.restart(fault);
+                return Findings.of(Status.SKIPPED, damaged);
+            }
+            return Findings.of(
+                    seen.ok() ? Status.INSTALLED : Status.INDETERMINATE,
+                    damaged,
+                    host.node() + " " + start(fault));
+        });
     }
 
     private String start(long fault) throws IOException {

@@ -87,38 +87,37 @@ final class Disks {
      * the node, and removes the data that a disk would have lost.
      */
     FaultOutcome losePower(long fault, int keptPercent) {
-        return guarded(
-                () -> {
-                    set(HOLD, 1);
-                    List<Unsynced> before = awaitUnsynced();
-                    FaultOutcome killed = process.kill(fault);
-                    List<Unsynced> lost = before.isEmpty() ? before : unsynced();
-                    set(HOLD, 0);
-                    List<String> evidence = new ArrayList<>(killed.evidence());
-                    if (killed.status() != Status.INSTALLED) {
-                        return killed;
-                    }
-                    for (Unsynced file : lost) {
-                        long kept = file.synced + (file.written - file.synced) * keptPercent / 100;
-                        evidence.add(
-                                host.node()
-                                        + " lost "
-                                        + (file.written - kept)
-                                        + " of "
-                                        + (file.written - file.synced)
-                                        + " bytes that were not synced: "
-                                        + name(file.file)
-                                        + (file.overZeros
-                                                ? zeroed(file.file, kept, file.written)
-                                                : shortened(file.file, kept, file.written)));
-                    }
-                    forgetSlots();
-                    if (lost.isEmpty()) {
-                        evidence.add(host.node() + " had no unsynced data");
-                    }
-                    return new FaultOutcome(
-                            lost.isEmpty() ? Status.INDETERMINATE : Status.INSTALLED, evidence);
-                });
+        return guarded(() -> {
+            set(HOLD, 1);
+            List<Unsynced> before = awaitUnsynced();
+            FaultOutcome killed = process.kill(fault);
+            List<Unsynced> lost = before.isEmpty() ? before : unsynced();
+            set(HOLD, 0);
+            List<String> evidence = new ArrayList<>(killed.evidence());
+            if (killed.status() != Status.INSTALLED) {
+                return killed;
+            }
+            for (Unsynced file : lost) {
+                long kept = file.synced + (file.written - file.synced) * keptPercent / 100;
+                evidence.add(
+                        host.node()
+                                + " lost "
+                                + (file.written - kept)
+                                + " of "
+                                + (file.written - file.synced)
+                                + " bytes that were not synced: "
+                                + name(file.file)
+                                + (file.overZeros
+                                        ? zeroed(file.file, kept, file.written)
+                                        : shortened(file.file, kept, file.written)));
+            }
+            forgetSlots();
+            if (lost.isEmpty()) {
+                evidence.add(host.node() + " had no unsynced data");
+            }
+            return new FaultOutcome(
+                    lost.isEmpty() ? Status.INDETERMINATE : Status.INSTALLED, evidence);
+        });
     }
 
     private String shortened(String file, long kept, long written) throws IOException {
@@ -215,18 +214,17 @@ final class Disks {
 
     /** Kills the node, changes its files, and starts it. */
     private FaultOutcome whileDown(long fault, Work change) {
-        return guarded(
-                () -> {
-                    FaultOutcome killed = process.kill(fault);
-                    if (killed.status() != Status.INSTALLED) {
-                        return killed;
-                    }
-                    FaultOutcome changed = change.run();
-                    forgetSlots();
-                    List<String> evidence = new ArrayList<>(changed.evidence());
-                    evidence.add(host.node() + " " + process.tryStart(fault, REFUSAL_MILLIS));
-                    return new FaultOutcome(changed.status(), evidence);
-                });
+        return guarded(() -> {
+            FaultOutcome killed = process.kill(fault);
+            if (killed.status() != Status.INSTALLED) {
+                return killed;
+            }
+            FaultOutcome changed = change.run();
+            forgetSlots();
+            List<String> evidence = new ArrayList<>(changed.evidence());
+            evidence.add(host.node() + " " + process.tryStart(fault, REFUSAL_MILLIS));
+            return new FaultOutcome(changed.status(), evidence);
+        });
     }
 
     /** Flips one bit in the newest log file, a quarter of the way through its data. */
@@ -380,31 +378,28 @@ final class Disks {
 
     /** Makes the next sync fail and lose its data. Later syncs succeed. */
     FaultOutcome failSync() {
-        return guarded(
-                () -> {
-                    long[] before = words();
-                    set(FAIL_NEXT_SYNC, 1);
-                    long[] now = awaitMore(FAILED, before[FAILED]);
-                    if (now[FAILED] == before[FAILED]) {
-                        set(FAIL_NEXT_SYNC, 0);
-                        return found(
-                                Status.INDETERMINATE,
-                                "synced nothing in " + UNSYNCED_MILLIS + " ms, so no sync failed");
-                    }
-                    long deadline = System.nanoTime() + STOP_MILLIS * 1_000_000;
-                    boolean runs = true;
-                    while (runs && System.nanoTime() < deadline) {
-                        runs = process.isRunning();
-                    }
-                    return found(
-                            Status.INSTALLED,
-                            "had one failed sync and lost the "
-                                    + (now[LOST_BYTES] - before[LOST_BYTES])
-                                    + " bytes written before it; the process "
-                                    + (runs
-                                            ? "still runs " + STOP_MILLIS + " ms later"
-                                            : "stopped"));
-                });
+        return guarded(() -> {
+            long[] before = words();
+            set(FAIL_NEXT_SYNC, 1);
+            long[] now = awaitMore(FAILED, before[FAILED]);
+            if (now[FAILED] == before[FAILED]) {
+                set(FAIL_NEXT_SYNC, 0);
+                return found(
+                        Status.INDETERMINATE,
+                        "synced nothing in " + UNSYNCED_MILLIS + " ms, so no sync failed");
+            }
+            long deadline = System.nanoTime() + STOP_MILLIS * 1_000_000;
+            boolean runs = true;
+            while (runs && System.nanoTime() < deadline) {
+                runs = process.isRunning();
+            }
+            return found(
+                    Status.INSTALLED,
+                    "had one failed sync and lost the "
+                            + (now[LOST_BYTES] - before[LOST_BYTES])
+                            + " bytes written before it; the process "
+                            + (runs ? "still runs " + STOP_MILLIS + " ms later" : "stopped"));
+        });
     }
 
     /** Returns the control words as soon as this counter has grown, or after a timeout. */
@@ -424,24 +419,23 @@ final class Disks {
 
     private FaultOutcome refuse(
             long fault, SortedSet<Long> faults, int flag, int counter, String error, String what) {
-        return guarded(
-                () -> {
-                    faults.add(fault);
-                    long before = words()[counter];
-                    set(flag, 1);
-                    long now = awaitMore(counter, before)[counter];
-                    String asked =
-                            now > before
-                                    ? ""
-                                    : "; the node wrote nothing in "
-                                            + UNSYNCED_MILLIS
-                                            + " ms, so it never got '"
-                                            + error
-                                            + "'";
-                    return Findings.of(
-                            now > before ? Status.INSTALLED : Status.INDETERMINATE,
-                            host.node() + ": " + (now - before) + " " + what + asked);
-                });
+        return guarded(() -> {
+            faults.add(fault);
+            long before = words()[counter];
+            set(flag, 1);
+            long now = awaitMore(counter, before)[counter];
+            String asked =
+                    now > before
+                            ? ""
+                            : "; the node wrote nothing in "
+                                    + UNSYNCED_MILLIS
+                                    + " ms, so it never got '"
+                                    + error
+                                    + "'";
+            return Findings.of(
+                    now > before ? Status.INSTALLED : Status.INDETERMINATE,
+                    host.node() + ": " + (now - before) + " " + what + asked);
+        });
     }
 
     FaultOutcome empty(long fault) {
@@ -455,60 +449,57 @@ final class Disks {
     }
 
     private FaultOutcome accept(long fault, SortedSet<Long> faults, int flag, String what) {
-        return guarded(
-                () -> {
-                    if (!faults.remove(fault)) {
-                        return found(Status.SKIPPED, "had no such fault");
-                    }
-                    if (!faults.isEmpty()) {
-                        return found(
-                                Status.INSTALLED,
-                                "still has a failing disk because of fault " + faults.first());
-                    }
-                    set(flag, 0);
-                    if (words()[flag] != 0) {
-                        return found(Status.INDETERMINATE, "still has a failing disk");
-                    }
-                    // A correct node may have stopped because its disk failed.
-                    return process.startIfEnded(what);
-                });
+        return guarded(() -> {
+            if (!faults.remove(fault)) {
+                return found(Status.SKIPPED, "had no such fault");
+            }
+            if (!faults.isEmpty()) {
+                return found(
+                        Status.INSTALLED,
+                        "still has a failing disk because of fault " + faults.first());
+            }
+            set(flag, 0);
+            if (words()[flag] != 0) {
+                return found(Status.INDETERMINATE, "still has a failing disk");
+            }
+            // A correct node may have stopped because its disk failed.
+            return process.startIfEnded(what);
+        });
     }
 
     FaultOutcome slowDown(long fault, int syncMillis) {
-        return guarded(
-                () -> {
-                    slow.put(fault, syncMillis);
-                    int sum = slow.values().stream().mapToInt(millis -> millis).sum();
-                    long before = words()[SLOWED];
-                    set(SLOW, sum);
-                    long now = awaitMore(SLOWED, before)[SLOWED];
-                    return found(
-                            now > before ? Status.INSTALLED : Status.INDETERMINATE,
-                            "now needs "
-                                    + sum
-                                    + " ms longer for each sync; "
-                                    + (now - before)
-                                    + " syncs were slowed so far");
-                });
+        return guarded(() -> {
+            slow.put(fault, syncMillis);
+            int sum = slow.values().stream().mapToInt(millis -> millis).sum();
+            long before = words()[SLOWED];
+            set(SLOW, sum);
+            long now = awaitMore(SLOWED, before)[SLOWED];
+            return found(
+                    now > before ? Status.INSTALLED : Status.INDETERMINATE,
+                    "now needs "
+                            + sum
+                            + " ms longer for each sync; "
+                            + (now - before)
+                            + " syncs were slowed so far");
+        });
     }
 
     FaultOutcome speedUp(long fault) {
-        return guarded(
-                () -> {
-                    if (slow.remove(fault) == null) {
-                        return found(Status.SKIPPED, "was not slowed by this fault");
-                    }
-                    int sum = slow.values().stream().mapToInt(millis -> millis).sum();
-                    long[] words = words();
-                    set(SLOW, sum);
-                    return found(
-                            words()[SLOW] == sum ? Status.INSTALLED : Status.INDETERMINATE,
-                            "had "
-                                    + words[SLOWED]
-                                    + " slow syncs; the delay for each sync is now "
-                                    + sum
-                                    + " ms");
-                });
+        return guarded(() -> {
+            if (slow.remove(fault) == null) {
+                return found(Status.SKIPPED, "was not slowed by this fault");
+            }
+            int sum = slow.values().stream().mapToInt(millis -> millis).sum();
+            long[] words = words();
+            set(SLOW, sum);
+            return found(
+                    words()[SLOW] == sum ? Status.INSTALLED : Status.INDETERMINATE,
+                    "had "
+                            + words[SLOWED]
+                            + " slow syncs; the delay for each sync is now "
+                            + sum
+                            + " ms");
+        });
     }
 
     /** Ends all faults that the library injects. The process keeps running. */

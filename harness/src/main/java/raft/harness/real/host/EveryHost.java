@@ -24,20 +24,16 @@ public final class EveryHost {
     /** Returns a message for each node on which the work failed. */
     public SortedMap<String, String> failures(Work work) {
         SortedMap<String, CompletableFuture<String>> running = new TreeMap<>();
-        hosts.forEach(
-                (node, host) ->
-                        running.put(
-                                node,
-                                CompletableFuture.supplyAsync(
-                                        () -> failureOf(work, host), workers)));
+        hosts.forEach((node, host) ->
+                running.put(
+                        node, CompletableFuture.supplyAsync(() -> failureOf(work, host), workers)));
         SortedMap<String, String> failures = new TreeMap<>();
-        running.forEach(
-                (node, result) -> {
-                    String failure = result.join();
-                    if (!failure.isEmpty()) {
-                        failures.put(node, node + ": " + failure);
-                    }
-                });
+        running.forEach((node, result) -> {
+            String failure = result.join();
+            if (!failure.isEmpty()) {
+                failures.put(node, node + ": " + failure);
+            }
+        });
         return failures;
     }
 

@@ -60,11 +60,10 @@ final class FirstAnswers {
             throws IOException, InterruptedException {
         Future<@Nullable Void> answers =
                 hosts.workers()
-                        .submit(
-                                () -> {
-                                    clients.awaitAnswers(millis);
-                                    return null;
-                                });
+                        .submit(() -> {
+                            clients.awaitAnswers(millis);
+                            return null;
+                        });
         try {
             watch(answers, programs, millis);
         } catch (ExecutionException e) {
@@ -154,10 +153,8 @@ final class FirstAnswers {
     private void requireMajority() throws IOException {
         List<String> ended =
                 members.stream()
-                        .filter(
-                                node ->
-                                        endsAreFinal
-                                                && !hosts.named(node).process().state().running())
+                        .filter(node ->
+                                endsAreFinal && !hosts.named(node).process().state().running())
                         .toList();
         if (2 * ended.size() > members.size()) {
             throw new IOException(

@@ -163,16 +163,11 @@ public final class Forwarding implements AutoCloseable {
      */
     private void install(Map<String, Set<OpenPort>> targets, long nowNanos) throws IOException {
         new EveryHost(hosts.all(), hosts.workers())
-                .check(
-                        host ->
-                                host.shell()
-                                        .check(
-                                                command(
-                                                        host.node(),
-                                                        host.address(),
-                                                        targets,
-                                                        nowNanos),
-                                                COMMAND_MILLIS));
+                .check(host ->
+                        host.shell()
+                                .check(
+                                        command(host.node(), host.address(), targets, nowNanos),
+                                        COMMAND_MILLIS));
         Hosts.Outside outside = hosts.outside();
         if (outside != null) {
             outside.shell()

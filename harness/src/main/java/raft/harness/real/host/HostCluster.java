@@ -197,14 +197,12 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
                 hosts.all().stream()
                         .map(host -> host.instruments().power().value())
                         .filter(Objects::nonNull)
-                        .map(
-                                power ->
-                                        hosts.workers()
-                                                .<@Nullable Void>submit(
-                                                        () -> {
-                                                            power.flush();
-                                                            return null;
-                                                        }))
+                        .map(power ->
+                                hosts.workers()
+                                        .<@Nullable Void>submit(() -> {
+                                            power.flush();
+                                            return null;
+                                        }))
                         .toList();
         try {
             for (Future<@Nullable Void> flush : flushes) {
@@ -409,17 +407,12 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
 
     private void report(long fault, boolean injected, CompletableFuture<FaultOutcome> outcome) {
         var reported =
-                outcome.exceptionally(
-                                failure ->
-                                        Findings.of(
-                                                Status.INDETERMINATE,
-                                                "the harness failed: "
-                                                        + Failures.rootMessage(failure)))
-                        .thenAccept(
-                                found ->
-                                        complete(
-                                                new Completion.FaultChange(
-                                                        fault, injected, found)));
+                outcome.exceptionally(failure ->
+                                Findings.of(
+                                        Status.INDETERMINATE,
+                                        "the harness failed: " + Failures.rootMessage(failure)))
+                        .thenAccept(found ->
+                                complete(new Completion.FaultChange(fault, injected, found)));
         assert reported != null;
     }
 

@@ -154,11 +154,10 @@ final class Injector implements AutoCloseable {
         this.statuses = statuses;
         this.lastWords = all::whatItSaid;
         this.damagedLogs =
-                new DamagedLogs(
-                        name ->
-                                controlled
-                                        ? statuses.isRepaired(name, STATUS_MILLIS)
-                                        : node(name).files.isIntact());
+                new DamagedLogs(name ->
+                        controlled
+                                ? statuses.isRepaired(name, STATUS_MILLIS)
+                                : node(name).files.isIntact());
         this.administration = new Administration(admin, statuses);
         for (NodeHost host : hosts) {
             NodeProcess process =
@@ -258,12 +257,11 @@ final class Injector implements AutoCloseable {
 
     public CompletableFuture<FaultOutcome> heal(ActiveFault fault) {
         return undo(fault)
-                .whenComplete(
-                        (_, _) -> {
-                            if (fault.action().nodesThatLeave().isEmpty()) {
-                                operations.retryOn(requests);
-                            }
-                        });
+                .whenComplete((_, _) -> {
+                    if (fault.action().nodesThatLeave().isEmpty()) {
+                        operations.retryOn(requests);
+                    }
+                });
     }
 
     private CompletableFuture<FaultOutcome> undo(ActiveFault fault) {
@@ -387,12 +385,11 @@ final class Injector implements AutoCloseable {
 
     private List<String> warnings() {
         return nodes.values().stream()
-                .flatMap(
-                        node ->
-                                Stream.of(
-                                        node.process.warnings(),
-                                        clockWarnings(node.host),
-                                        startWarnings(node)))
+                .flatMap(node ->
+                        Stream.of(
+                                node.process.warnings(),
+                                clockWarnings(node.host),
+                                startWarnings(node)))
                 .flatMap(lines -> lines)
                 .toList();
     }
@@ -573,11 +570,10 @@ final class Injector implements AutoCloseable {
         public FaultOutcome start(long fault, String name) {
             Node n = node(name);
             return timeline.join(
-                    n.lane.submit(
-                            () ->
-                                    n.process.isKeptDownBy(fault)
-                                            ? n.process.restart(fault)
-                                            : n.process.startIfEnded("is a member")));
+                    n.lane.submit(() ->
+                            n.process.isKeptDownBy(fault)
+                                    ? n.process.restart(fault)
+                                    : n.process.startIfEnded("is a member")));
         }
     }
 
@@ -609,15 +605,12 @@ final class Injector implements AutoCloseable {
         List<String> rest = names.subList(1, names.size());
         return first.lane
                 .submit(() -> first.process.bounce(id, () -> {}))
-                .thenCompose(
-                        outcome ->
-                                rest.isEmpty() || first.process.hasNotReturned(id)
-                                        ? CompletableFuture.completedFuture(outcome)
-                                        : roll(id, rest)
-                                                .thenApply(
-                                                        others ->
-                                                                Findings.all(
-                                                                        List.of(outcome, others))));
+                .thenCompose(outcome ->
+                        rest.isEmpty() || first.process.hasNotReturned(id)
+                                ? CompletableFuture.completedFuture(outcome)
+                                : roll(id, rest)
+                                        .thenApply(
+                                                others -> Findings.all(List.of(outcome, others))));
     }
 
     /** Gives a node that did not return from a rolling restart another chance. */
@@ -635,18 +628,11 @@ final class Injector implements AutoCloseable {
      */
     private CompletableFuture<FaultOutcome> replace(long id, String name) {
         return requests.submit(() -> removeVoter(id, name))
-                .thenCompose(
-                        removed ->
-                                removed.status() != Status.INSTALLED
-                                                || operator.get().rejoinsEmpty()
-                                        ? CompletableFuture.completedFuture(removed)
-                                        : onEach(
-                                                        List.of(name),
-                                                        n -> n.process.bounce(id, () -> wipe(n)))
-                                                .thenApply(
-                                                        wiped ->
-                                                                Findings.all(
-                                                                        List.of(removed, wiped))));
+                .thenCompose(removed ->
+                        removed.status() != Status.INSTALLED || operator.get().rejoinsEmpty()
+                                ? CompletableFuture.completedFuture(removed)
+                                : onEach(List.of(name), n -> n.process.bounce(id, () -> wipe(n)))
+                                        .thenApply(wiped -> Findings.all(List.of(removed, wiped))));
     }
 
     private void wipe(Node node) throws IOException {
@@ -678,35 +664,32 @@ final class Injector implements AutoCloseable {
 
     private CompletableFuture<FaultOutcome> strobe(long id, FaultAction.ClockStrobe action) {
         return onClocks(action, n -> n.launched.inject(id, action))
-                .thenApply(
-                        outcome -> {
-                            // A strobe has one node, whose lane also heals it.
-                            Node node = node(action.nodes().getFirst());
-                            alternate(
-                                    id,
-                                    action.periodMillis(),
-                                    node.time,
-                                    on ->
-                                            action.nodes()
-                                                    .forEach(
-                                                            name ->
-                                                                    node(name)
-                                                                            .host
-                                                                            .instruments()
-                                                                            .launcher()
-                                                                            .get()
-                                                                            .flip(id, action, on)));
-                            return outcome;
-                        });
+                .thenApply(outcome -> {
+                    // A strobe has one node, whose lane also heals it.
+                    Node node = node(action.nodes().getFirst());
+                    alternate(
+                            id,
+                            action.periodMillis(),
+                            node.time,
+                            on ->
+                                    action.nodes()
+                                            .forEach(name ->
+                                                    node(name)
+                                                            .host
+                                                            .instruments()
+                                                            .launcher()
+                                                            .get()
+                                                            .flip(id, action, on)));
+                    return outcome;
+                });
     }
 
     private CompletableFuture<FaultOutcome> flap(long id, List<Link> links, long periodMillis) {
         return network.submit(() -> cuts.cut(id, links))
-                .thenApply(
-                        outcome -> {
-                            alternate(id, periodMillis, network, cut -> cuts.flip(id, links, cut));
-                            return outcome;
-                        });
+                .thenApply(outcome -> {
+                    alternate(id, periodMillis, network, cut -> cuts.flip(id, links, cut));
+                    return outcome;
+                });
     }
 
     /** Toggles an active fault between on and off every half period. */
@@ -742,12 +725,11 @@ final class Injector implements AutoCloseable {
             return healed;
         }
 
-        return healed.thenApply(
-                outcome -> {
-                    List<String> evidence = new ArrayList<>(outcome.evidence());
-                    evidence.add(what + " " + turns + " times");
-                    return new FaultOutcome(outcome.status(), evidence);
-                });
+        return healed.thenApply(outcome -> {
+            List<String> evidence = new ArrayList<>(outcome.evidence());
+            evidence.add(what + " " + turns + " times");
+            return new FaultOutcome(outcome.status(), evidence);
+        });
     }
 
     /** Heals all faults and starts all nodes that are not running. Idempotent. */
@@ -756,29 +738,27 @@ final class Injector implements AutoCloseable {
         alternations.clear();
         List<CompletableFuture<?>> parts = new ArrayList<>();
         parts.add(
-                network.submit(
-                        () -> {
-                            Carrier carrier = eavesdropper.carrier();
-                            if (carrier != null) {
-                                carrier.healAll();
-                                return List.<String>of();
-                            }
-                            shaping.removeAll();
-                            List<String> problems = new ArrayList<>(packetQueues.removeAll());
-                            problems.addAll(cuts.removeAll());
-                            return problems;
-                        }));
+                network.submit(() -> {
+                    Carrier carrier = eavesdropper.carrier();
+                    if (carrier != null) {
+                        carrier.healAll();
+                        return List.<String>of();
+                    }
+                    shaping.removeAll();
+                    List<String> problems = new ArrayList<>(packetQueues.removeAll());
+                    problems.addAll(cuts.removeAll());
+                    return problems;
+                }));
         for (Node node : nodes.values()) {
             parts.add(node.lane.submit(() -> recover(node)));
         }
         timeline.join(CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new)));
         var _ =
                 timeline.join(
-                        requests.submit(
-                                () -> {
-                                    operations.restoreAll();
-                                    return NOTHING_LEFT;
-                                }));
+                        requests.submit(() -> {
+                            operations.restoreAll();
+                            return NOTHING_LEFT;
+                        }));
     }
 
     private FaultOutcome recover(Node node) {

@@ -151,14 +151,13 @@ final class NodeProcess {
      */
     FaultOutcome bounce(long fault, WhileDown work) {
         FaultOutcome stopped =
-                guarded(
-                        () -> {
-                            FaultOutcome outcome = stopNow(fault);
-                            if (outcome.status() == Status.INSTALLED) {
-                                work.run();
-                            }
-                            return outcome;
-                        });
+                guarded(() -> {
+                    FaultOutcome outcome = stopNow(fault);
+                    if (outcome.status() == Status.INSTALLED) {
+                        work.run();
+                    }
+                    return outcome;
+                });
         if (!killedBy.contains(fault)) {
             return stopped;
         }
@@ -196,16 +195,15 @@ final class NodeProcess {
      * again.
      */
     FaultOutcome keepDown(long fault, WhileDown work) {
-        return guarded(
-                () -> {
-                    var _ = killNow(fault);
-                    killedBy.add(fault);
-                    if (isRunning()) {
-                        return found(Status.INDETERMINATE, "does not end");
-                    }
-                    work.run();
-                    return found(Status.INSTALLED, "is down");
-                });
+        return guarded(() -> {
+            var _ = killNow(fault);
+            killedBy.add(fault);
+            if (isRunning()) {
+                return found(Status.INDETERMINATE, "does not end");
+            }
+            work.run();
+            return found(Status.INSTALLED, "is down");
+        });
     }
 
     /** Work that needs the process to be down. */
@@ -295,41 +293,40 @@ final class NodeProcess {
      * Pauses the node, cuts the power of its disk, and kills it. {@link #restart} starts it again.
      */
     FaultOutcome losePower(long fault, PowerSwitch power) {
-        return guarded(
-                () -> {
-                    State before = state();
-                    if (!before.running()) {
-                        return Findings.all(
-                                List.of(
-                                        killNow(fault),
-                                        found(
-                                                Status.INDETERMINATE,
-                                                "was down, so it had no unsynced data")));
-                    }
-                    FaultOutcome killed;
-                    boolean lost;
-                    if (!before.paused()) {
-                        power.awaitWeakMoment();
-                        control.pause();
-                    }
-                    boolean wasSpoiled = isSpoiled;
-                    isSpoiled = true;
-                    try {
-                        power.cut();
-                    } finally {
-                        killed = killNow(fault);
-                        lost = power.restore();
-                        isSpoiled = wasSpoiled || !lost;
-                    }
-                    return Findings.all(
-                            List.of(
-                                    killed,
-                                    lost
-                                            ? found(Status.INSTALLED, power.evidence())
-                                            : found(
-                                                    Status.INDETERMINATE,
-                                                    "still has a file that was not synced")));
-                });
+        return guarded(() -> {
+            State before = state();
+            if (!before.running()) {
+                return Findings.all(
+                        List.of(
+                                killNow(fault),
+                                found(
+                                        Status.INDETERMINATE,
+                                        "was down, so it had no unsynced data")));
+            }
+            FaultOutcome killed;
+            boolean lost;
+            if (!before.paused()) {
+                power.awaitWeakMoment();
+                control.pause();
+            }
+            boolean wasSpoiled = isSpoiled;
+            isSpoiled = true;
+            try {
+                power.cut();
+            } finally {
+                killed = killNow(fault);
+                lost = power.restore();
+                isSpoiled = wasSpoiled || !lost;
+            }
+            return Findings.all(
+                    List.of(
+                            killed,
+                            lost
+                                    ? found(Status.INSTALLED, power.evidence())
+                                    : found(
+                                            Status.INDETERMINATE,
+                                            "still has a file that was not synced")));
+        });
     }
 
     /**
@@ -346,35 +343,34 @@ final class NodeProcess {
 
     /** Starts the node if it has ended, unless a fault keeps it down. */
     FaultOutcome startIfEnded(String how) {
-        return guarded(
-                () -> {
-                    if (!killedBy.isEmpty()) {
-                        return found(
-                                Status.INSTALLED,
-                                how + ", but stays down because of fault " + killedBy.first());
-                    }
-                    State state = state();
-                    // Do not wait for an answer: the end of the pause is queued behind this work.
-                    if (state.paused() && !pausedBy.isEmpty()) {
-                        return found(
-                                Status.INSTALLED,
-                                how + ", but stays paused because of fault " + pausedBy.first());
-                    }
-                    if (state.running()) {
-                        FaultOutcome outcome = proveAnswering(how);
-                        state = state();
-                        if (state.running()) {
-                            return outcome;
-                        }
-                        // The node exited just after it was checked.
-                    }
-                    start();
-                    return proveStarted(
-                            how
-                                    + "; it had ended with exit code "
-                                    + state.exitCode()
-                                    + " and was started again");
-                });
+        return guarded(() -> {
+            if (!killedBy.isEmpty()) {
+                return found(
+                        Status.INSTALLED,
+                        how + ", but stays down because of fault " + killedBy.first());
+            }
+            State state = state();
+            // Do not wait for an answer: the end of the pause is queued behind this work.
+            if (state.paused() && !pausedBy.isEmpty()) {
+                return found(
+                        Status.INSTALLED,
+                        how + ", but stays paused because of fault " + pausedBy.first());
+            }
+            if (state.running()) {
+                FaultOutcome outcome = proveAnswering(how);
+                state = state();
+                if (state.running()) {
+                    return outcome;
+                }
+                // The node exited just after it was checked.
+            }
+            start();
+            return proveStarted(
+                    how
+                            + "; it had ended with exit code "
+                            + state.exitCode()
+                            + " and was started again");
+        });
     }
 
     FaultOutcome pause(long fault) {
@@ -421,19 +417,18 @@ final class NodeProcess {
 
     /** Resumes or starts the node, no matter why it is paused or down. */
     FaultOutcome recover() {
-        return guarded(
-                () -> {
-                    killedBy.clear();
-                    pausedBy.clear();
-                    overtaken.clear();
-                    State state = state();
-                    if (state.paused()) {
-                        control.resume();
-                    } else if (!state.running()) {
-                        start();
-                    }
-                    return awaitAnswer("runs");
-                });
+        return guarded(() -> {
+            killedBy.clear();
+            pausedBy.clear();
+            overtaken.clear();
+            State state = state();
+            if (state.paused()) {
+                control.resume();
+            } else if (!state.running()) {
+                start();
+            }
+            return awaitAnswer("runs");
+        });
     }
 
     interface Work {

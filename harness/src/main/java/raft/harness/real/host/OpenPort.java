@@ -42,10 +42,9 @@ public record OpenPort(String protocol, String address, int port) {
         }
         String address =
                 IntStream.of(6, 4, 2, 0)
-                        .mapToObj(
-                                at ->
-                                        Integer.toString(
-                                                Integer.parseInt(digits.substring(at, at + 2), 16)))
+                        .mapToObj(at ->
+                                Integer.toString(
+                                        Integer.parseInt(digits.substring(at, at + 2), 16)))
                         .collect(Collectors.joining("."));
         return address.equals(NAME_SERVER) ? null : new OpenPort(protocol, address, port);
     }

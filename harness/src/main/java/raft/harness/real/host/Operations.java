@@ -353,11 +353,10 @@ final class Operations {
         if (absences.values().stream().anyMatch(away -> away.isOverdue)
                 && isRetryQueued.compareAndSet(false, true)) {
             var _ =
-                    lane.submit(
-                            () -> {
-                                retry();
-                                return true;
-                            });
+                    lane.submit(() -> {
+                        retry();
+                        return true;
+                    });
         }
     }
 
@@ -463,10 +462,9 @@ final class Operations {
             List<NodeStatus> up =
                     timeline.join(statuses.statuses(STATUS_MILLIS)).stream()
                             .filter(NodeStatus::reachable)
-                            .filter(
-                                    status ->
-                                            !status.node().equals(except)
-                                                    || (isItsTurn && status.isLeader()))
+                            .filter(status ->
+                                    !status.node().equals(except)
+                                            || (isItsTurn && status.isLeader()))
                             .toList();
             try {
                 if (!up.isEmpty()

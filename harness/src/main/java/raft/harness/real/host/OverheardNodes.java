@@ -17,11 +17,10 @@ record OverheardNodes(Inspection asked, Eavesdropper eavesdropper, ScaledClock c
     @Override
     public CompletableFuture<List<NodeStatus>> statuses(long timeoutMillis) {
         return asked.statuses(timeoutMillis)
-                .thenApply(
-                        all ->
-                                eavesdropper.showsRoles()
-                                        ? all.stream().map(eavesdropper::status).toList()
-                                        : all);
+                .thenApply(all ->
+                        eavesdropper.showsRoles()
+                                ? all.stream().map(eavesdropper::status).toList()
+                                : all);
     }
 
     @Override

@@ -202,18 +202,17 @@ final class PacketQueues {
         for (String tool : tools(host(hosts.firstKey()))) {
             Map<Link, PacketProbes> seen =
                     probe(tool, links, probes(packets), heldMillisMax(links));
-            seen.forEach(
-                    (link, there) ->
-                            outcomes.add(
-                                    Findings.of(
-                                            there.show(packets, on(link).size() == 1)
-                                                    ? Status.INSTALLED
-                                                    : Status.INDETERMINATE,
-                                            (tool.equals("iptables") ? "IPv4" : "IPv6")
-                                                    + " probes on "
-                                                    + link
-                                                    + ": "
-                                                    + there.words(packets))));
+            seen.forEach((link, there) ->
+                    outcomes.add(
+                            Findings.of(
+                                    there.show(packets, on(link).size() == 1)
+                                            ? Status.INSTALLED
+                                            : Status.INDETERMINATE,
+                                    (tool.equals("iptables") ? "IPv4" : "IPv6")
+                                            + " probes on "
+                                            + link
+                                            + ": "
+                                            + there.words(packets))));
         }
         return Findings.all(outcomes);
     }
@@ -250,21 +249,17 @@ final class PacketQueues {
 
     private int heldMillisMax(List<Link> links) {
         return links.stream()
-                .mapToInt(
-                        link ->
-                                on(link).stream()
-                                        .mapToInt(
-                                                packets ->
-                                                        switch (packets) {
-                                                            case FaultAction.PacketDelay delay ->
-                                                                    delay.delayMillis()
-                                                                            + delay.jitterMillis();
-                                                            case FaultAction.PacketReordering
-                                                                            reordering ->
-                                                                    reordering.delayMillis();
-                                                            default -> 0;
-                                                        })
-                                        .sum())
+                .mapToInt(link ->
+                        on(link).stream()
+                                .mapToInt(packets ->
+                                        switch (packets) {
+                                            case FaultAction.PacketDelay delay ->
+                                                    delay.delayMillis() + delay.jitterMillis();
+                                            case FaultAction.PacketReordering reordering ->
+                                                    reordering.delayMillis();
+                                            default -> 0;
+                                        })
+                                .sum())
                 .max()
                 .orElse(0);
     }
@@ -311,21 +306,19 @@ final class PacketQueues {
     private Map<Link, PacketProbes> probe(String tool, List<Link> links, int count, int heldMillis)
             throws IOException {
         Map<Link, Statistics> before = statistics(links);
-        everyHost.check(
-                host -> {
-                    List<String> targets =
-                            links.stream()
-                                    .filter(link -> link.from().equals(host.node()))
-                                    .map(link -> address(host(link.to()), tool))
-                                    .toList();
-                    if (!targets.isEmpty()) {
-                        host.shell()
-                                .check(
-                                        CutRules.probeCommand(
-                                                targets, PacketRules.PROBE_PORT, count),
-                                        COMMAND_MILLIS);
-                    }
-                });
+        everyHost.check(host -> {
+            List<String> targets =
+                    links.stream()
+                            .filter(link -> link.from().equals(host.node()))
+                            .map(link -> address(host(link.to()), tool))
+                            .toList();
+            if (!targets.isEmpty()) {
+                host.shell()
+                        .check(
+                                CutRules.probeCommand(targets, PacketRules.PROBE_PORT, count),
+                                COMMAND_MILLIS);
+            }
+        });
         boolean waits = heldMillis <= PacketProbes.WAIT_MILLIS_MAX;
         long deadline =
                 System.nanoTime()
@@ -355,33 +348,30 @@ final class PacketQueues {
 
     private Map<Link, Statistics> statistics(List<Link> links) throws IOException {
         Map<Link, Statistics> found = new ConcurrentHashMap<>();
-        everyHost.check(
-                host -> {
-                    String file = host.shell().check(PacketRules.readStatistics(), COMMAND_MILLIS);
-                    Map<Integer, Statistics> byQueue = PacketRules.statistics(file);
-                    for (Link link : links) {
-                        Statistics there = byQueue.get(queue(link.to()));
-                        if (link.from().equals(host.node()) && there != null) {
-                            found.put(link, there);
-                        }
-                    }
-                });
+        everyHost.check(host -> {
+            String file = host.shell().check(PacketRules.readStatistics(), COMMAND_MILLIS);
+            Map<Integer, Statistics> byQueue = PacketRules.statistics(file);
+            for (Link link : links) {
+                Statistics there = byQueue.get(queue(link.to()));
+                if (link.from().equals(host.node()) && there != null) {
+                    found.put(link, there);
+                }
+            }
+        });
         return found;
     }
 
     private Map<Link, Long> arrivals(String tool, List<Link> links) throws IOException {
         Map<Link, Long> found = new ConcurrentHashMap<>();
-        everyHost.check(
-                host -> {
-                    String saved =
-                            host.shell().check(PacketRules.readArrivals(tool), COMMAND_MILLIS);
-                    Map<String, Long> bySender = PacketRules.arrivals(saved);
-                    for (Link link : links) {
-                        if (link.to().equals(host.node())) {
-                            found.put(link, bySender.getOrDefault(link.from(), 0L));
-                        }
-                    }
-                });
+        everyHost.check(host -> {
+            String saved = host.shell().check(PacketRules.readArrivals(tool), COMMAND_MILLIS);
+            Map<String, Long> bySender = PacketRules.arrivals(saved);
+            for (Link link : links) {
+                if (link.to().equals(host.node())) {
+                    found.put(link, bySender.getOrDefault(link.from(), 0L));
+                }
+            }
+        });
         return found;
     }
 

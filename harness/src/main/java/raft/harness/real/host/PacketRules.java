@@ -96,27 +96,25 @@ public final class PacketRules {
         StringBuilder text = new StringBuilder(chain("filter", SENDING));
         text.append("-A " + SENDING + " -m mark --mark " + MARK + " -j RETURN\n");
         new TreeMap<>(queueByAddress)
-                .forEach(
-                        (address, queue) ->
-                                text.append("-A " + SENDING + " -d ")
-                                        .append(address)
-                                        .append(" -j NFQUEUE --queue-num ")
-                                        .append(queue)
-                                        .append(" --queue-bypass\n"));
+                .forEach((address, queue) ->
+                        text.append("-A " + SENDING + " -d ")
+                                .append(address)
+                                .append(" -j NFQUEUE --queue-num ")
+                                .append(queue)
+                                .append(" --queue-bypass\n"));
         return text.append("COMMIT\n").toString();
     }
 
     /** Returns the rules that count arriving probes. Loading them resets the counters to 0. */
     static String arrivalRules(SortedMap<String, String> peers) {
         StringBuilder text = new StringBuilder(chain("mangle", ARRIVED));
-        peers.forEach(
-                (name, address) ->
-                        text.append("-A " + ARRIVED + " -s ")
-                                .append(address)
-                                .append(" -p udp -m udp --dport " + PROBE_PORT)
-                                .append(" -m comment --comment arrived:")
-                                .append(name)
-                                .append('\n'));
+        peers.forEach((name, address) ->
+                text.append("-A " + ARRIVED + " -s ")
+                        .append(address)
+                        .append(" -p udp -m udp --dport " + PROBE_PORT)
+                        .append(" -m comment --comment arrived:")
+                        .append(name)
+                        .append('\n'));
         return text.append("COMMIT\n").toString();
     }
 

@@ -244,13 +244,12 @@ public final class MitBuild {
                 GoFile.in(folder).stream()
                         .filter(one -> one.has(PERSISTER_LOCK))
                         .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        new IOException(
-                                                folder
-                                                        + " has no Persister with the course's"
-                                                        + " field 'mu sync.Mutex'; restore the"
-                                                        + " course's persister.go"));
+                        .orElseThrow(() ->
+                                new IOException(
+                                        folder
+                                                + " has no Persister with the course's"
+                                                + " field 'mu sync.Mutex'; restore the"
+                                                + " course's persister.go"));
         String text = folder.equals(solution.folder()) ? withYields(file) : file.text();
         overlay.put(
                 file.path(),

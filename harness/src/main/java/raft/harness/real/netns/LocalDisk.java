@@ -138,10 +138,8 @@ chmod -R a+rX $RAFT_SCRATCH/{tools,hosts} && chmod a+rx $RAFT_SCRATCH\
     boolean isFull() {
         return Stream.of(DISK, SHARED_MEMORY)
                 .map(folder -> outside(folder).toFile())
-                .anyMatch(
-                        disk ->
-                                disk.getUsableSpace() < DiskLimits.FULL_BYTES
-                                        && disk.getTotalSpace() > 0);
+                .anyMatch(disk ->
+                        disk.getUsableSpace() < DiskLimits.FULL_BYTES && disk.getTotalSpace() > 0);
     }
 
     @Override

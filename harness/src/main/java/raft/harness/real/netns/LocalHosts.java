@@ -134,12 +134,8 @@ public final class LocalHosts implements Hosts {
 
     static String settings() {
         return Forwarding.SETTINGS.entrySet().stream()
-                .map(
-                        one ->
-                                "echo "
-                                        + one.getValue()
-                                        + " >/proc/sys/"
-                                        + one.getKey().replace('.', '/'))
+                .map(one ->
+                        "echo " + one.getValue() + " >/proc/sys/" + one.getKey().replace('.', '/'))
                 .collect(Collectors.joining(" && "));
     }
 
@@ -163,14 +159,13 @@ public final class LocalHosts implements Hosts {
                 "127.0.0.1 localhost "
                         + Files.readString(Path.of("/proc/sys/kernel/hostname"))
                         + nodes.stream()
-                                .map(
-                                        node ->
-                                                node.address()
-                                                        + " "
-                                                        + node.name()
-                                                        + " "
-                                                        + String.join(" ", node.aliases(nodes))
-                                                        + "\n")
+                                .map(node ->
+                                        node.address()
+                                                + " "
+                                                + node.name()
+                                                + " "
+                                                + String.join(" ", node.aliases(nodes))
+                                                + "\n")
                                 .collect(Collectors.joining());
         Map<String, String> variables =
                 Map.of(
@@ -198,19 +193,18 @@ public final class LocalHosts implements Hosts {
         for (LocalNode node : Iterables.concat(nodes, guests)) {
             String link = link(starting.size());
             starting.add(
-                    workers.submit(
-                            () ->
-                                    new LocalHost(
-                                            node,
-                                            node.hostName(nodes),
-                                            outer.pid(),
-                                            link,
-                                            variables,
-                                            layout,
-                                            tools,
-                                            needs,
-                                            clock,
-                                            log(node))));
+                    workers.submit(() ->
+                            new LocalHost(
+                                    node,
+                                    node.hostName(nodes),
+                                    outer.pid(),
+                                    link,
+                                    variables,
+                                    layout,
+                                    tools,
+                                    needs,
+                                    clock,
+                                    log(node))));
             links.append("link set ").append(link).append(" master bridge0 up\n");
         }
         try {

@@ -30,10 +30,9 @@ public record LocalNode(
         boolean isOwn =
                 all.stream()
                         .filter(other -> !other.name.equals(name))
-                        .noneMatch(
-                                other ->
-                                        given.equals(other.name)
-                                                || given.equals(other.environment.get("HOSTNAME")));
+                        .noneMatch(other ->
+                                given.equals(other.name)
+                                        || given.equals(other.environment.get("HOSTNAME")));
         return isOwn && given.matches("(?!localhost$)[A-Za-z][\\w.-]{0,63}") ? given : "";
     }
 
@@ -49,11 +48,9 @@ public record LocalNode(
     /** Returns a script for sh that writes those of the files that do not exist yet. */
     public String writeFiles() {
         return files.entrySet().stream()
-                .map(
-                        file ->
-                                "{ [ -e %1$s ] || { mkdir -p \"$(dirname %1$s)\" && printf %%s %2$s >%1$s; }; } && "
-                                        .formatted(
-                                                file.getKey(), ShellWords.quoted(file.getValue())))
+                .map(file ->
+                        "{ [ -e %1$s ] || { mkdir -p \"$(dirname %1$s)\" && printf %%s %2$s >%1$s; }; } && "
+                                .formatted(file.getKey(), ShellWords.quoted(file.getValue())))
                 .collect(Collectors.joining("", "", ":"));
     }
 }

@@ -64,14 +64,12 @@ final class Mounts {
         String escaped =
                 PATH_BYTE
                         .matcher(field)
-                        .replaceAll(
-                                one ->
-                                        "%%%02X"
-                                                .formatted(
-                                                        one.group(1) == null
-                                                                ? (int) one.group().charAt(0)
-                                                                : Integer.parseInt(
-                                                                        one.group(1), 8)));
+                        .replaceAll(one ->
+                                "%%%02X"
+                                        .formatted(
+                                                one.group(1) == null
+                                                        ? (int) one.group().charAt(0)
+                                                        : Integer.parseInt(one.group(1), 8)));
         return Path.of(URI.create("file://" + escaped));
     }
 

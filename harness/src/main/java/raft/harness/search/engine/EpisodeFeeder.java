@@ -122,10 +122,8 @@ final class EpisodeFeeder implements ScenarioRunner.EpisodeSource {
         if (options.faults() == null) {
             faults.removeIf(isAvoided);
             faults.removeIf(kind -> kind.cutsPower() && !shape.cutsPower());
-            faults.removeIf(
-                    kind ->
-                            kind.family() == FaultKind.Family.MEMBERSHIP
-                                    && !shape.changesMembers());
+            faults.removeIf(kind ->
+                    kind.family() == FaultKind.Family.MEMBERSHIP && !shape.changesMembers());
         }
         simpleFaults.addAll(faults);
         this.cutsPower = faults.stream().anyMatch(FaultKind::cutsPower);

@@ -185,15 +185,14 @@ final class SeedLoop implements SearchLoop {
         int jobs = options.jobs() > 0 ? options.jobs() : USUAL_JOBS;
         try (ExecutorService workers = Executors.newFixedThreadPool(jobs)) {
             for (int i = 0; i < jobs; i++) {
-                workers.execute(
-                        () -> {
-                            try {
-                                work(budget);
-                            } catch (RuntimeException e) {
-                                error = new IOException("the search failed: " + e, e);
-                                isOver = true;
-                            }
-                        });
+                workers.execute(() -> {
+                    try {
+                        work(budget);
+                    } catch (RuntimeException e) {
+                        error = new IOException("the search failed: " + e, e);
+                        isOver = true;
+                    }
+                });
             }
             workers.shutdown();
             try {

@@ -60,10 +60,9 @@ public record KeptFindings(Path folder, Path store, SortedMap<String, KeptFindin
         if (Files.isDirectory(folder)) {
             try (Stream<Path> files = Files.list(folder)) {
                 for (Path file :
-                        files.filter(
-                                        one ->
-                                                !nameOf(one).startsWith(".")
-                                                        && one.toString().endsWith(ENDING))
+                        files.filter(one ->
+                                        !nameOf(one).startsWith(".")
+                                                && one.toString().endsWith(ENDING))
                                 .toList()) {
                     all.put(nameOf(file), readFile(file));
                 }

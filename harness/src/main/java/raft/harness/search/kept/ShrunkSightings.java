@@ -45,10 +45,8 @@ public final class ShrunkSightings {
     public @Nullable AcceptedFinding covering(Look look) {
         Multiset<AcceptedFinding> seen = accepted.getOrDefault(look, ImmutableMultiset.of());
         return seen.stream()
-                .filter(
-                        one ->
-                                seen.count(one)
-                                        >= (kept.named(one.name()).isVague() ? ENOUGH_IF_VAGUE : 1))
+                .filter(one ->
+                        seen.count(one) >= (kept.named(one.name()).isVague() ? ENOUGH_IF_VAGUE : 1))
                 .findFirst()
                 .orElse(null);
     }

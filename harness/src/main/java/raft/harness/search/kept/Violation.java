@@ -36,10 +36,8 @@ public record Violation(
         Results results = run.results();
         long millis =
                 results.brokenRules().stream()
-                        .filter(
-                                broken ->
-                                        !Rules.named(broken.rule()).isLiveness()
-                                                && broken.millis() != -1)
+                        .filter(broken ->
+                                !Rules.named(broken.rule()).isLiveness() && broken.millis() != -1)
                         .mapToLong(Results.BrokenRule::millis)
                         .min()
                         .orElse(Long.MAX_VALUE);
@@ -49,10 +47,9 @@ public record Violation(
                 results.signatures(),
                 Cause.of(folder),
                 results.faults().stream()
-                        .filter(
-                                fault ->
-                                        fault.askedMillis() <= millis
-                                                && !fault.injected().equals("skipped"))
+                        .filter(fault ->
+                                fault.askedMillis() <= millis
+                                        && !fault.injected().equals("skipped"))
                         .toList());
     }
 

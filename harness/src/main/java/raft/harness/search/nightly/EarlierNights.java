@@ -68,16 +68,13 @@ final class EarlierNights {
     private void add(String night, List<NightRun> runs) {
         open.addAll(FailureKey.byFailure(runs).keySet());
         FailureKey.byFailure(runs)
-                .forEach(
-                        (failure, same) ->
-                                failures.merge(
-                                        failure,
-                                        FailureSighting.span(night, failure, same),
-                                        (old, now) ->
-                                                new FailureSighting.Span(
-                                                        now.finding(),
-                                                        old.firstSeen(),
-                                                        now.lastSeen())));
+                .forEach((failure, same) ->
+                        failures.merge(
+                                failure,
+                                FailureSighting.span(night, failure, same),
+                                (old, now) ->
+                                        new FailureSighting.Span(
+                                                now.finding(), old.firstSeen(), now.lastSeen())));
         for (NightRun run : runs) {
             lastTest.put(run.cell(), night);
             if (run.searchedSeeds() > 0) {
@@ -104,11 +101,9 @@ final class EarlierNights {
     List<FailureSighting.Span> notSeenIn(List<NightRun> runs) {
         Set<FailureKey> seen = FailureKey.byFailure(runs).keySet();
         return failures.entrySet().stream()
-                .filter(
-                        one ->
-                                one.getKey() instanceof FailureKey.Violation
-                                        && seen.stream()
-                                                .noneMatch(now -> now.repeats(one.getKey())))
+                .filter(one ->
+                        one.getKey() instanceof FailureKey.Violation
+                                && seen.stream().noneMatch(now -> now.repeats(one.getKey())))
                 .map(Map.Entry::getValue)
                 .toList();
     }

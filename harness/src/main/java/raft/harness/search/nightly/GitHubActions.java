@@ -41,12 +41,11 @@ public final class GitHubActions {
                 FailureKey.byFailure(NightFolder.at(night).done());
         summary.problems()
                 .forEach(problem -> annotate(out, "Problem in the nightly tests", problem));
-        failures.forEach(
-                (_, runs) ->
-                        annotate(
-                                out,
-                                title(runs),
-                                runs.getFirst().why() + "\n" + runs.getFirst().explain()));
+        failures.forEach((_, runs) ->
+                annotate(
+                        out,
+                        title(runs),
+                        runs.getFirst().why() + "\n" + runs.getFirst().explain()));
         out.flush();
         String file = environment.getOrDefault("GITHUB_STEP_SUMMARY", "");
         if (!file.isEmpty()) {
@@ -83,18 +82,17 @@ public final class GitHubActions {
         }
         Stream.concat(summary.problems().stream(), summary.remarks().stream())
                 .forEach(problem -> text.append("* ").append(Markdown.plain(problem)).append('\n'));
-        failures.forEach(
-                (_, runs) -> {
-                    text.append("\n**").append(Markdown.plain(title(runs))).append("**\\\n");
-                    text.append(Markdown.plain(runs.getFirst().why())).append("\n\n");
-                    runs.getFirst()
-                            .details()
-                            .forEach(line -> text.append(Markdown.plain(line)).append("\n\n"));
-                    runs.stream()
-                            .map(NightRun::explain)
-                            .distinct()
-                            .forEach(command -> text.append("    ").append(command).append('\n'));
-                });
+        failures.forEach((_, runs) -> {
+            text.append("\n**").append(Markdown.plain(title(runs))).append("**\\\n");
+            text.append(Markdown.plain(runs.getFirst().why())).append("\n\n");
+            runs.getFirst()
+                    .details()
+                    .forEach(line -> text.append(Markdown.plain(line)).append("\n\n"));
+            runs.stream()
+                    .map(NightRun::explain)
+                    .distinct()
+                    .forEach(command -> text.append("    ").append(command).append('\n'));
+        });
         return text.append('\n').toString();
     }
 }

@@ -46,10 +46,9 @@ public record InconclusiveTestReason(List<String> unproven, boolean isAll, boole
                         .toList();
         boolean isHealed =
                 results.faults().stream()
-                        .allMatch(
-                                fault ->
-                                        fault.injected().equals("skipped")
-                                                || fault.healed().equals("installed"));
+                        .allMatch(fault ->
+                                fault.injected().equals("skipped")
+                                        || fault.healed().equals("installed"));
         boolean isAll =
                 verdict == Outcome.INSUFFICIENT_EVIDENCE
                         && results.reasons().isEmpty()

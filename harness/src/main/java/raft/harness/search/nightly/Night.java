@@ -192,10 +192,9 @@ public final class Night {
             int number = round;
             List<Cell> waiting =
                     order.stream()
-                            .filter(
-                                    cell ->
-                                            !results.has(cell.id(), number)
-                                                    || results.toRepeat(cell, number) != null)
+                            .filter(cell ->
+                                    !results.has(cell.id(), number)
+                                            || results.toRepeat(cell, number) != null)
                             .toList();
             goesOn = waiting.isEmpty();
             for (int i = 0; i < waiting.size() && !observer.stopRequested(); i++) {
@@ -214,11 +213,10 @@ public final class Night {
         order.stream()
                 .filter(Cell::isInContainers)
                 .findFirst()
-                .ifPresent(
-                        first -> {
-                            order.remove(first);
-                            order.addFirst(first);
-                        });
+                .ifPresent(first -> {
+                    order.remove(first);
+                    order.addFirst(first);
+                });
         return order;
     }
 
@@ -411,12 +409,10 @@ public final class Night {
                 runs.stream()
                         .filter(run -> wasCut && !run.isViolation() && !run.isValid())
                         // What it has finished still counts.
-                        .filter(
-                                run ->
-                                        !(run.wasCut()
-                                                && run.isInconclusive()
-                                                && (run.searchedSeeds() > 0
-                                                        || run.operations() > 0)))
+                        .filter(run ->
+                                !(run.wasCut()
+                                        && run.isInconclusive()
+                                        && (run.searchedSeeds() > 0 || run.operations() > 0)))
                         .toList();
         runs.removeAll(undecided);
         if (wasOverBudget && runs.isEmpty()) {
@@ -477,10 +473,9 @@ public final class Night {
                             Duration.ofMillis(4 * options.scoreMillis() + GRACE_MILLIS));
             List<JsonNode> tried =
                     objects(ended.output()).stream()
-                            .filter(
-                                    line ->
-                                            line.path("seedCount").asInt(0) > 0
-                                                    && !line.path("benign").asBoolean(false))
+                            .filter(line ->
+                                    line.path("seedCount").asInt(0) > 0
+                                            && !line.path("benign").asBoolean(false))
                             .toList();
             if (!tried.isEmpty()) {
                 folder.write(

@@ -88,10 +88,8 @@ public final class NightPage {
                                                 folder.path().resolve("../..").normalize(),
                                                 night -> night.hasSubject(options.subject()))
                                         .stream()
-                                        .filter(
-                                                night ->
-                                                        night.night().compareTo(summary.night())
-                                                                < 0),
+                                        .filter(night ->
+                                                night.night().compareTo(summary.night()) < 0),
                                 Stream.of(summary))
                         .toList();
         return new NightPage(folder.path(), pageFolder, summary, runs).html(options, nights, null);
@@ -219,12 +217,11 @@ public final class NightPage {
     }
 
     private void findings(Map<FailureKey, List<NightRun>> failures, boolean known) {
-        failures.forEach(
-                (failure, same) -> {
-                    if (same.getFirst().known() == known) {
-                        finding(same.getFirst().state() + ": " + failure.title(), same);
-                    }
-                });
+        failures.forEach((failure, same) -> {
+            if (same.getFirst().known() == known) {
+                finding(same.getFirst().state() + ": " + failure.title(), same);
+            }
+        });
     }
 
     /** Adds the tests that neither passed nor failed, by combination. */
@@ -244,14 +241,11 @@ public final class NightPage {
                 .append(" of ")
                 .append(summary.tested())
                 .append(" tested combinations</summary>");
-        byCell.forEach(
-                (cell, same) ->
-                        finding(
-                                (undecided.contains(cell)
-                                                ? "Undecided: "
-                                                : "Decided by other tests: ")
-                                        + same.getFirst().label(),
-                                same));
+        byCell.forEach((cell, same) ->
+                finding(
+                        (undecided.contains(cell) ? "Undecided: " : "Decided by other tests: ")
+                                + same.getFirst().label(),
+                        same));
         body.append("</details></section>");
     }
 
@@ -363,34 +357,30 @@ public final class NightPage {
                         Comparator.comparing(Cell::cluster)
                                 .reversed()
                                 .thenComparingInt(Cell::nodes))
-                .forEach(
-                        cell ->
-                                tables.computeIfAbsent(
-                                                cell.clusterWords(), table -> new ArrayList<>())
-                                        .add(cell));
+                .forEach(cell ->
+                        tables.computeIfAbsent(cell.clusterWords(), table -> new ArrayList<>())
+                                .add(cell));
         body.append("<section id=\"matrix\"><h2>Combinations</h2><div class=\"matrices\">");
-        tables.forEach(
-                (title, inTable) -> {
-                    body.append("<table class=\"matrix\"><caption>").append(Html.text(title));
-                    body.append("</caption><thead><tr><td></td>");
-                    faults.forEach(
-                            f -> body.append("<th><span>").append(Html.text(f)).append("</span>"));
-                    body.append("</tr></thead><tbody>");
-                    for (String workload : workloads) {
-                        body.append("<tr><th>").append(Html.text(workload).replace(",", ",<wbr>"));
-                        body.append("</th>");
-                        for (String fault : faults) {
-                            body.append("<td>");
-                            inTable.stream()
-                                    .filter(cell -> cell.workload().equals(workload))
-                                    .filter(cell -> cell.faults().equals(fault))
-                                    .forEach(this::cell);
-                            body.append("</td>");
-                        }
-                        body.append("</tr>");
-                    }
-                    body.append("</tbody></table>");
-                });
+        tables.forEach((title, inTable) -> {
+            body.append("<table class=\"matrix\"><caption>").append(Html.text(title));
+            body.append("</caption><thead><tr><td></td>");
+            faults.forEach(f -> body.append("<th><span>").append(Html.text(f)).append("</span>"));
+            body.append("</tr></thead><tbody>");
+            for (String workload : workloads) {
+                body.append("<tr><th>").append(Html.text(workload).replace(",", ",<wbr>"));
+                body.append("</th>");
+                for (String fault : faults) {
+                    body.append("<td>");
+                    inTable.stream()
+                            .filter(cell -> cell.workload().equals(workload))
+                            .filter(cell -> cell.faults().equals(fault))
+                            .forEach(this::cell);
+                    body.append("</td>");
+                }
+                body.append("</tr>");
+            }
+            body.append("</tbody></table>");
+        });
         body.append("</div><p class=\"legend\">✓ valid &nbsp; ✗ violation &nbsp; ! could not");
         body.append(" run &nbsp; ? undecided &nbsp; · not tested</p></section>");
     }

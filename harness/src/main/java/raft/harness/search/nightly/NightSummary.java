@@ -151,12 +151,11 @@ public record NightSummary(
         tests.forEach(run -> faults.merge(run.cluster(), run.provenFaults(), FaultTotals::plus));
         tests.stream()
                 .filter(run -> run.simulatedFaults() != null)
-                .forEach(
-                        run ->
-                                faults.merge(
-                                        run.cluster() + " in virtual time",
-                                        run.simulatedFaults(),
-                                        FaultTotals::plus));
+                .forEach(run ->
+                        faults.merge(
+                                run.cluster() + " in virtual time",
+                                run.simulatedFaults(),
+                                FaultTotals::plus));
         int tested =
                 (int)
                         tests.stream()
@@ -219,10 +218,9 @@ public record NightSummary(
     private static CoverageTotals messageTotals(List<NightRun> tests) {
         CoverageTotals unread = CoverageTotals.of(null);
         return tests.stream()
-                .filter(
-                        test ->
-                                test.messageTotals() != null
-                                        || (test.operations() > 0 && test.finding() == null))
+                .filter(test ->
+                        test.messageTotals() != null
+                                || (test.operations() > 0 && test.finding() == null))
                 .map(test -> Objects.requireNonNullElse(test.messageTotals(), unread))
                 .reduce(CoverageTotals.NONE, CoverageTotals::plus);
     }
@@ -279,19 +277,16 @@ public record NightSummary(
         if (!undecided.isEmpty()) {
             remarks.add("Still undecided: " + String.join("; ", undecidedWords) + ".");
         }
-        neverProven.forEach(
-                (cluster, labels) ->
-                        labels.stream()
-                                .sorted()
-                                .forEach(
-                                        label ->
-                                                remarks.add(
-                                                        label.equals(Gate.SEARCH)
-                                                                ? "No search on the cluster '%s' was conclusive."
-                                                                        .formatted(cluster)
-                                                                : "No %s fault was proven on the cluster '%s'."
-                                                                        .formatted(
-                                                                                label, cluster))));
+        neverProven.forEach((cluster, labels) ->
+                labels.stream()
+                        .sorted()
+                        .forEach(label ->
+                                remarks.add(
+                                        label.equals(Gate.SEARCH)
+                                                ? "No search on the cluster '%s' was conclusive."
+                                                        .formatted(cluster)
+                                                : "No %s fault was proven on the cluster '%s'."
+                                                        .formatted(label, cluster))));
         accepted.forEach(finding -> remarks.add(finding.line()));
         unusedAcceptances.forEach(finding -> remarks.add(finding.absence()));
         if (programs.size() > 1) {
@@ -389,12 +384,11 @@ public record NightSummary(
             }
         }
         Map<String, Double> medians = new LinkedHashMap<>();
-        byCluster.forEach(
-                (cluster, values) -> {
-                    double[] sorted = values.stream().mapToDouble(Double::doubleValue).toArray();
-                    Arrays.sort(sorted);
-                    medians.put(cluster, sorted[(sorted.length - 1) / 2]);
-                });
+        byCluster.forEach((cluster, values) -> {
+            double[] sorted = values.stream().mapToDouble(Double::doubleValue).toArray();
+            Arrays.sort(sorted);
+            medians.put(cluster, sorted[(sorted.length - 1) / 2]);
+        });
         return medians;
     }
 

@@ -33,10 +33,8 @@ final class NightVerdict {
         // The budget has cut such a test short, which says nothing against its combination.
         tests.stream()
                 .filter(test -> !test.isOnlyPartial())
-                .forEach(
-                        test ->
-                                byCell.computeIfAbsent(test.cell(), _ -> new ArrayList<>())
-                                        .add(test));
+                .forEach(test ->
+                        byCell.computeIfAbsent(test.cell(), _ -> new ArrayList<>()).add(test));
     }
 
     Outcome verdict() {
@@ -61,11 +59,9 @@ final class NightVerdict {
                 worst.isInconclusive()
                         && own.stream().noneMatch(test -> gap(test).sawViolation())
                         && own.stream()
-                                .anyMatch(
-                                        test ->
-                                                test.passed()
-                                                        || (gap(test).isAll()
-                                                                && missing(test).isEmpty()));
+                                .anyMatch(test ->
+                                        test.passed()
+                                                || (gap(test).isAll() && missing(test).isEmpty()));
         return isSettled ? Outcome.VALID : worst.outcome();
     }
 
@@ -85,10 +81,8 @@ final class NightVerdict {
         Map<String, Set<String>> all = new TreeMap<>();
         for (NightRun test : Iterables.concat(byCell.values())) {
             missing(test)
-                    .forEach(
-                            label ->
-                                    all.computeIfAbsent(test.cluster(), _ -> new TreeSet<>())
-                                            .add(label));
+                    .forEach(label ->
+                            all.computeIfAbsent(test.cluster(), _ -> new TreeSet<>()).add(label));
         }
         return all;
     }

@@ -86,13 +86,12 @@ public final class SavedNight {
     /** Returns one run of each violation that is still there. New ones come first. */
     public List<Path> findings() throws IOException {
         return FailureKey.byFailure(folder.doneHere()).values().stream()
-                .flatMap(
-                        same ->
-                                same.stream()
-                                        .filter(test -> test.isViolation() && !test.run().isEmpty())
-                                        .map(test -> Path.of(test.run()))
-                                        .filter(SavedRun::isOne)
-                                        .limit(1))
+                .flatMap(same ->
+                        same.stream()
+                                .filter(test -> test.isViolation() && !test.run().isEmpty())
+                                .map(test -> Path.of(test.run()))
+                                .filter(SavedRun::isOne)
+                                .limit(1))
                 .toList();
     }
 

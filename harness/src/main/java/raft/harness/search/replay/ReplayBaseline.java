@@ -76,13 +76,12 @@ public record ReplayBaseline(
             return List.of();
         }
         return then.otherImages(today).stream()
-                .map(
-                        name ->
-                                "the image %s is not that of the saved run: it was %.19s, and is %.19s"
-                                        .formatted(
-                                                Value.shortened(name),
-                                                then.images().get(name),
-                                                today.images().get(name)))
+                .map(name ->
+                        "the image %s is not that of the saved run: it was %.19s, and is %.19s"
+                                .formatted(
+                                        Value.shortened(name),
+                                        then.images().get(name),
+                                        today.images().get(name)))
                 .toList();
     }
 

@@ -207,10 +207,9 @@ final class CounterfactualReplays {
 
     private static List<HistoryEvent> before(RunResult run, long millis) throws IOException {
         return run.events().stream()
-                .filter(
-                        event ->
-                                event.timeNanos() / 1_000_000 < millis - 1
-                                        && event.process() != HistoryEvent.NEMESIS)
+                .filter(event ->
+                        event.timeNanos() / 1_000_000 < millis - 1
+                                && event.process() != HistoryEvent.NEMESIS)
                 .toList();
     }
 

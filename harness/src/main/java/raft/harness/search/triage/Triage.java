@@ -532,10 +532,8 @@ public final class Triage {
 
     public List<WarmSearchResults.Unconfirmed> unconfirmed() {
         return unconfirmed.values().stream()
-                .filter(
-                        one ->
-                                findings.stream()
-                                        .noneMatch(sure -> sure.kind() == one.suspicion().kind()))
+                .filter(one ->
+                        findings.stream().noneMatch(sure -> sure.kind() == one.suspicion().kind()))
                 .toList();
     }
 

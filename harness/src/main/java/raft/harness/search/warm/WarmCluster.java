@@ -214,20 +214,15 @@ final class WarmCluster implements Steering, AutoCloseable {
                         && profile.keepsTrueTime() == clock.isAdjustable();
         boolean lacksNode =
                 record.faults().stream()
-                        .anyMatch(
-                                fault ->
-                                        fault.wasLeftInForce()
-                                                && !fault.resolved
-                                                        .action()
-                                                        .nodesThatLeave()
-                                                        .isEmpty());
+                        .anyMatch(fault ->
+                                fault.wasLeftInForce()
+                                        && !fault.resolved.action().nodesThatLeave().isEmpty());
         // Nobody can tell whether a node that runs with a damaged file is repaired.
         boolean isDamaged =
                 record.faults().stream()
-                        .anyMatch(
-                                fault ->
-                                        fault.resolved.action() instanceof FaultAction.LogDamage
-                                                && !fault.wasSkipped());
+                        .anyMatch(fault ->
+                                fault.resolved.action() instanceof FaultAction.LogDamage
+                                        && !fault.wasSkipped());
         if (messages.breaksRule()) {
             handle.sawViolation();
         }

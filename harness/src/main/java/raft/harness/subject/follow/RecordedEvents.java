@@ -34,14 +34,13 @@ final class RecordedEvents {
     static List<Moment> of(RecordedFacts facts, ClientNames clients) {
         RecordedEvents events = new RecordedEvents();
         facts.output()
-                .forEach(
-                        line ->
-                                events.add(
-                                        line.nanos(),
-                                        Sort.OTHER,
-                                        line.node(),
-                                        null,
-                                        line.node() + " prints: " + line.text()));
+                .forEach(line ->
+                        events.add(
+                                line.nanos(),
+                                Sort.OTHER,
+                                line.node(),
+                                null,
+                                line.node() + " prints: " + line.text()));
         facts.messages().forEach(events::addMessage);
         facts.roles().forEach(events::addRoles);
         facts.faults().forEach(events::addFault);
@@ -156,10 +155,8 @@ final class RecordedEvents {
     private List<Moment> numbered() {
         unsorted.sort(Comparator.comparingLong(moment -> moment.occurrence().timeNanos()));
         List<Moment> moments = new ArrayList<>();
-        unsorted.forEach(
-                one ->
-                        moments.add(
-                                new Moment(moments.size() + 1L, one.occurrence(), one.changes())));
+        unsorted.forEach(one ->
+                moments.add(new Moment(moments.size() + 1L, one.occurrence(), one.changes())));
         return moments;
     }
 }

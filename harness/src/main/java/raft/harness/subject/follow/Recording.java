@@ -210,27 +210,22 @@ final class Recording implements Inspection {
         var _ = update();
         return CompletableFuture.completedFuture(
                 nodes.values().stream()
-                        .map(
-                                node ->
-                                        node.log.isEmpty()
-                                                ? new LogWindow(
-                                                        node.name,
-                                                        "log not recorded",
-                                                        1,
-                                                        node.commit,
-                                                        List.of())
-                                                : new LogWindow(
-                                                        node.name,
-                                                        "",
-                                                        node.log.firstKey(),
-                                                        node.commit,
-                                                        node
-                                                                .log
-                                                                .tailMap(fromIndex, true)
-                                                                .values()
-                                                                .stream()
-                                                                .limit(count)
-                                                                .toList()))
+                        .map(node ->
+                                node.log.isEmpty()
+                                        ? new LogWindow(
+                                                node.name,
+                                                "log not recorded",
+                                                1,
+                                                node.commit,
+                                                List.of())
+                                        : new LogWindow(
+                                                node.name,
+                                                "",
+                                                node.log.firstKey(),
+                                                node.commit,
+                                                node.log.tailMap(fromIndex, true).values().stream()
+                                                        .limit(count)
+                                                        .toList()))
                         .toList());
     }
 

@@ -57,13 +57,11 @@ public record LenientRecords(long unknown, Map<Class<?>, Reader> readers) {
         List<RecordComponent> components = List.of(type.getRecordComponents());
         List<Field> fields =
                 components.stream()
-                        .map(
-                                one ->
-                                        new Field(
-                                                one.getName(),
-                                                one.getGenericType(),
-                                                one.getAnnotatedType()
-                                                        .isAnnotationPresent(Nullable.class)))
+                        .map(one ->
+                                new Field(
+                                        one.getName(),
+                                        one.getGenericType(),
+                                        one.getAnnotatedType().isAnnotationPresent(Nullable.class)))
                         .toList();
         try {
             return new Shape(

@@ -71,9 +71,8 @@ public record Decoded(
             return body;
         }
         ObjectNode whole = Values.NODES.objectNode().setAll(fields);
-        unnamed.forEach(
-                (name, value) ->
-                        Values.put(whole, whole.stringNode(name), whole.stringNode(value)));
+        unnamed.forEach((name, value) ->
+                Values.put(whole, whole.stringNode(name), whole.stringNode(value)));
         return whole;
     }
 

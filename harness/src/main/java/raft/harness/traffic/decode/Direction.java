@@ -157,12 +157,11 @@ final class Direction {
 
     private boolean hasFavourite() {
         return candidates.stream()
-                .anyMatch(
-                        one ->
-                                !one.isInReserve
-                                        && (one.message == null
-                                                ? one.reader.isPromising()
-                                                : !one.reader.isWeak(one.message)));
+                .anyMatch(one ->
+                        !one.isInReserve
+                                && (one.message == null
+                                        ? one.reader.isPromising()
+                                        : !one.reader.isWeak(one.message)));
     }
 
     /** Lets each reader look for its next message. Returns whether one of them is certain. */

@@ -75,11 +75,9 @@ record GobType(Kind kind, int key, int element, List<Field> fields) {
             List<Field> fields =
                     type.path("fields")
                             .valueStream()
-                            .map(
-                                    field ->
-                                            new Field(
-                                                    field.path("name").stringValue(),
-                                                    id(field.path("id"))))
+                            .map(field ->
+                                    new Field(
+                                            field.path("name").stringValue(), id(field.path("id"))))
                             .toList();
             return new GobType(Kind.STRUCT, 0, 0, fields);
         }

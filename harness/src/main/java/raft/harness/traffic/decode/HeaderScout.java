@@ -36,10 +36,8 @@ final class HeaderScout extends Reader {
             if (Format.startsClearly(in, size) && !isText(Math.min(size, TEXT_BYTES_MAX))) {
                 HEADERS.get(size).stream()
                         .filter(this::fits)
-                        .forEach(
-                                header ->
-                                        readers.add(
-                                                new PrefixedReader(in.fork(), header, payloads)));
+                        .forEach(header ->
+                                readers.add(new PrefixedReader(in.fork(), header, payloads)));
             }
             // All later starts are inside this message.
             size = in.has(size, "{\"") && Input.isLetter(in.at(size + 2)) ? SIZE_MAX : size;

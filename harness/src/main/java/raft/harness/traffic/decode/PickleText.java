@@ -22,12 +22,10 @@ final class PickleText {
         Unreadable.unless(line.startsWith("'") || line.startsWith("\""), "a pickle is malformed");
         Matcher escapes = ESCAPE.matcher(line.substring(1, line.length() - 1));
         String text =
-                escapes.replaceAll(
-                        escape ->
-                                escape.group(1) != null
-                                        ? character(escape.group(1))
-                                        : Matcher.quoteReplacement(
-                                                escape.group().translateEscapes()));
+                escapes.replaceAll(escape ->
+                        escape.group(1) != null
+                                ? character(escape.group(1))
+                                : Matcher.quoteReplacement(escape.group().translateEscapes()));
         return text.getBytes(ISO_8859_1);
     }
 

@@ -53,13 +53,12 @@ final class ProtoTypes {
                         .flatMap(owner -> parts(owner).filter(part -> !part.equals(owner)))
                         .collect(Collectors.toSet());
         return declared(Message.class)
-                .map(
-                        type ->
-                                new Known(
-                                        type,
-                                        stem(type.simpleName()),
-                                        !inner.contains(type),
-                                        isEnvelope(type)))
+                .map(type ->
+                        new Known(
+                                type,
+                                stem(type.simpleName()),
+                                !inner.contains(type),
+                                isEnvelope(type)))
                 .toList();
     }
 
@@ -75,12 +74,10 @@ final class ProtoTypes {
     private boolean isEnvelope(Message type) {
         return parts(type).filter(Message.class::isInstance).count() >= 4
                 || type.fields().values().stream()
-                        .anyMatch(
-                                field ->
-                                        field.name().matches("(?i).*(type|kind)")
-                                                && protos.type(type, field)
-                                                        instanceof Enumeration kinds
-                                                && kinds.names().size() >= 4);
+                        .anyMatch(field ->
+                                field.name().matches("(?i).*(type|kind)")
+                                        && protos.type(type, field) instanceof Enumeration kinds
+                                        && kinds.names().size() >= 4);
     }
 
     /** Returns the same for "/raft/request_vote", "MSG_VOTE" and "VoteRequest". */

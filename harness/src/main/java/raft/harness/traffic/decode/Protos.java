@@ -33,16 +33,12 @@ public final class Protos {
 
     public Protos(List<Path> projects) {
         this.own =
-                Suppliers.memoize(
-                        () ->
-                                projects.stream()
-                                        .map(ProtoSearch::in)
-                                        .flatMap(List::stream)
-                                        .filter(
-                                                file ->
-                                                        byPath.putIfAbsent(file.path(), file)
-                                                                == null)
-                                        .toList());
+                Suppliers.memoize(() ->
+                        projects.stream()
+                                .map(ProtoSearch::in)
+                                .flatMap(List::stream)
+                                .filter(file -> byPath.putIfAbsent(file.path(), file) == null)
+                                .toList());
     }
 
     /** Returns the files of the projects. */

@@ -132,15 +132,11 @@ final class AssumptionAdvice {
         }
         String types =
                 check.census.traitsOf(trait.sort()).stream()
-                        .filter(
-                                one ->
-                                        one.path().equals(MessageFieldPredicate.TYPE)
-                                                && !one.isNegated())
-                        .filter(
-                                one ->
-                                        one.equals(trait)
-                                                || trait.path()
-                                                        .equals(MessageFieldPredicate.FIELDS))
+                        .filter(one ->
+                                one.path().equals(MessageFieldPredicate.TYPE) && !one.isNegated())
+                        .filter(one ->
+                                one.equals(trait)
+                                        || trait.path().equals(MessageFieldPredicate.FIELDS))
                         .map(MessageFieldPredicate::value)
                         .filter(type -> !type.isEmpty())
                         .collect(Collectors.joining(", "));

@@ -90,10 +90,9 @@ final class BatchSplitter {
                         .map(field -> field.value().asString(""));
         return lists.stream().anyMatch(list -> glossary.meaning(list).isSnapshot())
                 || Stream.concat(Stream.of(label), types)
-                        .anyMatch(
-                                type ->
-                                        glossary.words(type).topic() == RpcKind.SNAPSHOT
-                                                || glossary.names.kind(type) == RpcKind.SNAPSHOT);
+                        .anyMatch(type ->
+                                glossary.words(type).topic() == RpcKind.SNAPSHOT
+                                        || glossary.names.kind(type) == RpcKind.SNAPSHOT);
     }
 
     private List<Field> inherited(List<Field> envelope, List<Field> own) {

@@ -264,10 +264,9 @@ public final class ClusterObserver implements MessageView {
         return vote != null
                 && !vote.equals(said.from.name)
                 && said.rpcs.stream()
-                        .anyMatch(
-                                rpc ->
-                                        rpc.kind == RpcKind.VOTE_REQUEST
-                                                && rpc.term == said.to.state.term());
+                        .anyMatch(rpc ->
+                                rpc.kind == RpcKind.VOTE_REQUEST
+                                        && rpc.term == said.to.state.term());
     }
 
     /** Returns how many leaders have been elected. */

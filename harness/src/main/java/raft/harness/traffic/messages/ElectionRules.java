@@ -266,12 +266,10 @@ final class ElectionRules {
                                 term),
                 proof,
                 proof.stream()
-                        .map(
-                                rpc ->
-                                        rpc.kind == RpcKind.APPEND
-                                                        || rpc.kind == RpcKind.APPEND_ANSWER
-                                                ? RulePrerequisite.LOGS
-                                                : RulePrerequisite.VOTES)
+                        .map(rpc ->
+                                rpc.kind == RpcKind.APPEND || rpc.kind == RpcKind.APPEND_ANSWER
+                                        ? RulePrerequisite.LOGS
+                                        : RulePrerequisite.VOTES)
                         .toArray(RulePrerequisite[]::new));
     }
 

@@ -58,12 +58,11 @@ final class FalseAlarmHypotheses {
         breaches.forEach(all::question);
         return all.found.entrySet().stream()
                 .filter(one -> !check.dialect.has(one.getKey()))
-                .map(
-                        one ->
-                                new Hypothesis(
-                                        one.getKey(),
-                                        one.getValue(),
-                                        AssumptionAdvice.words(one.getKey(), check)))
+                .map(one ->
+                        new Hypothesis(
+                                one.getKey(),
+                                one.getValue(),
+                                AssumptionAdvice.words(one.getKey(), check)))
                 .sorted(Comparator.comparing(one -> !one.isConfirmed))
                 .toList();
     }
@@ -188,13 +187,12 @@ final class FalseAlarmHypotheses {
         boolean isRefutable = check.dialectConfidence.isOn(RulePrerequisite.COMMITS);
         Map<DialectAssumption, Boolean> readings = check.matchIndexInference.fitting();
         Rpc append = success.paired;
-        success.numbers.forEach(
-                (path, value) -> {
-                    if (append != null && value <= append.end() && (value > 0 || isRefutable)) {
-                        readings.putIfAbsent(MatchIndexFieldInference.index(path, 0), false);
-                        readings.putIfAbsent(MatchIndexFieldInference.index(path, -1), false);
-                    }
-                });
+        success.numbers.forEach((path, value) -> {
+            if (append != null && value <= append.end() && (value > 0 || isRefutable)) {
+                readings.putIfAbsent(MatchIndexFieldInference.index(path, 0), false);
+                readings.putIfAbsent(MatchIndexFieldInference.index(path, -1), false);
+            }
+        });
         if (success.match == Rpc.NONE && !names.assumes(UserFieldNames.WHOLE_APPENDS)) {
             readings.put(
                     new DialectAssumption.AppendLimit(check.appendAnswerInference.longestStep()),

@@ -202,10 +202,8 @@ public final class InterpretationReport {
                 .flatMap(rulePrerequisite -> rulePrerequisite.names.stream())
                 .distinct()
                 .filter(word -> !guesses.isFound(word))
-                .forEach(
-                        word ->
-                                text.append(("# " + word + " = " + guesses.of(word)).strip())
-                                        .append('\n'));
+                .forEach(word ->
+                        text.append(("# " + word + " = " + guesses.of(word)).strip()).append('\n'));
         return text.toString();
     }
 }

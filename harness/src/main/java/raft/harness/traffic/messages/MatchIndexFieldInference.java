@@ -58,15 +58,11 @@ final class MatchIndexFieldInference {
      */
     Map<DialectAssumption, Boolean> fitting() {
         Map<DialectAssumption, Boolean> readings = new LinkedHashMap<>();
-        fits.forEach(
-                (path, fit) -> {
-                    add(index(path, 0), fit.asIndex, readings);
-                    add(index(path, -1), fit.asNextIndex, readings);
-                    add(
-                            new AcceptedCount(path),
-                            fit.exceedsCount ? Set.of() : fit.asCount,
-                            readings);
-                });
+        fits.forEach((path, fit) -> {
+            add(index(path, 0), fit.asIndex, readings);
+            add(index(path, -1), fit.asNextIndex, readings);
+            add(new AcceptedCount(path), fit.exceedsCount ? Set.of() : fit.asCount, readings);
+        });
         return readings;
     }
 

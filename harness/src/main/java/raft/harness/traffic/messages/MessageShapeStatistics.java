@@ -78,31 +78,25 @@ final class MessageShapeStatistics {
     void see(Rpc rpc) {
         count(Sort.of(rpc), rpc.marks, Sign.SEEN);
         if (rpc.life == rpc.lifeWhenSeen && bySender.size() < PATHS_MAX) {
-            rpc.marks.forEach(
-                    (path, value) -> {
-                        bySender.computeIfAbsent(path, _ -> new Bijection())
-                                .see(rpc.from, rpc.life, value);
-                        byReceiver
-                                .computeIfAbsent(path, _ -> new Bijection())
-                                .see(rpc.to, 0, value);
-                    });
+            rpc.marks.forEach((path, value) -> {
+                bySender.computeIfAbsent(path, _ -> new Bijection()).see(rpc.from, rpc.life, value);
+                byReceiver.computeIfAbsent(path, _ -> new Bijection()).see(rpc.to, 0, value);
+            });
         }
     }
 
     void count(Sort sort, Map<String, String> marks, Sign sign) {
         totals.computeIfAbsent(sort, _ -> new Tally()).add(sign);
         Map<String, Column> own = columns.computeIfAbsent(sort, _ -> new TreeMap<>());
-        marks.forEach(
-                (path, value) -> {
-                    if (own.size() < PATHS_MAX || own.containsKey(path)) {
-                        Column column = own.computeIfAbsent(path, _ -> new Column());
-                        column.present.add(sign);
-                        if (column.values.size() <= VALUES_MAX
-                                || column.values.containsKey(value)) {
-                            column.values.computeIfAbsent(value, _ -> new Tally()).add(sign);
-                        }
-                    }
-                });
+        marks.forEach((path, value) -> {
+            if (own.size() < PATHS_MAX || own.containsKey(path)) {
+                Column column = own.computeIfAbsent(path, _ -> new Column());
+                column.present.add(sign);
+                if (column.values.size() <= VALUES_MAX || column.values.containsKey(value)) {
+                    column.values.computeIfAbsent(value, _ -> new Tally()).add(sign);
+                }
+            }
+        });
     }
 
     /** Returns how many messages with a trait have shown a sign. */
@@ -151,43 +145,34 @@ final class MessageShapeStatistics {
     List<MessageFieldPredicate> traitsOf(Sort sort) {
         Set<MessageFieldPredicate> traits = new LinkedHashSet<>();
         columnsOf(sort)
-                .forEach(
-                        (path, column) -> {
-                            MessageFieldPredicate present =
-                                    new MessageFieldPredicate(
-                                            sort, path, MessageFieldPredicate.ANY, false);
-                            if (present.isOfField()) {
-                                traits.add(present);
-                                traits.add(
-                                        new MessageFieldPredicate(
-                                                sort, path, MessageFieldPredicate.ANY, true));
-                            }
-                            if (!namesNode(path)) {
-                                addValues(present, column, traits);
-                            }
-                        });
+                .forEach((path, column) -> {
+                    MessageFieldPredicate present =
+                            new MessageFieldPredicate(sort, path, MessageFieldPredicate.ANY, false);
+                    if (present.isOfField()) {
+                        traits.add(present);
+                        traits.add(
+                                new MessageFieldPredicate(
+                                        sort, path, MessageFieldPredicate.ANY, true));
+                    }
+                    if (!namesNode(path)) {
+                        addValues(present, column, traits);
+                    }
+                });
         return traits.stream().filter(trait -> countOf(trait, Sign.SEEN) > 0).toList();
     }
 
     private static void addValues(
             MessageFieldPredicate present, Column column, Set<MessageFieldPredicate> traits) {
         boolean isChoice = column.values.size() <= VALUES_MAX;
-        column.values.forEach(
-                (value, tally) -> {
-                    if (isChoice
-                            || !present.isOfField()
-                            || value.equals(MessageFieldPredicate.BULK)) {
-                        traits.add(
-                                new MessageFieldPredicate(
-                                        present.sort(), present.path(), value, false));
-                    }
-                    // A status may be "ok", or else a text that is never the same.
-                    if (!isChoice && 2 * tally.of(Sign.SEEN) > column.present.of(Sign.SEEN)) {
-                        traits.add(
-                                new MessageFieldPredicate(
-                                        present.sort(), present.path(), value, true));
-                    }
-                });
+        column.values.forEach((value, tally) -> {
+            if (isChoice || !present.isOfField() || value.equals(MessageFieldPredicate.BULK)) {
+                traits.add(new MessageFieldPredicate(present.sort(), present.path(), value, false));
+            }
+            // A status may be "ok", or else a text that is never the same.
+            if (!isChoice && 2 * tally.of(Sign.SEEN) > column.present.of(Sign.SEEN)) {
+                traits.add(new MessageFieldPredicate(present.sort(), present.path(), value, true));
+            }
+        });
     }
 
     /** Two values are no proof: one node may have got only yes, and another only no. */

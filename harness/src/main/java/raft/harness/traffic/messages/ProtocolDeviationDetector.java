@@ -174,12 +174,11 @@ final class ProtocolDeviationDetector {
             return false;
         }
         Map<String, Set<JsonNode>> lists = new HashMap<>();
-        entry.forEachEntry(
-                (name, value) -> {
-                    if (value.isArray() && !value.isEmpty()) {
-                        lists.put(name, Set.copyOf(value.values()));
-                    }
-                });
+        entry.forEachEntry((name, value) -> {
+            if (value.isArray() && !value.isEmpty()) {
+                lists.put(name, Set.copyOf(value.values()));
+            }
+        });
         if (dialectConfidence.isCalm()) {
             calmMembers = lists;
             return false;

@@ -71,14 +71,11 @@ final class RaftFieldsExtractor {
     private static @Nullable Long named(Rpc rpc, Pattern name) {
         List<Long> fitting =
                 rpc.numbers.entrySet().stream()
-                        .filter(
-                                field ->
-                                        name.matcher(
-                                                        FieldFlattener.plain(
-                                                                field.getKey()
-                                                                        .replaceFirst(
-                                                                                ".*[./]", "")))
-                                                .matches())
+                        .filter(field ->
+                                name.matcher(
+                                                FieldFlattener.plain(
+                                                        field.getKey().replaceFirst(".*[./]", "")))
+                                        .matches())
                         .map(Map.Entry::getValue)
                         .filter(number -> number > 0)
                         .toList();

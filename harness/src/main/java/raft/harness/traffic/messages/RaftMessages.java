@@ -94,10 +94,9 @@ public final class RaftMessages {
     /** Notes that a fault damages or wipes a node's disk. */
     public void damaged(ObservedNode node) {
         tell(each -> each.durabilityExpectations.mayForget(node));
-        tell(
-                each ->
-                        each.dialectConfidence.stop(
-                                RulePrerequisite.MEMORY, "a fault damaged the disk of " + node));
+        tell(each ->
+                each.dialectConfidence.stop(
+                        RulePrerequisite.MEMORY, "a fault damaged the disk of " + node));
     }
 
     /** Notes that a fault lets writes to a disk fail. A follower may then reject any append. */
@@ -270,10 +269,8 @@ public final class RaftMessages {
                         || check.voterEvidence.hasChanged()
                         || !check.entries.unexplained().isEmpty()
                         || nodes.stream()
-                                .anyMatch(
-                                        node ->
-                                                !check.hasStood(node)
-                                                        && !check.elections.hasVoted(node))
+                                .anyMatch(node ->
+                                        !check.hasStood(node) && !check.elections.hasVoted(node))
                         || retrial().assumed().stream()
                                 .anyMatch(DialectAssumption::concernsVoters));
     }

@@ -186,12 +186,11 @@ final class RequestAnswerPairing {
         }
         boolean agree =
                 answers.stream()
-                        .allMatch(
-                                other ->
-                                        other.term == answer.term
-                                                && other.kind == answer.kind
-                                                && Objects.equals(other.yes, answer.yes)
-                                                && other.isVoid == answer.isVoid);
+                        .allMatch(other ->
+                                other.term == answer.term
+                                        && other.kind == answer.kind
+                                        && Objects.equals(other.yes, answer.yes)
+                                        && other.isVoid == answer.isVoid);
         answer.companions = List.copyOf(answers.subList(0, answers.size() - 1));
         List<Rpc> settled = agree ? List.copyOf(requests) : List.of();
         requests.clear();

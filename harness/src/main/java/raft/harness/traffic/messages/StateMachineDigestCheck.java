@@ -150,12 +150,11 @@ final class StateMachineDigestCheck {
             first.headMap(now.index, false).descendingMap().values().stream()
                     .filter(older -> older.digest.equals(now.digest))
                     .findFirst()
-                    .ifPresent(
-                            older ->
-                                    words.append(". ")
-                                            .append(now.node)
-                                            .append(" went back to the state of index ")
-                                            .append(older.index));
+                    .ifPresent(older ->
+                            words.append(". ")
+                                    .append(now.node)
+                                    .append(" went back to the state of index ")
+                                    .append(older.index));
         }
         return words.append(repetition(now, before)).toString();
     }

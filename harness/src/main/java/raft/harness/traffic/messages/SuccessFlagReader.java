@@ -57,13 +57,12 @@ final class SuccessFlagReader {
     }
 
     private void learn(Rpc answer, Map<String, Boolean> flags) {
-        flags.forEach(
-                (path, isYes) -> {
-                    RequiredFlag flag = new RequiredFlag(answer.kind, answer.type, path);
-                    if (isYes && !required.contains(flag)) {
-                        dialectConfidence.correct(flag);
-                    }
-                });
+        flags.forEach((path, isYes) -> {
+            RequiredFlag flag = new RequiredFlag(answer.kind, answer.type, path);
+            if (isYes && !required.contains(flag)) {
+                dialectConfidence.correct(flag);
+            }
+        });
     }
 
     private boolean lacksFlag(Rpc answer, Set<String> paths) {

@@ -64,11 +64,10 @@ final class ViolationRecheck {
             return addsBreaches
                     || (hypothesis.assumption() instanceof DialectAssumption.Learners
                             && check.dialectConfidence.breaches().stream()
-                                    .anyMatch(
-                                            suspectedViolation ->
-                                                    suspectedViolation
-                                                            .needs()
-                                                            .contains(RulePrerequisite.MEMBERS)));
+                                    .anyMatch(suspectedViolation ->
+                                            suspectedViolation
+                                                    .needs()
+                                                    .contains(RulePrerequisite.MEMBERS)));
         }
 
         boolean isCorrection() {
@@ -140,14 +139,13 @@ final class ViolationRecheck {
                         .map(SuspectedViolation::rule)
                         .collect(Collectors.toCollection(HashSet::new));
         List<Suspicion> warnings = new ArrayList<>();
-        doubtful.forEach(
-                (suspectedViolation, doubts) -> {
-                    if (told.add(suspectedViolation.rule())) {
-                        warnings.add(
-                                suspectedViolation.suspicion(
-                                        doubts.stream().map(Hypothesis::words).toList()));
-                    }
-                });
+        doubtful.forEach((suspectedViolation, doubts) -> {
+            if (told.add(suspectedViolation.rule())) {
+                warnings.add(
+                        suspectedViolation.suspicion(
+                                doubts.stream().map(Hypothesis::words).toList()));
+            }
+        });
         return new Result(
                 sure.stream().map(SuspectedViolation::violation).toList(),
                 warnings,

@@ -132,11 +132,10 @@ final class VoterEvidence {
         return nodes.stream()
                 .map(offers::get)
                 .filter(Objects::nonNull)
-                .anyMatch(
-                        offer ->
-                                nowMillis - offer.millis < RETRY_MILLIS_MAX
-                                        && nodes.contains(offer.from)
-                                        && lacksCommitted(offer));
+                .anyMatch(offer ->
+                        nowMillis - offer.millis < RETRY_MILLIS_MAX
+                                && nodes.contains(offer.from)
+                                && lacksCommitted(offer));
     }
 
     private boolean lacksCommitted(Rpc offer) {

@@ -346,11 +346,10 @@ final class Relay implements Source, Carrier {
             if (isClosed) {
                 return;
             }
-            atMarks.add(
-                    () -> {
-                        action.run();
-                        done.complete(true);
-                    });
+            atMarks.add(() -> {
+                action.run();
+                done.complete(true);
+            });
             pipes.write(RelayPipes.MARK);
             pipes.flush();
         }

@@ -96,9 +96,8 @@ public final class Wiretap implements Eavesdropper {
     public void carry(Map<String, String> addresses, InputStream output, OutputStream input) {
         meet(addresses);
         Map<Integer, ObservedNode> byAddress = new HashMap<>();
-        nodes.forEach(
-                (name, node) ->
-                        byAddress.put(Packet.address(addresses.getOrDefault(name, "")), node));
+        nodes.forEach((name, node) ->
+                byAddress.put(Packet.address(addresses.getOrDefault(name, "")), node));
         Relay relay =
                 new Relay(
                         new RelayPipes(output, input),

@@ -50,13 +50,12 @@ final class ProcessFaults {
     static Map<FaultKind, String> impossible(
             Abilities abilities, boolean killsAll, Function<FaultAction, String> ofMachines) {
         boolean forgets = !abilities.disk() && !killsAll;
-        return FaultKind.impossible(
-                action ->
-                        forgets && ends(action)
-                                ? "the program does not say that it saves its state, so a"
-                                        + " kill could lose all data; '--faults kill' kills"
-                                        + " it anyway"
-                                : reason(action, ofMachines));
+        return FaultKind.impossible(action ->
+                forgets && ends(action)
+                        ? "the program does not say that it saves its state, so a"
+                                + " kill could lose all data; '--faults kill' kills"
+                                + " it anyway"
+                        : reason(action, ofMachines));
     }
 
     private static boolean ends(FaultAction action) {

@@ -63,12 +63,11 @@ final class ProcessPool {
             long use = useCount.incrementAndGet();
             idle(node).addLast(this);
             CompletableFuture.delayedExecutor(IDLE_SECONDS, TimeUnit.SECONDS)
-                    .execute(
-                            () -> {
-                                if (useCount.get() == use && idle(node).remove(this)) {
-                                    end();
-                                }
-                            });
+                    .execute(() -> {
+                        if (useCount.get() == use && idle(node).remove(this)) {
+                            end();
+                        }
+                    });
         }
 
         private void end() {

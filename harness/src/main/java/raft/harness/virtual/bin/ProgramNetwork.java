@@ -118,12 +118,11 @@ final class ProgramNetwork {
         int life = from.life();
         cluster.later(
                 delay,
-                new Event.Chore(
-                        () -> {
-                            if (from.life() == life && cluster.isRunning(from)) {
-                                cluster.give(from, answer);
-                            }
-                        }));
+                new Event.Chore(() -> {
+                    if (from.life() == life && cluster.isRunning(from)) {
+                        cluster.give(from, answer);
+                    }
+                }));
     }
 
     private void travel(ProgramNode from, ProgramNode to, Message message) {
@@ -251,16 +250,13 @@ final class ProgramNetwork {
         links.inject(fault, cluster.nowNanos());
         if (fault.action() instanceof FaultAction.PacketHold hold) {
             holds.inject(fault, hold, cluster.nowNanos());
-            cluster.agenda.removeIf(
-                    event ->
-                            event.what() instanceof Event.Delivery delivery
-                                    && !holds.passes(
-                                            new Link(
-                                                    delivery.message().from(),
-                                                    delivery.to().name()),
-                                            delivery,
-                                            delivery.message().type(),
-                                            cluster.nowNanos()));
+            cluster.agenda.removeIf(event ->
+                    event.what() instanceof Event.Delivery delivery
+                            && !holds.passes(
+                                    new Link(delivery.message().from(), delivery.to().name()),
+                                    delivery,
+                                    delivery.message().type(),
+                                    cluster.nowNanos()));
         }
         return "all messages pass through the lab, which now applies " + fault.action();
     }

@@ -217,12 +217,11 @@ public final class ProgramRuns {
     }
 
     private NodeCode comparing(Map<String, List<String>> answers, @Nullable AtomicBoolean differs) {
-        return code(
-                (node, folder) ->
-                        new Repeated(
-                                steps(node, folder),
-                                answers.computeIfAbsent(node.name(), _ -> new ArrayList<>()),
-                                differs));
+        return code((node, folder) ->
+                new Repeated(
+                        steps(node, folder),
+                        answers.computeIfAbsent(node.name(), _ -> new ArrayList<>()),
+                        differs));
     }
 
     /** Returns the run that a seed means in a search; see {@link ScenarioGenerator}. */

@@ -158,20 +158,15 @@ final class RealMachines implements Machines {
     private void flipLater(long fault, FaultAction.ClockStrobe strobe, boolean on) {
         cluster.later(
                 strobe.periodMillis() * 500_000,
-                new Event.Chore(
-                        () -> {
-                            if (strobing.contains(fault)) {
-                                strobe.nodes()
-                                        .forEach(
-                                                name ->
-                                                        Objects.requireNonNull(
-                                                                        launchers.get(
-                                                                                cluster.named(
-                                                                                        name)))
-                                                                .flip(fault, strobe, on));
-                                flipLater(fault, strobe, !on);
-                            }
-                        }));
+                new Event.Chore(() -> {
+                    if (strobing.contains(fault)) {
+                        strobe.nodes()
+                                .forEach(name ->
+                                        Objects.requireNonNull(launchers.get(cluster.named(name)))
+                                                .flip(fault, strobe, on));
+                        flipLater(fault, strobe, !on);
+                    }
+                }));
     }
 
     @Override

@@ -186,12 +186,11 @@ final class DialedHttpClient extends HttpClient {
         Exchange exchange = new Exchange(request, connectionTo(address));
         exchange.connection.begin(exchange);
         request.timeout()
-                .ifPresent(
-                        limit ->
-                                deadlines.add(
-                                        exchange.answer,
-                                        limit.toNanos(),
-                                        () -> exchange.connection.expire()));
+                .ifPresent(limit ->
+                        deadlines.add(
+                                exchange.answer,
+                                limit.toNanos(),
+                                () -> exchange.connection.expire()));
         return exchange.answer.thenCompose(answer -> answer.toResponse(request, handler));
     }
 

@@ -24,9 +24,8 @@ final class HttpRequests {
         head.append(" HTTP/1.1\r\nHost: ").append(uri.getRawAuthority()).append("\r\n");
         request.headers()
                 .map()
-                .forEach(
-                        (name, values) ->
-                                head.append(name + ": " + String.join(", ", values) + "\r\n"));
+                .forEach((name, values) ->
+                        head.append(name + ": " + String.join(", ", values) + "\r\n"));
         byte[] body = request.bodyPublisher().map(HttpRequests::bytesOf).orElse(new byte[0]);
         if (request.bodyPublisher().isPresent()) {
             head.append("Content-Length: ").append(body.length).append("\r\n");

@@ -88,13 +88,12 @@ public final class LocalPlaces extends Places {
         return Stream.concat(
                         Stream.of(place(hosts.clientHost(), "the client", HostRole.CLIENTS, null)),
                         hosts.nodeHosts().stream()
-                                .map(
-                                        host ->
-                                                place(
-                                                        host,
-                                                        host.node(),
-                                                        HostRole.MEMBER,
-                                                        ofNode(host.command()))))
+                                .map(host ->
+                                        place(
+                                                host,
+                                                host.node(),
+                                                HostRole.MEMBER,
+                                                ofNode(host.command()))))
                 .toList();
     }
 

@@ -109,11 +109,8 @@ final class MachineFiles {
         return container.mounts().stream()
                 .filter(mount -> mount.path().equals(BUILT))
                 .findFirst()
-                .map(
-                        mount ->
-                                words.stream()
-                                        .map(word -> word.replace(mount.source(), BUILT))
-                                        .toList())
+                .map(mount ->
+                        words.stream().map(word -> word.replace(mount.source(), BUILT)).toList())
                 .orElse(words);
     }
 }

@@ -212,27 +212,24 @@ public final class RestoredEnvironment {
         }
         SortedMap<String, String> all = new TreeMap<>();
         saved.lengths().entrySet().stream()
-                .filter(
-                        one ->
-                                one.getKey().matches("[^=\0]+")
-                                        && one.getValue() >= 0
-                                        && one.getValue() < VALUE_BYTES_MAX)
+                .filter(one ->
+                        one.getKey().matches("[^=\0]+")
+                                && one.getValue() >= 0
+                                && one.getValue() < VALUE_BYTES_MAX)
                 .limit(VARIABLES_MAX)
-                .forEach(
-                        one ->
-                                all.put(
+                .forEach(one ->
+                        all.put(
+                                one.getKey(),
+                                value(
                                         one.getKey(),
-                                        value(
-                                                one.getKey(),
-                                                one.getValue(),
-                                                saved.values().get(one.getKey()))));
+                                        one.getValue(),
+                                        saved.values().get(one.getKey()))));
         String pythonPath = all.getOrDefault(PYTHON_PATH, "");
-        given.forEach(
-                (name, value) -> {
-                    if (own.contains(name) || !value.equals(inherited.get(name))) {
-                        all.put(name, moved(value));
-                    }
-                });
+        given.forEach((name, value) -> {
+            if (own.contains(name) || !value.equals(inherited.get(name))) {
+                all.put(name, moved(value));
+            }
+        });
         // A node gets the inherited path after a folder of the lab.
         String[] parts = given.getOrDefault(PYTHON_PATH, "").split(":", 2);
         if (own.contains(PYTHON_PATH)
@@ -266,11 +263,10 @@ public final class RestoredEnvironment {
     private static String searchPath(String then, String today) {
         List<String> trusted = List.of((today + ":/usr/bin:/bin:/usr/sbin:/sbin").split(":", -1));
         return Stream.of(then.split(":", -1))
-                .map(
-                        folder ->
-                                trusted.contains(folder)
-                                        ? folder
-                                        : filler(Math.max(1, Variables.length(folder))))
+                .map(folder ->
+                        trusted.contains(folder)
+                                ? folder
+                                : filler(Math.max(1, Variables.length(folder))))
                 .collect(Collectors.joining(":"));
     }
 

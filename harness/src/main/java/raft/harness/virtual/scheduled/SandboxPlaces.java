@@ -139,12 +139,11 @@ public final class SandboxPlaces extends Places {
         String hosts =
                 "127.0.0.1 localhost\n"
                         + IntStream.range(0, services.size())
-                                .mapToObj(
-                                        i ->
-                                                address(i)
-                                                        + " "
-                                                        + String.join(" ", services.get(i).names())
-                                                        + "\n")
+                                .mapToObj(i ->
+                                        address(i)
+                                                + " "
+                                                + String.join(" ", services.get(i).names())
+                                                + "\n")
                                 .collect(Collectors.joining());
         Shell.Answer answer =
                 sandbox.shell()
@@ -171,15 +170,14 @@ public final class SandboxPlaces extends Places {
                             + " has no volume of its own; name the folder of its files with"
                             + " --data");
         }
-        return Tool.of(
-                arguments ->
-                        sandbox.shell()
-                                .run(
-                                        "change_files "
-                                                + ShellWords.quoted(service.name())
-                                                + " "
-                                                + ShellWords.line(arguments),
-                                        COMMAND_MILLIS));
+        return Tool.of(arguments ->
+                sandbox.shell()
+                        .run(
+                                "change_files "
+                                        + ShellWords.quoted(service.name())
+                                        + " "
+                                        + ShellWords.line(arguments),
+                                COMMAND_MILLIS));
     }
 
     private boolean isFull(String name) {

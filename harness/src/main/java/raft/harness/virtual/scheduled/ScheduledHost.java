@@ -69,11 +69,10 @@ final class ScheduledHost implements NodeHost {
     private Tool<NodeFiles> flushingFirst(Tool<NodeFiles> files) {
         return files.value() == null
                 ? files
-                : Tool.of(
-                        arguments -> {
-                            power.flush();
-                            return files.get().change(arguments);
-                        });
+                : Tool.of(arguments -> {
+                    power.flush();
+                    return files.get().change(arguments);
+                });
     }
 
     boolean isSpare() {

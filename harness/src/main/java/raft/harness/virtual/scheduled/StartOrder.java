@@ -52,11 +52,8 @@ final class StartOrder {
             // that can.
             List<Service> next =
                     waiting.stream()
-                            .filter(
-                                    one ->
-                                            order.started
-                                                    .keySet()
-                                                    .containsAll(one.dependencies().keySet()))
+                            .filter(one ->
+                                    order.started.keySet().containsAll(one.dependencies().keySet()))
                             .toList();
             if (next.isEmpty()) {
                 throw new IOException(

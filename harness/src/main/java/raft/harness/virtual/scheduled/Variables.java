@@ -43,10 +43,9 @@ public final class Variables {
     static SortedMap<String, String> steady(Map<String, String> all) {
         SortedMap<String, String> kept = new TreeMap<>(all);
         kept.entrySet()
-                .removeIf(
-                        one ->
-                                PASSING.matcher(one.getKey()).matches()
-                                        && one.getValue().equals(System.getenv(one.getKey())));
+                .removeIf(one ->
+                        PASSING.matcher(one.getKey()).matches()
+                                && one.getValue().equals(System.getenv(one.getKey())));
         return kept;
     }
 

@@ -75,13 +75,12 @@ public final class NodeLogFiles implements SimulatedCluster.NodeLog {
 
     @Override
     public void line(String node, long timeNanos, Level level, String text) {
-        write(
-                () -> {
-                    BufferedWriter log = log(node);
-                    log.write(TIME.format(Instant.EPOCH.plusNanos(timeNanos)));
-                    log.write(" " + level + " " + node + " " + text.replace('\n', ' ') + "\n");
-                    log.flush();
-                });
+        write(() -> {
+            BufferedWriter log = log(node);
+            log.write(TIME.format(Instant.EPOCH.plusNanos(timeNanos)));
+            log.write(" " + level + " " + node + " " + text.replace('\n', ' ') + "\n");
+            log.flush();
+        });
     }
 
     private BufferedWriter log(String node) throws IOException {

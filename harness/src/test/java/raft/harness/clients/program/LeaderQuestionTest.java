@@ -110,11 +110,9 @@ final class LeaderQuestionTest {
         InetSocketAddress client = nodes.get("db1");
         Map<Integer, InetSocketAddress> published = new TreeMap<>();
         text.ports()
-                .forEach(
-                        port ->
-                                published.put(
-                                        port,
-                                        new InetSocketAddress(client.getAddress(), 40_000 + port)));
+                .forEach(port ->
+                        published.put(
+                                port, new InetSocketAddress(client.getAddress(), 40_000 + port)));
 
         assertThat(text.namesItsPorts()).isTrue();
         assertThat(text.filled(client, published)).isEqualTo(asked);

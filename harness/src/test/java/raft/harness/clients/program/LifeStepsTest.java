@@ -122,14 +122,13 @@ def read(node, key):
     if not os.path.exists("mended"): raise OSError(f"access denied for port {node.port}")
 """)) {
             Thread user =
-                    Thread.startVirtualThread(
-                            () -> {
-                                try {
-                                    Files.writeString(folder.resolve("mended"), remarks.take());
-                                } catch (IOException | InterruptedException e) {
-                                    throw new IllegalStateException(e);
-                                }
-                            });
+                    Thread.startVirtualThread(() -> {
+                        try {
+                            Files.writeString(folder.resolve("mended"), remarks.take());
+                        } catch (IOException | InterruptedException e) {
+                            throw new IllegalStateException(e);
+                        }
+                    });
             clients.awaitAnswers(100_000);
             user.join();
         }

@@ -321,10 +321,8 @@ class ProtocolClientsTest {
     void unknownNodeOrBusyProcessThrows() throws Exception {
         ScriptedNode node = node(_ -> new Step.Hang());
         ProtocolClients clients = clients(node);
-        assertThatThrownBy(
-                        () ->
-                                clients.invoke(
-                                        new Invocation(0, "n9", "read", X, Value.NIL, LONG_NANOS)))
+        assertThatThrownBy(() ->
+                        clients.invoke(new Invocation(0, "n9", "read", X, Value.NIL, LONG_NANOS)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("no node n9 among [n1]");
         clients.invoke(write(0, LONG_NANOS));
@@ -400,12 +398,11 @@ class ProtocolClientsTest {
     /** Returns a node that keeps its keys in memory. */
     private ScriptedNode store() throws IOException {
         Map<Bytes, Bytes> values = new HashMap<>();
-        return node(
-                request -> {
-                    synchronized (values) {
-                        return new Step.Say(new Reply.Ok(apply(request, values), 1, 1));
-                    }
-                });
+        return node(request -> {
+            synchronized (values) {
+                return new Step.Say(new Reply.Ok(apply(request, values), 1, 1));
+            }
+        });
     }
 
     private static Result apply(Request request, Map<Bytes, Bytes> values) {

@@ -75,28 +75,25 @@ final class ProtocolOperatorTest {
 
     @Test
     void anUnsupportedRequestIsImpossible() throws IOException {
-        withLeaderThatRefuses(
-                (operator, leader) -> {
-                    assertThatThrownBy(() -> operator.add("n2", "n3"))
-                            .isInstanceOf(ImpossibleRequestException.class);
-                    assertThatThrownBy(() -> operator.remove("n2", "n3"))
-                            .isInstanceOf(ImpossibleRequestException.class);
-                    assertThat(leader.received)
-                            .containsExactly(
-                                    new Request.Admin.AddLearner("n3", "n3:1"),
-                                    new Request.Admin.Remove("n3"));
-                });
+        withLeaderThatRefuses((operator, leader) -> {
+            assertThatThrownBy(() -> operator.add("n2", "n3"))
+                    .isInstanceOf(ImpossibleRequestException.class);
+            assertThatThrownBy(() -> operator.remove("n2", "n3"))
+                    .isInstanceOf(ImpossibleRequestException.class);
+            assertThat(leader.received)
+                    .containsExactly(
+                            new Request.Admin.AddLearner("n3", "n3:1"),
+                            new Request.Admin.Remove("n3"));
+        });
     }
 
     @Test
     void votersComeFromTheStatusWithoutARequest() throws IOException {
-        withLeaderThatRefuses(
-                (operator, leader) -> {
-                    assertThat(operator.changesMembers()).isTrue();
-                    assertThat(assertDoesNotThrow(() -> operator.members("n1")))
-                            .containsExactly("n2");
-                    assertThat(leader.received).isEmpty();
-                });
+        withLeaderThatRefuses((operator, leader) -> {
+            assertThat(operator.changesMembers()).isTrue();
+            assertThat(assertDoesNotThrow(() -> operator.members("n1"))).containsExactly("n2");
+            assertThat(leader.received).isEmpty();
+        });
     }
 
     /**

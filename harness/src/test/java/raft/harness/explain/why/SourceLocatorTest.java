@@ -184,9 +184,8 @@ func (rf *Raft) becomeLeader() {
 
         assertThat(
                         Stream.of(SourcePattern.CLEAR_VOTE, SourcePattern.UNGUARDED_CLEAR)
-                                .map(
-                                        sourcePattern ->
-                                                sourceLocator.of(sourcePattern, List.of()).place()))
+                                .map(sourcePattern ->
+                                        sourceLocator.of(sourcePattern, List.of()).place()))
                 .allMatch(pointer -> pointer.place().equals("raft.go:8 becomeLeader()"));
     }
 

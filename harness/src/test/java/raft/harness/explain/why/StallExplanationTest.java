@@ -71,18 +71,15 @@ final class StallExplanationTest {
                 "func Restore() {\n\tlog.Printf(\"failed to restore %d: %v\", id, err)\n}\n");
         run.project = SourceProject.of(folder, "./node", "");
         Diagnosis told =
-                stall(
-                        () -> {
-                            failWrite();
-                            if (Long.bitCount(run.now / RunFacts.SECOND) == 1) {
-                                sendSnapshot();
-                                run.print(
-                                        "n2",
-                                        "failed to restore "
-                                                + run.now / RunFacts.SECOND
-                                                + ": no file");
-                            }
-                        });
+                stall(() -> {
+                    failWrite();
+                    if (Long.bitCount(run.now / RunFacts.SECOND) == 1) {
+                        sendSnapshot();
+                        run.print(
+                                "n2",
+                                "failed to restore " + run.now / RunFacts.SECOND + ": no file");
+                    }
+                });
 
         assertThat(told.step().node()).isEqualTo("n2");
         assertThat(told.differences())
@@ -131,12 +128,11 @@ final class StallExplanationTest {
     @Test
     void readsAreToldFromWrites() {
         Diagnosis told =
-                stall(
-                        () -> {
-                            beat();
-                            run.end("read", "refused");
-                            run.end("write", null);
-                        });
+                stall(() -> {
+                    beat();
+                    run.end("read", "refused");
+                    run.end("write", null);
+                });
 
         assertThat(told.step().words()).endsWith("But no read succeeds.");
         assertThat(told.claims())
@@ -168,15 +164,10 @@ final class StallExplanationTest {
     void aFollowerThatRejectsWhatItHadAcknowledgedHasLostIt() {
         run.cutPower("n2");
         Diagnosis told =
-                stall(
-                        () -> {
-                            run.send(
-                                    "n1",
-                                    "n2",
-                                    Kind.APPEND,
-                                    "'term': 1, 'index': 20, 'commit': 20");
-                            run.answer(Kind.APPEND_ANSWER, false);
-                        });
+                stall(() -> {
+                    run.send("n1", "n2", Kind.APPEND, "'term': 1, 'index': 20, 'commit': 20");
+                    run.answer(Kind.APPEND_ANSWER, false);
+                });
 
         assertThat(told.step().node()).isEqualTo("n2");
         assertThat(told.step().rule()).isEqualTo(Rules.PERSISTENT_STATE.name());

@@ -220,23 +220,22 @@ final class TrueClaimsTest {
         }
         return new Completion.Observation(
                 statuses.stream()
-                        .map(
-                                one ->
-                                        !one.reachable()
-                                                ? one
-                                                : new NodeStatus(
-                                                        one.node(),
-                                                        true,
-                                                        one.role(),
-                                                        one.term(),
-                                                        one.leader(),
-                                                        0,
-                                                        0,
-                                                        0,
-                                                        List.of(),
-                                                        null,
-                                                        "{\"role\":\"" + one.role() + "\"}",
-                                                        true))
+                        .map(one ->
+                                !one.reachable()
+                                        ? one
+                                        : new NodeStatus(
+                                                one.node(),
+                                                true,
+                                                one.role(),
+                                                one.term(),
+                                                one.leader(),
+                                                0,
+                                                0,
+                                                0,
+                                                List.of(),
+                                                null,
+                                                "{\"role\":\"" + one.role() + "\"}",
+                                                true))
                         .toList());
     }
 
@@ -253,11 +252,8 @@ final class TrueClaimsTest {
                         .toList();
         double ahead =
                 lines.stream()
-                                        .filter(
-                                                line ->
-                                                        line.at("/message/src")
-                                                                .asString()
-                                                                .startsWith("c"))
+                                        .filter(line ->
+                                                line.at("/message/src").asString().startsWith("c"))
                                         .findFirst()
                                         .orElseThrow()
                                         .path("sent")

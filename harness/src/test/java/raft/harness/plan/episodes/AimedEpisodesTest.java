@@ -63,47 +63,37 @@ final class AimedEpisodesTest {
         List<FaultPlan> all = continuations(plan(fault(1, FaultKind.KILL_ONE, Target.LEADER)));
 
         assertThat(all)
-                .anySatisfy(
-                        plan -> {
-                            assertThat(plan.faults()).hasSize(3);
-                            assertThat(plan.faults().subList(1, 3))
-                                    .as("only the killed node and one that lags are left")
-                                    .allMatch(
-                                            cut ->
-                                                    cut.kind() == FaultKind.PARTITION_ONE
-                                                            && cut.references()
-                                                                    .unlike()
-                                                                    .contains(1L));
-                        })
-                .anyMatch(
-                        plan ->
-                                plan.faults().stream()
-                                        .anyMatch(
-                                                one ->
-                                                        one.kind().restarts()
-                                                                && one.references()
-                                                                        .like()
-                                                                        .equals(List.of(1L))))
+                .anySatisfy(plan -> {
+                    assertThat(plan.faults()).hasSize(3);
+                    assertThat(plan.faults().subList(1, 3))
+                            .as("only the killed node and one that lags are left")
+                            .allMatch(cut ->
+                                    cut.kind() == FaultKind.PARTITION_ONE
+                                            && cut.references().unlike().contains(1L));
+                })
+                .anyMatch(plan ->
+                        plan.faults().stream()
+                                .anyMatch(one ->
+                                        one.kind().restarts()
+                                                && one.references().like().equals(List.of(1L))))
                 .anyMatch(plan -> plan.faults().getFirst().target() == Target.NOT_LEADER);
     }
 
     @Test
     void afterTheCrashOfAFollowerALeaderCrashesWithAWriteThatItsVotersLack() {
         assertThat(continuations(plan(fault(1, FaultKind.DISK_LOST_WRITES, Target.NOT_LEADER))))
-                .map(
-                        plan ->
-                                plan.faults().stream()
-                                        .skip(1)
-                                        .map(one -> one.kind().label() + " " + one.target().label())
-                                        .toList())
-                .anyMatch(
-                        added ->
-                                added.size() == 3
-                                        && added.subList(0, 2)
-                                                .equals(
-                                                        List.of(
-                                                                "partition-one not-leader",
-                                                                "disk-lost-writes leader")));
+                .map(plan ->
+                        plan.faults().stream()
+                                .skip(1)
+                                .map(one -> one.kind().label() + " " + one.target().label())
+                                .toList())
+                .anyMatch(added ->
+                        added.size() == 3
+                                && added.subList(0, 2)
+                                        .equals(
+                                                List.of(
+                                                        "partition-one not-leader",
+                                                        "disk-lost-writes leader")));
     }
 
     @Test
@@ -114,12 +104,8 @@ final class AimedEpisodesTest {
                         fault(2, FaultKind.KILL_ONE, Target.SENDER));
 
         assertThat(RoleSwaps.of(saved))
-                .extracting(
-                        plan ->
-                                plan.faults().stream()
-                                        .map(one -> one.target().label())
-                                        .toList()
-                                        .toString())
+                .extracting(plan ->
+                        plan.faults().stream().map(one -> one.target().label()).toList().toString())
                 .containsExactly("[sender, receiver]", "[sender, sender]", "[receiver, receiver]");
     }
 
@@ -236,10 +222,9 @@ final class AimedEpisodesTest {
 
             assertThat(variants(saved.build(), FindingOrigin.UNKNOWN, cluster))
                     .as("%s", possible.get(i))
-                    .allMatch(
-                            one ->
-                                    !one.plan().faults().isEmpty()
-                                            && cluster.faults().containsAll(one.plan().kinds()));
+                    .allMatch(one ->
+                            !one.plan().faults().isEmpty()
+                                    && cluster.faults().containsAll(one.plan().kinds()));
         }
     }
 
@@ -257,10 +242,8 @@ final class AimedEpisodesTest {
         assertThat(IntStream.rangeClosed(1, 6).mapToObj(number -> plans.plan(number, number)))
                 .doesNotHaveDuplicates()
                 .doesNotContain(saved)
-                .allMatch(
-                        plan ->
-                                plan.isStorm() == isStorm
-                                        && saved.kinds().containsAll(plan.kinds()))
+                .allMatch(plan ->
+                        plan.isStorm() == isStorm && saved.kinds().containsAll(plan.kinds()))
                 .anyMatch(plan -> plan.faults().size() > 2);
     }
 }

@@ -52,13 +52,11 @@ final class EpisodeGoalsTest {
     static List<Episode> episodes() {
         return Stream.concat(
                         EpisodeCatalogue.ALL.stream()
-                                .filter(
-                                        one ->
-                                                !(one instanceof InterruptedOperation)
-                                                        && Collections.disjoint(
-                                                                one.needs().faults(),
-                                                                EpisodeCatalogue
-                                                                        .FAULTS_OF_SOCKETS)),
+                                .filter(one ->
+                                        !(one instanceof InterruptedOperation)
+                                                && Collections.disjoint(
+                                                        one.needs().faults(),
+                                                        EpisodeCatalogue.FAULTS_OF_SOCKETS)),
                         EpisodeCatalogue.SERIES.stream()
                                 .filter(series -> !series.name().startsWith("crash_in"))
                                 .map(EpisodeGoalsTest::sample))
@@ -68,11 +66,10 @@ final class EpisodeGoalsTest {
 
     private static Episode sample(EpisodeCatalogue.Series series) {
         return series.episodes().stream()
-                .filter(
-                        one ->
-                                !(one instanceof InterruptedOperation interruptedOperation)
-                                        || interruptedOperation.phase
-                                                == interruptedOperation.operation.phases.getLast())
+                .filter(one ->
+                        !(one instanceof InterruptedOperation interruptedOperation)
+                                || interruptedOperation.phase
+                                        == interruptedOperation.operation.phases.getLast())
                 .findFirst()
                 .orElseThrow();
     }
@@ -91,10 +88,8 @@ final class EpisodeGoalsTest {
 
         boolean isReached =
                 IntStream.rangeClosed(1, SEEDS_MAX)
-                        .anyMatch(
-                                seed ->
-                                        reached(episode, seed, faults, code)
-                                                .contains(episode.goal()));
+                        .anyMatch(seed ->
+                                reached(episode, seed, faults, code).contains(episode.goal()));
 
         assertThat(isReached).as("%s", episode.goal()).isTrue();
     }

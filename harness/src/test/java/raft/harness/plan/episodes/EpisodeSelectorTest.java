@@ -40,10 +40,9 @@ final class EpisodeSelectorTest {
 
     private static List<EpisodeSelector.Turn> storms(EpisodeSelector agenda, int count) {
         return Stream.generate(() -> agenda.nextStorm(THREE)).limit(count).toList().stream()
-                .flatMap(
-                        storm ->
-                                Stream.generate(() -> agenda.next(storm, THREE, true))
-                                        .takeWhile(Objects::nonNull))
+                .flatMap(storm ->
+                        Stream.generate(() -> agenda.next(storm, THREE, true))
+                                .takeWhile(Objects::nonNull))
                 .toList();
     }
 
@@ -64,24 +63,19 @@ final class EpisodeSelectorTest {
                 .containsAll(EnumSet.complementOf(EnumSet.of(FaultKind.Family.RESOURCES)));
         assertThat(plans)
                 .map(plan -> plan.faults().getLast())
-                .allMatch(
-                        last ->
-                                last.kind() == FaultKind.PARTITION_BARE_MAJORITY
-                                        && last.clients() == ClientPattern.PROBE);
+                .allMatch(last ->
+                        last.kind() == FaultKind.PARTITION_BARE_MAJORITY
+                                && last.clients() == ClientPattern.PROBE);
     }
 
     @Test
     void aNodeLosesPowerAfterARepairAndAfterASnapshot() {
         assertThat(simple(agenda(1)).subList(0, 2))
-                .allSatisfy(
-                        turn ->
-                                assertThat(turn.plan().faults())
-                                        .anyMatch(
-                                                one ->
-                                                        one.kind().cutsPower()
-                                                                && one.references()
-                                                                        .like()
-                                                                        .equals(List.of(1L))))
+                .allSatisfy(turn ->
+                        assertThat(turn.plan().faults())
+                                .anyMatch(one ->
+                                        one.kind().cutsPower()
+                                                && one.references().like().equals(List.of(1L))))
                 .map(turn -> turn.episode().toString())
                 .containsExactlyInAnyOrder("repair", "snapshot");
     }
@@ -129,15 +123,13 @@ final class EpisodeSelectorTest {
                         .toList();
         assertThat(
                         held.stream()
-                                .flatMap(
-                                        faults ->
-                                                faults.stream()
-                                                        .filter(
-                                                                one ->
-                                                                        one.kind()
-                                                                                == FaultKind
-                                                                                        .PARTITION_BARE_MAJORITY)
-                                                        .limit(1)))
+                                .flatMap(faults ->
+                                        faults.stream()
+                                                .filter(one ->
+                                                        one.kind()
+                                                                == FaultKind
+                                                                        .PARTITION_BARE_MAJORITY)
+                                                .limit(1)))
                 .map(PlannedFault::trigger)
                 .containsOnly(new Trigger.OfFault(1, Trigger.Stage.ENDED));
     }
@@ -158,10 +150,9 @@ final class EpisodeSelectorTest {
     void aReproducerGivesBackTheEpisodesOfItsRun() {
         List<Scenario> played =
                 storms(agenda(1), 6).stream()
-                        .map(
-                                turn ->
-                                        Scenario.ofRealNodes(1, NODES, turn.plan(), Load.USUAL)
-                                                .lasting(1_000_000))
+                        .map(turn ->
+                                Scenario.ofRealNodes(1, NODES, turn.plan(), Load.USUAL)
+                                        .lasting(1_000_000))
                         .toList();
         FaultPlan whole = joined(played);
         ReproductionParameters reproducer = ReproductionParameters.of(played, false, Set.of());

@@ -44,14 +44,9 @@ final class InterruptedOperationTest {
     }
 
     private static List<Episode> play(EpisodeRotation rotation, int count) {
-        return Stream.generate(
-                        () ->
-                                rotation.next(
-                                                FOUR,
-                                                "4",
-                                                Episode::isDirected,
-                                                ExecutionMode.SCHEDULED)
-                                        .episode())
+        return Stream.generate(() ->
+                        rotation.next(FOUR, "4", Episode::isDirected, ExecutionMode.SCHEDULED)
+                                .episode())
                 .limit(count)
                 .toList();
     }
@@ -65,10 +60,8 @@ final class InterruptedOperationTest {
     void someChangesOfMembersFirstOutgrowTheLogIfTheRaftHasSnapshots(int writes, boolean outgrows) {
         Episode removal =
                 all(FOUR)
-                        .filter(
-                                one ->
-                                        one instanceof InterruptedOperation
-                                                && one.needs().changesMembers())
+                        .filter(one ->
+                                one instanceof InterruptedOperation && one.needs().changesMembers())
                         .findFirst()
                         .orElseThrow();
         List<Boolean> bursts = new ArrayList<>();

@@ -123,9 +123,8 @@ final class OutlinePhasesTest {
     void eachPhaseOfEachOperationHasAnOutline() {
         assertThat(phases().collect(Collectors.groupingBy(one -> one.operation)))
                 .hasSize(11)
-                .allSatisfy(
-                        (operation, outlines) ->
-                                assertThat(outlines).hasSameSizeAs(operation.phases));
+                .allSatisfy((operation, outlines) ->
+                        assertThat(outlines).hasSameSizeAs(operation.phases));
     }
 
     @ParameterizedTest

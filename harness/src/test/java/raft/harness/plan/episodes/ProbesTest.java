@@ -67,16 +67,12 @@ final class ProbesTest {
     void theOutagesOfASearchHaveSeveralKindsOfFault() {
         assertThat(
                         IntStream.range(0, 6)
-                                .mapToObj(
-                                        number ->
-                                                Probes.ofOutage(
-                                                                Duration.ofSeconds(5),
-                                                                number,
-                                                                THREE)
-                                                        .plan()
-                                                        .faults()
-                                                        .getFirst()
-                                                        .kind()))
+                                .mapToObj(number ->
+                                        Probes.ofOutage(Duration.ofSeconds(5), number, THREE)
+                                                .plan()
+                                                .faults()
+                                                .getFirst()
+                                                .kind()))
                 .contains(FaultKind.DISK_HANG, FaultKind.PARTITION_LEADER_DEAF);
     }
 

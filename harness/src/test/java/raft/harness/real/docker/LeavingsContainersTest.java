@@ -253,12 +253,9 @@ final class LeavingsContainersTest {
         System.setProperty("raft.home", copy.toString());
         try {
             assertThatExceptionOfType(EngineException.class)
-                    .isThrownBy(
-                            () ->
-                                    Images.ensure(
-                                            engine,
-                                            new ImageSource.NodeJar(jar),
-                                            System.err::println))
+                    .isThrownBy(() ->
+                            Images.ensure(
+                                    engine, new ImageSource.NodeJar(jar), System.err::println))
                     .withMessageContaining("building the image raftlab/node:")
                     .withMessageContaining("there-is-no-such-file")
                     .satisfies(e -> assertThat(e.getMessage()).doesNotContain("\n"));

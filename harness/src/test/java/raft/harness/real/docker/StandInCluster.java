@@ -216,12 +216,11 @@ final class StandInCluster implements AutoCloseable {
             throws IOException, InterruptedException {
         Set<Link> arrived = new TreeSet<>();
         received(address)
-                .forEach(
-                        (link, count) -> {
-                            if (count > before.getOrDefault(link, 0L)) {
-                                arrived.add(link);
-                            }
-                        });
+                .forEach((link, count) -> {
+                    if (count > before.getOrDefault(link, 0L)) {
+                        arrived.add(link);
+                    }
+                });
         return arrived;
     }
 

@@ -107,13 +107,12 @@ final class StandInNode {
     private static String status(String id, int starts) {
         StringBuilder received = new StringBuilder();
         new TreeMap<>(RECEIVED)
-                .forEach(
-                        (from, count) ->
-                                received.append(received.isEmpty() ? "" : ",")
-                                        .append('"')
-                                        .append(from)
-                                        .append("\":")
-                                        .append(count));
+                .forEach((from, count) ->
+                        received.append(received.isEmpty() ? "" : ",")
+                                .append('"')
+                                .append(from)
+                                .append("\":")
+                                .append(count));
         return "{\"id\":\""
                 + id
                 + "\",\"role\":\"follower\",\"term\":"

@@ -72,15 +72,13 @@ final class CutsTest {
                             ? ""
                             : Stream.of("a", "b", "c")
                                     .filter(peer -> !peer.equals(name))
-                                    .map(
-                                            peer ->
-                                                    count(1, "arrived:" + peer)
-                                                            + count(
-                                                                    rules.contains("cut:" + peer)
-                                                                                    && !leaks
-                                                                            ? 0
-                                                                            : 1,
-                                                                    "passed:" + peer))
+                                    .map(peer ->
+                                            count(1, "arrived:" + peer)
+                                                    + count(
+                                                            rules.contains("cut:" + peer) && !leaks
+                                                                    ? 0
+                                                                    : 1,
+                                                            "passed:" + peer))
                                     .collect(Collectors.joining()));
         }
 

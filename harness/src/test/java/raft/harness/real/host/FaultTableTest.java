@@ -217,12 +217,11 @@ final class FaultTableTest {
                         .dropWhile(line -> !line.startsWith("| faults | our node"))
                         .takeWhile(line -> line.startsWith("|"))
                         .filter(line -> !line.startsWith("|-"))
-                        .map(
-                                line ->
-                                        Arrays.stream(line.split("\\|"))
-                                                .skip(1)
-                                                .map(String::strip)
-                                                .toList())
+                        .map(line ->
+                                Arrays.stream(line.split("\\|"))
+                                        .skip(1)
+                                        .map(String::strip)
+                                        .toList())
                         .toList();
         int index = rows.getFirst().indexOf(column);
         Map<FaultKind, String> cells = new EnumMap<>(FaultKind.class);
@@ -232,10 +231,9 @@ final class FaultTableTest {
                 List<FaultKind> kinds =
                         Arrays.stream(FaultKind.values())
                                 .filter(kind -> !cells.containsKey(kind))
-                                .filter(
-                                        kind ->
-                                                kind.label().matches(pattern)
-                                                        || kind.family().label().equals(pattern))
+                                .filter(kind ->
+                                        kind.label().matches(pattern)
+                                                || kind.family().label().equals(pattern))
                                 .toList();
                 assertThat(kinds).as(name.group()).isNotEmpty();
                 kinds.forEach(kind -> cells.put(kind, row.get(index)));

@@ -108,14 +108,11 @@ final class ScheduledSearchTest {
     @ValueSource(ints = {0, 2})
     void anErrorOfTheSchedulerAccusesNobodyAndLeadsToRealTime(int faultCount) throws Exception {
         WarmSearchResults results =
-                search(
-                        (run, saved) -> {
-                            if (run.kinds().size() >= faultCount) {
-                                saved.put("verdict", "error")
-                                        .withArray("reasons")
-                                        .add("a thread spins");
-                            }
-                        });
+                search((run, saved) -> {
+                    if (run.kinds().size() >= faultCount) {
+                        saved.put("verdict", "error").withArray("reasons").add("a thread spins");
+                    }
+                });
 
         assertThat(results.findings()).isEmpty();
         assertThat(results.failures()).isEmpty();
@@ -151,12 +148,11 @@ final class ScheduledSearchTest {
     @Test
     void aFindingCountsAlthoughItsReplayPasses() throws Exception {
         WarmSearchResults results =
-                search(
-                        (run, saved) -> {
-                            if (run.kinds().contains(FaultKind.PARTITION_ONE) && !run.isReplay()) {
-                                breaks(Rules.ONE_VOTE, saved);
-                            }
-                        });
+                search((run, saved) -> {
+                    if (run.kinds().contains(FaultKind.PARTITION_ONE) && !run.isReplay()) {
+                        breaks(Rules.ONE_VOTE, saved);
+                    }
+                });
 
         assertThat(results.verdict().outcome()).isEqualTo(Outcome.VIOLATION);
         assertThat(results.findings().getFirst().failedCount()).isZero();

@@ -150,16 +150,12 @@ final class SearchTimeTest {
     @Test
     void theFindingOfATrialIsToldBeforeItsReplayAndSurvivesCtrlC() throws Exception {
         WarmSearchResults results =
-                search(
-                        (run, saved) -> {
-                            isStopped |=
-                                    run.isReplay()
-                                            && hasTold("found ")
-                                            && hasTold("n1 voted twice");
-                            if (run.kinds().contains(FaultKind.KILL_ONE) && !run.isReplay()) {
-                                breaksRule(saved);
-                            }
-                        });
+                search((run, saved) -> {
+                    isStopped |= run.isReplay() && hasTold("found ") && hasTold("n1 voted twice");
+                    if (run.kinds().contains(FaultKind.KILL_ONE) && !run.isReplay()) {
+                        breaksRule(saved);
+                    }
+                });
 
         assertThat(isStopped).isTrue();
         assertThat(results.findings())
@@ -172,13 +168,12 @@ final class SearchTimeTest {
         var hasFailed = new AtomicBoolean();
 
         WarmSearchResults results =
-                search(
-                        (run, saved) -> {
-                            if (run.isReplay() && !hasFailed.getAndSet(true)) {
-                                saved.put("operations", 2);
-                                breaksRule(saved);
-                            }
-                        });
+                search((run, saved) -> {
+                    if (run.isReplay() && !hasFailed.getAndSet(true)) {
+                        saved.put("operations", 2);
+                        breaksRule(saved);
+                    }
+                });
 
         assertThat(lines).anyMatch(line -> line.contains("had different histories"));
         assertThat(results.findings())
@@ -189,15 +184,14 @@ final class SearchTimeTest {
     @Test
     void ctrlCDuringTheTrialKeepsItsViolation() throws Exception {
         WarmSearchResults results =
-                search(
-                        (run, saved) -> {
-                            if (run.kinds().contains(FaultKind.KILL_ONE)) {
-                                isStopped = true;
-                                // The search sees the stop before the run ends.
-                                Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(300));
-                                breaksRule(saved);
-                            }
-                        });
+                search((run, saved) -> {
+                    if (run.kinds().contains(FaultKind.KILL_ONE)) {
+                        isStopped = true;
+                        // The search sees the stop before the run ends.
+                        Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(300));
+                        breaksRule(saved);
+                    }
+                });
 
         assertThat(results.verdict().outcome()).isEqualTo(Outcome.VIOLATION);
     }
@@ -211,19 +205,18 @@ final class SearchTimeTest {
         var hasFailed = new AtomicBoolean();
 
         WarmSearchResults results =
-                search(
-                        (run, saved) -> {
-                            boolean isShrinking = hasTold("shrinking");
-                            if (isShrinking && run.isReplay()) {
-                                Uninterruptibles.awaitUninterruptibly(startedBeside);
-                                isStopped = true;
-                            } else if (isShrinking && run.kinds().isEmpty()) {
-                                startedBeside.countDown();
-                            }
-                            if (run.kinds().size() > 2 && !hasFailed.getAndSet(true)) {
-                                breaksRule(saved);
-                            }
-                        });
+                search((run, saved) -> {
+                    boolean isShrinking = hasTold("shrinking");
+                    if (isShrinking && run.isReplay()) {
+                        Uninterruptibles.awaitUninterruptibly(startedBeside);
+                        isStopped = true;
+                    } else if (isShrinking && run.kinds().isEmpty()) {
+                        startedBeside.countDown();
+                    }
+                    if (run.kinds().size() > 2 && !hasFailed.getAndSet(true)) {
+                        breaksRule(saved);
+                    }
+                });
 
         assertThat(results.findings()).hasSize(1);
     }
@@ -232,17 +225,16 @@ final class SearchTimeTest {
     @Tag("slow")
     void aDearTrialGoesOnAsTheFirstCluster() throws Exception {
         WarmSearchResults results =
-                search(
-                        (run, _) -> {
-                            if (run.kinds().equals(List.of(FaultKind.KILL_ONE))
-                                    && scheduler.clusters.isEmpty()) {
-                                ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-                                while (threads.getCurrentThreadCpuTime()
-                                        < Duration.ofSeconds(15).toNanos()) {
-                                    Thread.onSpinWait();
-                                }
-                            }
-                        });
+                search((run, _) -> {
+                    if (run.kinds().equals(List.of(FaultKind.KILL_ONE))
+                            && scheduler.clusters.isEmpty()) {
+                        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+                        while (threads.getCurrentThreadCpuTime()
+                                < Duration.ofSeconds(15).toNanos()) {
+                            Thread.onSpinWait();
+                        }
+                    }
+                });
 
         assertThat(scheduler.replayCount).hasValue(0);
         assertThat(scheduler.clusters.getFirst()).hasSizeGreaterThan(2);

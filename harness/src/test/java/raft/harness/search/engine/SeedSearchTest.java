@@ -155,11 +155,8 @@ final class SeedSearchTest {
             assertThat(merged.missing()).containsExactly(new Shard(3, 3));
             assertThat(merged.folder().distinctFindings())
                     .singleElement()
-                    .matches(
-                            one ->
-                                    one.count() == 2
-                                            && one.hasRun()
-                                            && one.evidence().startsWith(project));
+                    .matches(one ->
+                            one.count() == 2 && one.hasRun() && one.evidence().startsWith(project));
         }
     }
 

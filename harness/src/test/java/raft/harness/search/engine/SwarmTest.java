@@ -134,10 +134,9 @@ final class SwarmTest {
                         FaultKind.DISK_WRITES_FAIL,
                         FaultKind.DISK_HANG_BACKGROUND,
                         FaultKind.RAFT_MAINTENANCE)
-                .noneMatch(
-                        kind ->
-                                kind.resolve(List.of("n1", "n2", "n3"), "n1")
-                                        instanceof FaultAction.LogDamage);
+                .noneMatch(kind ->
+                        kind.resolve(List.of("n1", "n2", "n3"), "n1")
+                                instanceof FaultAction.LogDamage);
         assertThat(
                         played.stream()
                                 .flatMap(one -> one.plan().faults().stream())
@@ -156,9 +155,8 @@ final class SwarmTest {
         FaultKind removal = FaultKind.MEMBERSHIP_ASK_REMOVE;
         assertThat(search(120, null, 0))
                 .map(one -> one.plan().faults())
-                .filteredOn(
-                        faults ->
-                                !faults.isEmpty() && faults.getFirst().kind() == FaultKind.KILL_ONE)
+                .filteredOn(faults ->
+                        !faults.isEmpty() && faults.getFirst().kind() == FaultKind.KILL_ONE)
                 .map(SwarmTest::kindsAimedAtFirstNode)
                 .contains(
                         List.of(transfer, transfer),
@@ -171,10 +169,8 @@ final class SwarmTest {
         assertThat(search(120, null, 0))
                 .filteredOn(one -> one.options().nodeCount() == 3)
                 .map(one -> one.plan().faults())
-                .filteredOn(
-                        faults ->
-                                !faults.isEmpty()
-                                        && faults.getFirst().clients() == ClientPattern.REST)
+                .filteredOn(faults ->
+                        !faults.isEmpty() && faults.getFirst().clients() == ClientPattern.REST)
                 .map(faults -> faults.stream().skip(1).map(PlannedFault::kind).toList())
                 .contains(
                         List.of(

@@ -159,17 +159,16 @@ final class WarmClusterLoopTest {
     void whatHappensOnlyWithFastClocksAccusesNobody() throws Exception {
         for (Rule rule : List.of(Rules.CRASH, Rules.LIVENESS, Rules.LINEARIZABILITY)) {
             WarmSearchResults totals =
-                    search(
-                            (run, results) -> {
-                                if (run.faultCount() == 0) {
-                                    return;
-                                }
-                                if (run.isFast() && rule.isOfHistory()) {
-                                    readsStale(results);
-                                } else if (run.isFast()) {
-                                    breaks(rule, results);
-                                }
-                            });
+                    search((run, results) -> {
+                        if (run.faultCount() == 0) {
+                            return;
+                        }
+                        if (run.isFast() && rule.isOfHistory()) {
+                            readsStale(results);
+                        } else if (run.isFast()) {
+                            breaks(rule, results);
+                        }
+                    });
 
             assertThat(totals.findings()).isEmpty();
             assertThat(totals.unconfirmed()).hasSize(1);
@@ -179,12 +178,11 @@ final class WarmClusterLoopTest {
     @Test
     void aCrashThatHappensAgainAtTrueSpeedCounts() throws Exception {
         WarmSearchResults totals =
-                search(
-                        (run, results) -> {
-                            if (run.has(FaultKind.PACKETS_LATE_IN)) {
-                                breaks(Rules.CRASH, results);
-                            }
-                        });
+                search((run, results) -> {
+                    if (run.has(FaultKind.PACKETS_LATE_IN)) {
+                        breaks(Rules.CRASH, results);
+                    }
+                });
 
         assertThat(totals.findings()).extracting(Finding::kind).containsExactly(FindingKind.CRASH);
     }
@@ -192,12 +190,11 @@ final class WarmClusterLoopTest {
     @Test
     void aBrokenRuleCountsAtAnySpeedAndItsPlanIsShrunk() throws Exception {
         WarmSearchResults totals =
-                search(
-                        (run, results) -> {
-                            if (run.isFast() && run.has(FaultKind.PACKETS_LATE_OUT)) {
-                                breaks(Rules.ONE_VOTE, results);
-                            }
-                        });
+                search((run, results) -> {
+                    if (run.isFast() && run.has(FaultKind.PACKETS_LATE_OUT)) {
+                        breaks(Rules.ONE_VOTE, results);
+                    }
+                });
 
         Finding finding = totals.findings().getFirst();
         assertThat(finding.run().scenario().plan().faults())
@@ -213,14 +210,13 @@ final class WarmClusterLoopTest {
     @Test
     void aShrunkLostWriteIsSavedAlthoughItsFirstRunIsDeleted() throws Exception {
         WarmSearchResults totals =
-                search(
-                        (run, results) -> {
-                            if (run.has(FaultKind.PACKETS_LATE_OUT)) {
-                                results.put("verdict", "violation").put("explanation", "lost");
-                                results.put("onlyStaleReads", false);
-                                results.putArray("counterexampleEvents").add(1);
-                            }
-                        });
+                search((run, results) -> {
+                    if (run.has(FaultKind.PACKETS_LATE_OUT)) {
+                        results.put("verdict", "violation").put("explanation", "lost");
+                        results.put("onlyStaleReads", false);
+                        results.putArray("counterexampleEvents").add(1);
+                    }
+                });
 
         try (Stream<Path> kept = Files.list(folder)) {
             assertThat(kept).containsExactly(totals.findings().getFirst().run().folder());
@@ -233,14 +229,13 @@ final class WarmClusterLoopTest {
     @Test
     void shallowFindingsAreWaivedAndTheMostSeriousComesFirst() throws Exception {
         WarmSearchResults totals =
-                search(
-                        (run, results) -> {
-                            if (!run.conditions().waived().contains(Promise.FRESH_READS)) {
-                                readsStale(results);
-                            } else if (run.has(FaultKind.KILL_ONE)) {
-                                breaks(Rules.PERSISTENT_STATE, results);
-                            }
-                        });
+                search((run, results) -> {
+                    if (!run.conditions().waived().contains(Promise.FRESH_READS)) {
+                        readsStale(results);
+                    } else if (run.has(FaultKind.KILL_ONE)) {
+                        breaks(Rules.PERSISTENT_STATE, results);
+                    }
+                });
 
         assertThat(totals.findings())
                 .extracting(Finding::kind)
@@ -254,12 +249,11 @@ final class WarmClusterLoopTest {
     @Test
     void restartsGoOnUnlessANodeHasForgottenSomething() throws Exception {
         WarmSearchResults totals =
-                search(
-                        (run, results) -> {
-                            if (run.has(FaultKind.KILL_ONE)) {
-                                breaks(Rules.COMMIT_RULE, results);
-                            }
-                        });
+                search((run, results) -> {
+                    if (run.has(FaultKind.KILL_ONE)) {
+                        breaks(Rules.COMMIT_RULE, results);
+                    }
+                });
 
         assertThat(totals.findings())
                 .extracting(Finding::rule)
@@ -331,12 +325,11 @@ final class WarmClusterLoopTest {
     @Test
     void aFailedClusterIsKeptAndTheSearchGoesOn() throws Exception {
         WarmSearchResults totals =
-                search(
-                        (run, results) -> {
-                            if (run.conditions().has(ScenarioRunner.Condition.DISK_FAULTS)) {
-                                results.put("verdict", "error").withArray("reasons").add("late");
-                            }
-                        });
+                search((run, results) -> {
+                    if (run.conditions().has(ScenarioRunner.Condition.DISK_FAULTS)) {
+                        results.put("verdict", "error").withArray("reasons").add("late");
+                    }
+                });
         assertThat(totals.statistics().stormCount()).isEqualTo(6);
         assertThat(totals.failures()).isNotEmpty().allMatch(run -> Files.exists(run.folder()));
     }
@@ -357,12 +350,11 @@ final class WarmClusterLoopTest {
     @Test
     void aStallIsReportedOnceAndWaivesNothing() throws Exception {
         WarmSearchResults totals =
-                search(
-                        (run, results) -> {
-                            if (run.faultCount() > 0) {
-                                breaks(Rules.LIVENESS, results);
-                            }
-                        });
+                search((run, results) -> {
+                    if (run.faultCount() > 0) {
+                        breaks(Rules.LIVENESS, results);
+                    }
+                });
         assertThat(printed).extracting(Finding::kind).containsExactly(FindingKind.STALL);
         assertThat(totals.waived()).isEmpty();
     }
@@ -371,12 +363,11 @@ final class WarmClusterLoopTest {
     void aStopKeepsTheFinding() throws Exception {
         stopsAtFirstLine = true;
         WarmSearchResults totals =
-                search(
-                        (run, results) -> {
-                            if (run.faultCount() > 5) {
-                                breaks(Rules.ONE_VOTE, results);
-                            }
-                        });
+                search((run, results) -> {
+                    if (run.faultCount() > 5) {
+                        breaks(Rules.ONE_VOTE, results);
+                    }
+                });
         assertThat(totals.findings()).hasSize(1).isEqualTo(printed);
         assertThat(printed.getFirst().run().folder()).exists();
         assertThat(runner.runs).noneMatch(FakeRunner.Played::isReplay);
@@ -452,12 +443,11 @@ final class WarmClusterLoopTest {
     @Test
     void aPlanThatFailsOnlyIfItIsRepeatedSaysSo() throws Exception {
         WarmSearchResults totals =
-                search(
-                        (run, results) -> {
-                            if (run.faultCount() > 5) {
-                                breaks(Rules.ONE_VOTE, results);
-                            }
-                        });
+                search((run, results) -> {
+                    if (run.faultCount() > 5) {
+                        breaks(Rules.ONE_VOTE, results);
+                    }
+                });
 
         Finding finding = totals.findings().getFirst();
         assertThat(finding.rounds()).isEqualTo(6);
@@ -466,28 +456,25 @@ final class WarmClusterLoopTest {
 
     @Test
     void nodesThatDoNotStartEndTheSearch() {
-        assertThatThrownBy(
-                        () ->
-                                search(
-                                        (_, results) ->
-                                                results.put("verdict", "error")
-                                                        .withArray("reasons")
-                                                        .add("n1 ended during startup")))
+        assertThatThrownBy(() ->
+                        search((_, results) ->
+                                results.put("verdict", "error")
+                                        .withArray("reasons")
+                                        .add("n1 ended during startup")))
                 .hasMessage("n1 ended during startup");
     }
 
     @Test
     void aRuleThatWasOnOnlyInReplaysIsUnchecked() throws Exception {
         WarmSearchResults totals =
-                search(
-                        (run, results) -> {
-                            if (run.isFast() && run.faultCount() > 0) {
-                                breaks(Rules.CRASH, results);
-                            }
-                            Overheard.Reading reading =
-                                    run.isReplay() ? Readings.on(3) : Readings.off("of a restart");
-                            results.set("messages", JsonMapper.shared().valueToTree(reading));
-                        });
+                search((run, results) -> {
+                    if (run.isFast() && run.faultCount() > 0) {
+                        breaks(Rules.CRASH, results);
+                    }
+                    Overheard.Reading reading =
+                            run.isReplay() ? Readings.on(3) : Readings.off("of a restart");
+                    results.set("messages", JsonMapper.shared().valueToTree(reading));
+                });
 
         assertThat(totals.messages().lines().getFirst())
                 .endsWith("(JSON); checked logs; did not check votes, because of a restart");
@@ -495,12 +482,11 @@ final class WarmClusterLoopTest {
 
     @Test
     void aSavedFailureIsAlsoTriedWithTheFaultsThatShrinkingHasRemoved() throws Exception {
-        search(
-                (run, results) -> {
-                    if (run.has(FaultKind.PACKETS_LATE_OUT)) {
-                        breaks(Rules.ONE_VOTE, results);
-                    }
-                });
+        search((run, results) -> {
+            if (run.has(FaultKind.PACKETS_LATE_OUT)) {
+                breaks(Rules.ONE_VOTE, results);
+            }
+        });
         SavedFailure saved = savedFailure();
         assertThat(saved.scenarios().getFirst().plan().faults()).hasSize(1);
 
@@ -519,13 +505,12 @@ final class WarmClusterLoopTest {
 
     @Test
     void aFixedLostWriteIsToldFromAStaleRead() throws Exception {
-        search(
-                (run, results) -> {
-                    if (run.faultCount() > 0) {
-                        readsStale(results);
-                        results.put("onlyStaleReads", false);
-                    }
-                });
+        search((run, results) -> {
+            if (run.faultCount() > 0) {
+                readsStale(results);
+                results.put("onlyStaleReads", false);
+            }
+        });
         SavedFailure saved = savedFailure();
         ScenarioRunner fixed =
                 new FakeRunner(
@@ -544,13 +529,12 @@ final class WarmClusterLoopTest {
     @Test
     void aBugWithRareCircumstancesHidesNoOther() throws Exception {
         WarmSearchResults totals =
-                search(
-                        (run, results) -> {
-                            if (run.has(FaultKind.CLOCK_DRIFT)
-                                    || run.has(FaultKind.MEMBERSHIP_ASK_REMOVE)) {
-                                readsStale(results);
-                            }
-                        });
+                search((run, results) -> {
+                    if (run.has(FaultKind.CLOCK_DRIFT)
+                            || run.has(FaultKind.MEMBERSHIP_ASK_REMOVE)) {
+                        readsStale(results);
+                    }
+                });
 
         assertThat(totals.findings())
                 .map(Finding::title)

@@ -237,12 +237,11 @@ final class NightTest {
         GitHubActions.report(environment, root, summary, new PrintWriter(out));
         assertThat(out.toString().lines())
                 .hasSize(2)
-                .anyMatch(
-                        line ->
-                                line.matches(
-                                        "::error title=New failure%3A register with kill%2C on 3"
-                                                + " simulated nodes::the test printed .*%0Acat"
-                                                + " .*\\.log"));
+                .anyMatch(line ->
+                        line.matches(
+                                "::error title=New failure%3A register with kill%2C on 3"
+                                        + " simulated nodes::the test printed .*%0Acat"
+                                        + " .*\\.log"));
         assertThat(Files.readString(file))
                 .startsWith("### 4 of 4 combinations tested")
                 .contains("**New failure: register with kill, on 3 simulated nodes**");

@@ -128,18 +128,17 @@ final class NightTrustTest {
 
     @Test
     void junitStaysRedIfTheLastFilesCannotBeWritten() {
-        assertThatThrownBy(
-                        () ->
-                                night(
-                                        1,
-                                        (_, _, _) -> {
-                                            if (ended.size() == 3) {
-                                                Files.delete(folder.resolve("index.html"));
-                                                Files.createDirectories(
-                                                        folder.resolve("index.html/in-the-way"));
-                                            }
-                                            return new Night.Finished(VALID, 0);
-                                        }))
+        assertThatThrownBy(() ->
+                        night(
+                                1,
+                                (_, _, _) -> {
+                                    if (ended.size() == 3) {
+                                        Files.delete(folder.resolve("index.html"));
+                                        Files.createDirectories(
+                                                folder.resolve("index.html/in-the-way"));
+                                    }
+                                    return new Night.Finished(VALID, 0);
+                                }))
                 .isInstanceOf(IOException.class);
 
         assertThat(folder.resolve("junit.xml")).content().doesNotContain(GREEN);
@@ -241,10 +240,8 @@ final class NightTrustTest {
         assertThat(lastNight.resolve("runs/retries").toFile().list()).hasSize(3);
         assertThat(ended)
                 .hasSize(12)
-                .allMatch(
-                        run ->
-                                Files.isDirectory(
-                                        Path.of(run.repeat().substring("replay ".length()))));
+                .allMatch(run ->
+                        Files.isDirectory(Path.of(run.repeat().substring("replay ".length()))));
         assertThat(folder.resolve("index.html"))
                 .content()
                 .contains("In 12 of 12 tests, with 60 seeds. Runs kept: 3.");

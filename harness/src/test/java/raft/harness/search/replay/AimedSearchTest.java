@@ -141,11 +141,10 @@ final class AimedSearchTest {
         assertThat(searched()).hasSize(occasions - 1 + result.figures().nearbyRuns());
         assertThat(nodes.clusters).hasSizeLessThan(searched().size() / 10);
         assertThat(searched())
-                .allSatisfy(
-                        one -> {
-                            assertThat(one.workload()).isEqualTo(LOAD.workload());
-                            assertThat(Scenario.members(one.options())).isEqualTo(NODES);
-                        });
+                .allSatisfy(one -> {
+                    assertThat(one.workload()).isEqualTo(LOAD.workload());
+                    assertThat(Scenario.members(one.options())).isEqualTo(NODES);
+                });
     }
 
     @Test

@@ -112,10 +112,9 @@ final class ReplayLauncherTest {
                 new ReplayOptions(
                         root, SubjectRun.Context.NONE, null, RequestedSettings.NOTHING, 0, null);
 
-        assertThatThrownBy(
-                        () ->
-                                new DebugReplay("n1", Duration.ZERO, null)
-                                        .run(wrong, saved, options, new Transcript()))
+        assertThatThrownBy(() ->
+                        new DebugReplay("n1", Duration.ZERO, null)
+                                .run(wrong, saved, options, new Transcript()))
                 .hasMessageContaining("--debug needs nodes of --run");
     }
 }

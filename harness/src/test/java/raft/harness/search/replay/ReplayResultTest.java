@@ -155,11 +155,10 @@ final class ReplayResultTest {
     @Test
     void halfAFixComesBackWithAnotherPlan() throws Exception {
         ReplayResult result =
-                replay(
-                        run ->
-                                run.equals(new RunVariation(RunVariation.Kind.OTHER_PLAN, 20))
-                                        ? fails(run, SAVED)
-                                        : passes(run));
+                replay(run ->
+                        run.equals(new RunVariation(RunVariation.Kind.OTHER_PLAN, 20))
+                                ? fails(run, SAVED)
+                                : passes(run));
 
         assertEnds(result, ReplayResult.Kind.CAME_BACK, 1);
         assertThat(result.chiefRate().wasMeasured())
@@ -187,18 +186,17 @@ final class ReplayResultTest {
     @Test
     void whatOnlyFastClocksHaveShownAccusesNobody() throws Exception {
         ReplayResult result =
-                replay(
-                        run ->
-                                run.number() == 3
-                                        ? new ReplayRun(
-                                                run,
-                                                Outcome.VIOLATION,
-                                                List.of(OTHER),
-                                                false,
-                                                false,
-                                                null,
-                                                "")
-                                        : passes(run));
+                replay(run ->
+                        run.number() == 3
+                                ? new ReplayRun(
+                                        run,
+                                        Outcome.VIOLATION,
+                                        List.of(OTHER),
+                                        false,
+                                        false,
+                                        null,
+                                        "")
+                                : passes(run));
 
         assertEnds(result, ReplayResult.Kind.FIXED, 0);
     }
@@ -206,16 +204,15 @@ final class ReplayResultTest {
     @Test
     void runsThatCannotShowTheFindingEndTheReplayEarly() throws Exception {
         ReplayResult result =
-                replay(
-                        run ->
-                                new ReplayRun(
-                                        run,
-                                        Outcome.INSUFFICIENT_EVIDENCE,
-                                        List.of(),
-                                        true,
-                                        false,
-                                        null,
-                                        ""));
+                replay(run ->
+                        new ReplayRun(
+                                run,
+                                Outcome.INSUFFICIENT_EVIDENCE,
+                                List.of(),
+                                true,
+                                false,
+                                null,
+                                ""));
 
         assertEnds(result, ReplayResult.Kind.NOT_SHOWN, 2);
         assertThat(result.runs()).filteredOn(run -> !run.variation().isAimed()).hasSizeLessThan(10);

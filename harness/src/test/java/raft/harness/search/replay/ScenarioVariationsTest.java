@@ -33,28 +33,24 @@ final class ScenarioVariationsTest {
 
         List<Scenario> all =
                 IntStream.rangeClosed(1, 12)
-                        .mapToObj(
-                                number ->
-                                        variations.scenario(
-                                                new RunVariation(
-                                                        RunVariation.Kind.OTHER_PLAN, number)))
+                        .mapToObj(number ->
+                                variations.scenario(
+                                        new RunVariation(RunVariation.Kind.OTHER_PLAN, number)))
                         .toList();
 
         assertThat(variations.scenario(RunVariation.EXACT)).isEqualTo(saved);
         assertThat(all)
-                .allMatch(
-                        one ->
-                                one.workload().equals("counter")
-                                        && Scenario.members(one.options()).equals(nodes))
+                .allMatch(one ->
+                        one.workload().equals("counter")
+                                && Scenario.members(one.options()).equals(nodes))
                 .allMatch(one -> kinds.containsAll(one.plan().kinds()))
                 .anyMatch(
                         one -> one.plan().faults().equals(List.of(cut.aimedAt(Target.NOT_LEADER))));
         assertThat(all)
-                .filteredOn(
-                        one ->
-                                one.script() == null
-                                        && one.runNanos() > saved.runNanos()
-                                        && one.plan().faults().size() > 2)
+                .filteredOn(one ->
+                        one.script() == null
+                                && one.runNanos() > saved.runNanos()
+                                && one.plan().faults().size() > 2)
                 .hasSizeGreaterThan(all.size() / 2);
     }
 }

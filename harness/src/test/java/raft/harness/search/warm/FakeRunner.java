@@ -207,13 +207,12 @@ public final class FakeRunner implements ScenarioRunner {
         played.scenario
                 .plan()
                 .faults()
-                .forEach(
-                        fault ->
-                                results.withArray("faults")
-                                        .addObject()
-                                        .put("id", fault.id())
-                                        .put("kind", fault.kind().label())
-                                        .put("injected", "installed"));
+                .forEach(fault ->
+                        results.withArray("faults")
+                                .addObject()
+                                .put("id", fault.id())
+                                .put("kind", fault.kind().label())
+                                .put("injected", "installed"));
         results.putObject("situations");
         bugs.accept(played, results);
         return results;

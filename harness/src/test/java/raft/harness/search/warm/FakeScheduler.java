@@ -115,10 +115,8 @@ public final class FakeScheduler implements VirtualTimeRunner {
         Intervention experiment = episodeScript == null ? null : episodeScript.intervention();
         List<FaultKind> kinds =
                 scenario.plan().faults().stream()
-                        .filter(
-                                fault ->
-                                        !new Intervention.WithoutFault(fault.id())
-                                                .equals(experiment))
+                        .filter(fault ->
+                                !new Intervention.WithoutFault(fault.id()).equals(experiment))
                         .map(PlannedFault::kind)
                         .toList();
         return new Played(scenario.options().seed(), kinds, episodeScript != null);

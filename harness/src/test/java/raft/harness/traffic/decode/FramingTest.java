@@ -55,13 +55,8 @@ final class FramingTest {
         SHORT_TYPE(value -> "\0" + type(value) + Wire.bigEndian(value.length(), 2) + value),
         WIDE_TYPE(value -> "\0\0\0" + type(value) + Wire.bigEndian(value.length(), 4) + value),
         COUNTS_ITSELF(value -> Wire.bigEndian(value.length() + 4, 4) + value),
-        MAGIC(
-                value ->
-                        "RAFT\1"
-                                + type(value)
-                                + Wire.bigEndian(value.length(), 4)
-                                + crc(value)
-                                + value),
+        MAGIC(value ->
+                "RAFT\1" + type(value) + Wire.bigEndian(value.length(), 4) + crc(value) + value),
         CHECKSUM_BEFORE(value -> Wire.littleEndian(value.length(), 4) + crc(value) + value),
         CHECKSUM_AFTER(value -> Wire.bigEndian(value.length(), 4) + value + crc(value)),
         HASH(value -> value.length() + "#" + value);

@@ -89,10 +89,9 @@ class DialectsTest {
 
     private static boolean claims(Overheard heard, Rule rule) {
         return heard.reading().rules().stream()
-                .anyMatch(
-                        one ->
-                                one.rule().equals(rule.name())
-                                        && one.cases() > 0
-                                        && one.whyOff().isEmpty());
+                .anyMatch(one ->
+                        one.rule().equals(rule.name())
+                                && one.cases() > 0
+                                && one.whyOff().isEmpty());
     }
 }

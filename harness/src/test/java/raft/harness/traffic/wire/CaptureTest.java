@@ -105,13 +105,12 @@ class CaptureTest {
         recording.close();
         return Files.readAllLines(folder.resolve(MessageLog.FILE)).stream()
                 .map(Message.JSON::readTree)
-                .map(
-                        line ->
-                                line.at("/message/src").asString()
-                                        + " "
-                                        + line.at("/message/body/n")
-                                        + " x"
-                                        + line.path("arrives").size())
+                .map(line ->
+                        line.at("/message/src").asString()
+                                + " "
+                                + line.at("/message/body/n")
+                                + " x"
+                                + line.path("arrives").size())
                 .toList();
     }
 

@@ -245,14 +245,11 @@ class RealTimeClusterTest {
         cluster.heal(pause);
 
         assertThat(List.of(next(cluster), next(cluster)))
-                .anySatisfy(
-                        each ->
-                                assertThat(each)
-                                        .isInstanceOfSatisfying(
-                                                Completion.Operation.class,
-                                                ended ->
-                                                        assertThat(ended.type())
-                                                                .isEqualTo(Type.OK)));
+                .anySatisfy(each ->
+                        assertThat(each)
+                                .isInstanceOfSatisfying(
+                                        Completion.Operation.class,
+                                        ended -> assertThat(ended.type()).isEqualTo(Type.OK)));
     }
 
     @Test

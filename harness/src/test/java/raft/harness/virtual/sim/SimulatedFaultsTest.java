@@ -54,11 +54,10 @@ final class SimulatedFaultsTest {
 
     private static List<HistoryEvent> ends(SimRun.Result result, String f) {
         return result.history().stream()
-                .filter(
-                        event ->
-                                event.process() == HistoryEvent.NEMESIS
-                                        && event.f().equals(f)
-                                        && event.type() != HistoryEvent.Type.INVOKE)
+                .filter(event ->
+                        event.process() == HistoryEvent.NEMESIS
+                                && event.f().equals(f)
+                                && event.type() != HistoryEvent.Type.INVOKE)
                 .toList();
     }
 
@@ -77,11 +76,10 @@ final class SimulatedFaultsTest {
                         : HistoryEvent.Type.OK;
         assertThat(ends(result, "inject"))
                 .singleElement()
-                .satisfies(
-                        event -> {
-                            assertThat(event.type()).isEqualTo(wanted);
-                            assertThat(evidence(event)).hasSizeGreaterThan(10);
-                        });
+                .satisfies(event -> {
+                    assertThat(event.type()).isEqualTo(wanted);
+                    assertThat(evidence(event)).hasSizeGreaterThan(10);
+                });
         assertThat(ends(result, "heal"))
                 .singleElement()
                 .satisfies(event -> assertThat(event.type()).isEqualTo(wanted));
@@ -105,11 +103,10 @@ final class SimulatedFaultsTest {
                 java.util.regex.Pattern.compile("([0-9]+) of ([0-9]+) messages")
                         .matcher(evidence)
                         .results()
-                        .flatMapToLong(
-                                match ->
-                                        java.util.stream.LongStream.of(
-                                                Long.parseLong(match.group(1)),
-                                                Long.parseLong(match.group(2))))
+                        .flatMapToLong(match ->
+                                java.util.stream.LongStream.of(
+                                        Long.parseLong(match.group(1)),
+                                        Long.parseLong(match.group(2))))
                         .toArray();
         assertThat(counts).as(evidence).hasSize(2);
         double share = (double) counts[0] / counts[1];
@@ -141,11 +138,10 @@ final class SimulatedFaultsTest {
         NodeLogFiles files = new NodeLogFiles(folder);
         NodeCode recorded =
                 NodeCode.right()
-                        .around(
-                                cluster -> {
-                                    cluster.nodeLog(files);
-                                    return cluster;
-                                });
+                        .around(cluster -> {
+                            cluster.nodeLog(files);
+                            return cluster;
+                        });
         run(recorded, 5, new PlannedFault(1, kind, 2_000, 3_000, NODES));
         assertThat(Files.readString(folder.resolve("raft.jsonl")))
                 .as("a node is down in the third second")

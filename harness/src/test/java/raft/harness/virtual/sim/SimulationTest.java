@@ -90,10 +90,8 @@ final class SimulationTest {
         NodeCode code = NodeCode.planted(PlantedBug.named(id), SOURCES);
         assertThat(
                         IntStream.rangeClosed(1, 150)
-                                .mapToObj(
-                                        seed ->
-                                                SimRun.run(
-                                                        Scenario.ofSeed(seed, 60_000), code, null))
+                                .mapToObj(seed ->
+                                        SimRun.run(Scenario.ofSeed(seed, 60_000), code, null))
                                 .filter(SimRun.Result::failed)
                                 .findFirst())
                 .hasValueSatisfying(result -> assertThat(result.judgment().words()).contains(rule));

@@ -78,47 +78,41 @@ public final class RawRun {
                 (step == null ? "" : step.title() + " " + step.words())
                         + " "
                         + diagnosis.situation();
-        CLAIMED.forEach(
-                (words, kind) -> {
-                    if (Pattern.compile(words).matcher(text).find()) {
-                        assertThat(diagnosis.claims())
-                                .as(text)
-                                .extracting(NonOccurrenceClaim::kind)
-                                .contains(kind);
-                    }
-                });
+        CLAIMED.forEach((words, kind) -> {
+            if (Pattern.compile(words).matcher(text).find()) {
+                assertThat(diagnosis.claims())
+                        .as(text)
+                        .extracting(NonOccurrenceClaim::kind)
+                        .contains(kind);
+            }
+        });
         diagnosis
                 .claims()
                 .forEach(claim -> assertThat(holds(claim)).as("%s in: %s", claim, text).isTrue());
         SUCCESSES
                 .matcher(text)
                 .results()
-                .forEach(
-                        loop ->
-                                assertThat(confirmsEntries(loop.group(1), loop.group(2)))
-                                        .as("a success for entries in: %s", text)
-                                        .isTrue());
+                .forEach(loop ->
+                        assertThat(confirmsEntries(loop.group(1), loop.group(2)))
+                                .as("a success for entries in: %s", text)
+                                .isTrue());
         STUCK.matcher(diagnosis.words())
                 .results()
-                .forEach(
-                        stuck ->
-                                assertThat(
-                                                triedInVain(
-                                                        stuck.group(2).endsWith("read"),
-                                                        Long.parseLong(stuck.group(1))))
-                                        .as(diagnosis.words())
-                                        .isTrue());
+                .forEach(stuck ->
+                        assertThat(
+                                        triedInVain(
+                                                stuck.group(2).endsWith("read"),
+                                                Long.parseLong(stuck.group(1))))
+                                .as(diagnosis.words())
+                                .isTrue());
         for (String sentence : stuckNodes) {
             LAST_ANSWER
                     .matcher(sentence)
                     .results()
-                    .forEach(
-                            last ->
-                                    assertThat(lastAnswer(last.group(1)))
-                                            .as(sentence)
-                                            .isCloseTo(
-                                                    Double.parseDouble(last.group(2)),
-                                                    within(SLACK)));
+                    .forEach(last ->
+                            assertThat(lastAnswer(last.group(1)))
+                                    .as(sentence)
+                                    .isCloseTo(Double.parseDouble(last.group(2)), within(SLACK)));
         }
     }
 
@@ -127,10 +121,9 @@ public final class RawRun {
             case SILENT -> traffic(claim).findAny().isEmpty() && gists(claim).findAny().isEmpty();
             case NO_WRITE, NO_READ ->
                     operations(claim.kind() == Kind.NO_READ)
-                            .noneMatch(
-                                    event ->
-                                            is(event, "type", "ok")
-                                                    && overlaps(claim, time(event), time(event)));
+                            .noneMatch(event ->
+                                    is(event, "type", "ok")
+                                            && overlaps(claim, time(event), time(event)));
             case RESTARTED_WITHOUT -> showsLoss(claim);
             case NO_RESTART ->
                     starts(claim.node()).noneMatch(start -> overlaps(claim, start, start));
@@ -189,12 +182,9 @@ public final class RawRun {
     private static boolean carries(JsonNode append, String entry) {
         JsonNode terms = append.path("terms");
         return IntStream.range(0, terms.size())
-                .anyMatch(
-                        i ->
-                                entry.equals(
-                                        (append.path("index").asLong(0) + 1 + i)
-                                                + "/"
-                                                + terms.get(i)));
+                .anyMatch(i ->
+                        entry.equals(
+                                (append.path("index").asLong(0) + 1 + i) + "/" + terms.get(i)));
     }
 
     private DoubleStream starts(String node) {
@@ -211,15 +201,12 @@ public final class RawRun {
     public boolean confirmsEntries(String leader, String follower) {
         List<JsonNode> last =
                 lines("messages.jsonl")
-                        .filter(
-                                line ->
-                                        Set.of(leader, follower)
-                                                .containsAll(
-                                                        List.of(
-                                                                line.at("/message/src")
-                                                                        .asString(""),
-                                                                line.at("/message/dest")
-                                                                        .asString(""))))
+                        .filter(line ->
+                                Set.of(leader, follower)
+                                        .containsAll(
+                                                List.of(
+                                                        line.at("/message/src").asString(""),
+                                                        line.at("/message/dest").asString(""))))
                         .flatMap(RawRun::gists)
                         .toList()
                         .reversed()
@@ -228,40 +215,28 @@ public final class RawRun {
                         .toList();
         List<JsonNode> appends =
                 last.stream()
-                        .filter(
-                                gist ->
-                                        is(gist, "kind", "APPEND")
-                                                && gist.path("arrives").isNumber())
+                        .filter(gist ->
+                                is(gist, "kind", "APPEND") && gist.path("arrives").isNumber())
                         .toList();
         List<JsonNode> full =
                 appends.stream().filter(gist -> !gist.path("terms").isEmpty()).toList();
         List<JsonNode> successes =
                 last.stream()
-                        .filter(
-                                gist ->
-                                        is(gist, "kind", "APPEND_ANSWER")
-                                                && gist.path("yes").asBoolean(false))
+                        .filter(gist ->
+                                is(gist, "kind", "APPEND_ANSWER")
+                                        && gist.path("yes").asBoolean(false))
                         .toList();
         // The oldest answer may belong to a heartbeat before these messages.
         return successes.size() > appends.size() - full.size() + 1
                 || successes.stream()
-                        .anyMatch(
-                                success ->
-                                        full.stream()
-                                                .anyMatch(
-                                                        append ->
-                                                                append.path("number")
-                                                                                .equals(
-                                                                                        success
-                                                                                                .path(
-                                                                                                        "answers"))
-                                                                        || success.path("index")
-                                                                                        .asLong(0)
-                                                                                > append.path(
-                                                                                                        "index")
-                                                                                                .asLong(
-                                                                                                        0)
-                                                                                        + 1));
+                        .anyMatch(success ->
+                                full.stream()
+                                        .anyMatch(append ->
+                                                append.path("number")
+                                                                .equals(success.path("answers"))
+                                                        || success.path("index").asLong(0)
+                                                                > append.path("index").asLong(0)
+                                                                        + 1));
     }
 
     /**
@@ -271,13 +246,10 @@ public final class RawRun {
         double atMillis = (begin() + claim.toSeconds()) * 1e3;
         List<JsonNode> report =
                 lines("raft.jsonl")
-                        .filter(
-                                line ->
-                                        is(line, "node", claim.node())
-                                                && Math.abs(
-                                                                line.path("millis").asDouble()
-                                                                        - atMillis)
-                                                        < 0.5)
+                        .filter(line ->
+                                is(line, "node", claim.node())
+                                        && Math.abs(line.path("millis").asDouble() - atMillis)
+                                                < 0.5)
                         .dropWhile(line -> !is(line, "words", "starts"))
                         .toList();
         if (report.size() > 1) {
@@ -293,11 +265,10 @@ public final class RawRun {
                         claim.toSeconds() - 2 * SLACK,
                         claim.toSeconds() + 2 * SLACK);
         return gists(sign)
-                .anyMatch(
-                        gist ->
-                                gist.has("indexTerm")
-                                        && (gist.path("index").asLong() < entry[0]
-                                                || gist.path("indexTerm").asLong() < entry[1]));
+                .anyMatch(gist ->
+                        gist.has("indexTerm")
+                                && (gist.path("index").asLong() < entry[0]
+                                        || gist.path("indexTerm").asLong() < entry[1]));
     }
 
     /** The clients must have asked in the middle of the stall, and without success. */
@@ -305,23 +276,21 @@ public final class RawRun {
         double end = lines("history.jsonl").mapToDouble(RawRun::time).max().orElse(0);
         List<JsonNode> ended =
                 operations(ofReads)
-                        .filter(
-                                event ->
-                                        time(event) > end - 0.8 * seconds
-                                                && time(event) < end - 0.2 * seconds)
+                        .filter(event ->
+                                time(event) > end - 0.8 * seconds
+                                        && time(event) < end - 0.2 * seconds)
                         .toList();
         return !ended.isEmpty() && ended.stream().noneMatch(event -> is(event, "type", "ok"));
     }
 
     private double lastAnswer(String node) {
         return Stream.concat(operations(true), operations(false))
-                .filter(
-                        event ->
-                                is(event, "node", node)
-                                        && !is(
-                                                event,
-                                                "error",
-                                                "(?s)(timeout|unknown|not-connected|connection-lost).*"))
+                .filter(event ->
+                        is(event, "node", node)
+                                && !is(
+                                        event,
+                                        "error",
+                                        "(?s)(timeout|unknown|not-connected|connection-lost).*"))
                 .mapToDouble(RawRun::time)
                 .max()
                 .orElse(-1);
@@ -330,44 +299,35 @@ public final class RawRun {
     private Stream<JsonNode> operations(boolean ofReads) {
         return lines("history.jsonl")
                 .filter(event -> event.path("process").isNumber() && !is(event, "type", "invoke"))
-                .filter(
-                        event ->
-                                ofReads
-                                        == (is(event, "f", ".*read|echo")
-                                                || (is(event, "f", "txn")
-                                                        && event.path("value")
-                                                                .valueStream()
-                                                                .allMatch(
-                                                                        step ->
-                                                                                step.path(0)
-                                                                                        .asString(
-                                                                                                "")
-                                                                                        .equals(
-                                                                                                "r")))));
+                .filter(event ->
+                        ofReads
+                                == (is(event, "f", ".*read|echo")
+                                        || (is(event, "f", "txn")
+                                                && event.path("value")
+                                                        .valueStream()
+                                                        .allMatch(step ->
+                                                                step.path(0)
+                                                                        .asString("")
+                                                                        .equals("r")))));
     }
 
     private Stream<JsonNode> traffic(NonOccurrenceClaim claim) {
         double begin = begin();
         return lines("links.jsonl")
-                .filter(
-                        line ->
-                                isOn(claim, line.path("from"), line.path("to"))
-                                        && overlaps(
-                                                claim,
-                                                line.path("firstMicros").asDouble() / 1e6 - begin,
-                                                line.path("lastMicros").asDouble() / 1e6 - begin));
+                .filter(line ->
+                        isOn(claim, line.path("from"), line.path("to"))
+                                && overlaps(
+                                        claim,
+                                        line.path("firstMicros").asDouble() / 1e6 - begin,
+                                        line.path("lastMicros").asDouble() / 1e6 - begin));
     }
 
     private Stream<JsonNode> gists(NonOccurrenceClaim claim) {
         double begin = beginOfMessages();
         return lines("messages.jsonl")
-                .filter(
-                        line ->
-                                overlaps(claim, sent(line) - begin, sent(line) - begin)
-                                        && isOn(
-                                                claim,
-                                                line.at("/message/src"),
-                                                line.at("/message/dest")))
+                .filter(line ->
+                        overlaps(claim, sent(line) - begin, sent(line) - begin)
+                                && isOn(claim, line.at("/message/src"), line.at("/message/dest")))
                 .flatMap(RawRun::gists);
     }
 
@@ -375,17 +335,16 @@ public final class RawRun {
     private static Stream<JsonNode> gists(JsonNode line) {
         String type = line.at("/message/body/type").asString(line.at("/message/type").asString(""));
         return Stream.concat(Stream.of(line.path("raft")), line.path("moreRaft").valueStream())
-                .map(
-                        gist ->
-                                (gist instanceof ObjectNode fields
-                                                ? fields
-                                                : JsonMapper.shared().createObjectNode())
-                                        .put("type", type)
-                                        .set(
-                                                "arrives",
-                                                line.path("arrives").isEmpty()
-                                                        ? NullNode.getInstance()
-                                                        : line.path("arrives").get(0)));
+                .map(gist ->
+                        (gist instanceof ObjectNode fields
+                                        ? fields
+                                        : JsonMapper.shared().createObjectNode())
+                                .put("type", type)
+                                .set(
+                                        "arrives",
+                                        line.path("arrives").isEmpty()
+                                                ? NullNode.getInstance()
+                                                : line.path("arrives").get(0)));
     }
 
     private boolean isOn(NonOccurrenceClaim claim, JsonNode from, JsonNode to) {

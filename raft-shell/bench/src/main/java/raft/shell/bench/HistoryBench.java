@@ -208,20 +208,19 @@ public final class HistoryBench implements Callable<Integer> {
         double scale = operations / 5_000.0 * 1e9 / last;
         List<HistoryEvent> timed =
                 events.stream()
-                        .map(
-                                e ->
-                                        new HistoryEvent(
-                                                e.index(),
-                                                (long) (e.timeNanos() * scale),
-                                                e.process(),
-                                                e.type(),
-                                                e.f(),
-                                                e.key(),
-                                                e.value(),
-                                                e.node(),
-                                                e.error(),
-                                                e.term(),
-                                                e.logIndex()))
+                        .map(e ->
+                                new HistoryEvent(
+                                        e.index(),
+                                        (long) (e.timeNanos() * scale),
+                                        e.process(),
+                                        e.type(),
+                                        e.f(),
+                                        e.key(),
+                                        e.value(),
+                                        e.node(),
+                                        e.error(),
+                                        e.term(),
+                                        e.logIndex()))
                         .toList();
         HistoryHeader header = generated.header();
         Path run = Files.createDirectories(root.resolve("large/20260601T000000-1"));

@@ -66,14 +66,13 @@ final class LauncherBench implements Callable<Integer> {
         }
         Map<String, Double> medians = Medians.of(rates);
         double plain = medians.values().iterator().next();
-        medians.forEach(
-                (way, median) ->
-                        out.printf(
-                                Locale.ROOT,
-                                "%-18s %,7.0f writes/s (%.0f %%)%n",
-                                way,
-                                median,
-                                100 * median / plain));
+        medians.forEach((way, median) ->
+                out.printf(
+                        Locale.ROOT,
+                        "%-18s %,7.0f writes/s (%.0f %%)%n",
+                        way,
+                        median,
+                        100 * median / plain));
         out.println(JsonMapper.shared().writeValueAsString(medians));
         out.flush();
         return 0;

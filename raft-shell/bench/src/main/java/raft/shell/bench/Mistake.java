@@ -76,22 +76,21 @@ record Mistake(
         try (Stream<Path> files = Files.list(Home.folder().resolve(folder))) {
             return files.sorted()
                     .map(JsonMapper.shared()::readTree)
-                    .map(
-                            json ->
-                                    new Mistake(
-                                            json.path("id").asString(),
-                                            json.path("title").asString(),
-                                            json.path("edits"),
-                                            json.path("rules")
-                                                    .valueStream()
-                                                    .map(JsonNode::asString)
-                                                    .toList(),
-                                            json.path("behaviour")
-                                                    .valueStream()
-                                                    .map(JsonNode::asString)
-                                                    .toList(),
-                                            json.path("line").asString(""),
-                                            json.path("witness")))
+                    .map(json ->
+                            new Mistake(
+                                    json.path("id").asString(),
+                                    json.path("title").asString(),
+                                    json.path("edits"),
+                                    json.path("rules")
+                                            .valueStream()
+                                            .map(JsonNode::asString)
+                                            .toList(),
+                                    json.path("behaviour")
+                                            .valueStream()
+                                            .map(JsonNode::asString)
+                                            .toList(),
+                                    json.path("line").asString(""),
+                                    json.path("witness")))
                     .toList();
         }
     }

@@ -96,11 +96,9 @@ final class MistakesBench implements Callable<Integer> {
         try (ExecutorService workers = Executors.newFixedThreadPool(jobs)) {
             List<Future<Found>> all =
                     Mistake.all().stream()
-                            .filter(
-                                    one ->
-                                            prefixes.isEmpty()
-                                                    || prefixes.stream()
-                                                            .anyMatch(one.id()::startsWith))
+                            .filter(one ->
+                                    prefixes.isEmpty()
+                                            || prefixes.stream().anyMatch(one.id()::startsWith))
                             .map(one -> workers.submit(() -> look(one)))
                             .toList();
             for (Future<Found> next : all) {
@@ -126,18 +124,15 @@ final class MistakesBench implements Callable<Integer> {
             out.println(Blame.score(blames));
         }
         Map<String, Map<String, Long>> score = new TreeMap<>();
-        groups.forEach(
-                (group, all) ->
-                        score.put(
-                                group,
-                                new TreeMap<>(
-                                        Map.of(
-                                                "found",
-                                                all.stream()
-                                                        .filter(found -> !found.rule.isEmpty())
-                                                        .count(),
-                                                "of",
-                                                (long) all.size()))));
+        groups.forEach((group, all) ->
+                score.put(
+                        group,
+                        new TreeMap<>(
+                                Map.of(
+                                        "found",
+                                        all.stream().filter(found -> !found.rule.isEmpty()).count(),
+                                        "of",
+                                        (long) all.size()))));
         out.println(JsonMapper.shared().writeValueAsString(score));
         out.flush();
         return groups.values().stream()

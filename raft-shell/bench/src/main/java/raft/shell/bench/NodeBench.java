@@ -314,11 +314,10 @@ public final class NodeBench implements Callable<Integer> {
             try (ExecutorService beside = Executors.newSingleThreadExecutor()) {
                 // Measures how long the follower takes to catch up while clients keep writing.
                 Future<Double> caughtUp =
-                        beside.submit(
-                                () -> {
-                                    ours.awaitCaughtUp(follower, 120_000);
-                                    return (System.nanoTime() - start) / 1e9;
-                                });
+                        beside.submit(() -> {
+                            ours.awaitCaughtUp(follower, 120_000);
+                            return (System.nanoTime() - start) / 1e9;
+                        });
                 during = raft.run(true, 64, shared(64), phaseMillis).perSecond();
                 seconds = caughtUp.get();
             }

@@ -240,12 +240,8 @@ final class PorcupineBench {
         Map<String, Result> theirs = answers.results;
         List<Pair> pairs = new ArrayList<>();
         ours(histories)
-                .forEach(
-                        (name, our) ->
-                                pairs.add(
-                                        new Pair(
-                                                Objects.requireNonNull(theirs.get(name), name),
-                                                our)));
+                .forEach((name, our) ->
+                        pairs.add(new Pair(Objects.requireNonNull(theirs.get(name), name), our)));
         return pairs;
     }
 
@@ -253,17 +249,16 @@ final class PorcupineBench {
         Map<String, Result> results = new LinkedHashMap<>();
         // The first round only warms up the JVM.
         for (Duration time : List.of(Duration.ofMillis(100), timeout)) {
-            histories.forEach(
-                    (name, history) -> {
-                        long start = System.nanoTime();
-                        Verdict verdict =
-                                Checker.verdict(
-                                        history,
-                                        Models.named(history.header().model()),
-                                        new Budget(time, MEMORY_BYTES));
-                        double millis = (System.nanoTime() - start) / 1e6;
-                        results.put(name, new Result(named(verdict), millis));
-                    });
+            histories.forEach((name, history) -> {
+                long start = System.nanoTime();
+                Verdict verdict =
+                        Checker.verdict(
+                                history,
+                                Models.named(history.header().model()),
+                                new Budget(time, MEMORY_BYTES));
+                double millis = (System.nanoTime() - start) / 1e6;
+                results.put(name, new Result(named(verdict), millis));
+            });
         }
         return results;
     }

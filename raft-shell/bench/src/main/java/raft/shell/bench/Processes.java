@@ -124,11 +124,10 @@ final class Processes {
     static void leaveNothing(Path folder) {
         List<ProcessHandle> started = ProcessHandle.current().descendants().toList();
         started.forEach(ProcessHandle::destroyForcibly);
-        started.forEach(
-                process ->
-                        process.onExit()
-                                .completeOnTimeout(process, STOP_SECONDS_MAX, TimeUnit.SECONDS)
-                                .join());
+        started.forEach(process ->
+                process.onExit()
+                        .completeOnTimeout(process, STOP_SECONDS_MAX, TimeUnit.SECONDS)
+                        .join());
         try {
             FileTools.deleteTree(folder);
         } catch (IOException e) {

@@ -71,15 +71,14 @@ final class SearchBench {
         }
         Map<String, Double> medians = Medians.of(rates);
         double first = medians.values().iterator().next();
-        medians.forEach(
-                (way, median) ->
-                        out.accept(
-                                String.format(
-                                        Locale.ROOT,
-                                        "%-46s %5.1f runs/s (x %.1f)",
-                                        way,
-                                        median,
-                                        median / first)));
+        medians.forEach((way, median) ->
+                out.accept(
+                        String.format(
+                                Locale.ROOT,
+                                "%-46s %5.1f runs/s (x %.1f)",
+                                way,
+                                median,
+                                median / first)));
         return medians;
     }
 

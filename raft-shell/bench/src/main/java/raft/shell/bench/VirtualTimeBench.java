@@ -149,11 +149,8 @@ final class VirtualTimeBench implements Callable<Integer> {
         int sameCount = 0;
         while (runs.size() < repeats) {
             List<Thread> load =
-                    Stream.generate(
-                                    () ->
-                                            Thread.ofPlatform()
-                                                    .daemon()
-                                                    .start(VirtualTimeBench::spin))
+                    Stream.generate(() ->
+                                    Thread.ofPlatform().daemon().start(VirtualTimeBench::spin))
                             .limit(
                                     runs.size() % 2 == 0
                                             ? 0

@@ -117,11 +117,10 @@ public final class Cleaner {
         if (swarm != null && Boolean.TRUE.equals(swarm.getControlAvailable())) {
             docker.listServicesCmd().exec().stream()
                     .filter(service -> ours.test(labels(service)))
-                    .map(
-                            service ->
-                                    removed(
-                                            "service " + service.getSpec().getName(),
-                                            () -> docker.removeServiceCmd(service.getId()).exec()))
+                    .map(service ->
+                            removed(
+                                    "service " + service.getSpec().getName(),
+                                    () -> docker.removeServiceCmd(service.getId()).exec()))
                     .forEach(said::add);
         }
         List<Container> containers =
@@ -146,36 +145,29 @@ public final class Cleaner {
         }
 
         docker.listImagesCmd().withLabelFilter(Owner.RUN).exec().stream()
-                .filter(
-                        image ->
-                                ours.test(image.getLabels())
-                                        && BUILT_FOR_RUN.matcher(nameOf(image)).matches())
-                .map(
-                        image ->
-                                removed(
-                                        "image " + nameOf(image),
-                                        () ->
-                                                docker.removeImageCmd(image.getId())
-                                                        .withForce(true)
-                                                        .exec()))
+                .filter(image ->
+                        ours.test(image.getLabels())
+                                && BUILT_FOR_RUN.matcher(nameOf(image)).matches())
+                .map(image ->
+                        removed(
+                                "image " + nameOf(image),
+                                () -> docker.removeImageCmd(image.getId()).withForce(true).exec()))
                 .forEach(said::add);
         docker.listNetworksCmd().withFilter("label", label).exec().stream()
                 .filter(network -> ours.test(network.getLabels()))
-                .map(
-                        network ->
-                                removed(
-                                        "network " + network.getName(),
-                                        () -> docker.removeNetworkCmd(network.getId()).exec()))
+                .map(network ->
+                        removed(
+                                "network " + network.getName(),
+                                () -> docker.removeNetworkCmd(network.getId()).exec()))
                 .forEach(said::add);
         var volumes = docker.listVolumesCmd().withFilter("label", label).exec().getVolumes();
         if (volumes != null) {
             volumes.stream()
                     .filter(volume -> ours.test(volume.getLabels()))
-                    .map(
-                            volume ->
-                                    removed(
-                                            "volume " + volume.getName(),
-                                            () -> docker.removeVolumeCmd(volume.getName()).exec()))
+                    .map(volume ->
+                            removed(
+                                    "volume " + volume.getName(),
+                                    () -> docker.removeVolumeCmd(volume.getName()).exec()))
                     .forEach(said::add);
         }
         return said;
@@ -198,11 +190,8 @@ public final class Cleaner {
     /** Removes the images that the lab has built; the next run builds them again. */
     public static List<Report> removeImages(Engine engine) {
         return ownImages(engine).stream()
-                .map(
-                        tag ->
-                                removed(
-                                        "image " + tag,
-                                        () -> engine.commands().removeImageCmd(tag).exec()))
+                .map(tag ->
+                        removed("image " + tag, () -> engine.commands().removeImageCmd(tag).exec()))
                 .toList();
     }
 

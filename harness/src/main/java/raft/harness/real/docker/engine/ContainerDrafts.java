@@ -82,12 +82,11 @@ public final class ContainerDrafts {
                     service, engine.commands().inspectContainerCmd(site.container(service)).exec());
         }
         containers.values().parallelStream()
-                .forEach(
-                        one ->
-                                engine.commands()
-                                        .removeContainerCmd(one.getId())
-                                        .withRemoveVolumes(true)
-                                        .exec());
+                .forEach(one ->
+                        engine.commands()
+                                .removeContainerCmd(one.getId())
+                                .withRemoveVolumes(true)
+                                .exec());
         return containers;
     }
 

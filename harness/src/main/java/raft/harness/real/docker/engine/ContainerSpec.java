@@ -80,11 +80,10 @@ public record ContainerSpec(
                                                 .split(" "))));
 
         private static long bits(Stream<String> names) {
-            return names.mapToLong(
-                            name ->
-                                    name.equals("ALL")
-                                            ? -1
-                                            : NAMES.contains(name) ? 1L << NAMES.indexOf(name) : 0)
+            return names.mapToLong(name ->
+                            name.equals("ALL")
+                                    ? -1
+                                    : NAMES.contains(name) ? 1L << NAMES.indexOf(name) : 0)
                     .reduce(0, (left, right) -> left | right);
         }
 

@@ -58,17 +58,16 @@ final class LauncherFolder implements Launcher.Folder {
      * Keeps the node's clocks in step with this one. A change of speed does not wait for the pod.
      */
     void follow(ScaledClock clock, long offsetNanos, Executor workers) {
-        clock.follow(
-                now -> {
-                    unsent.set(
-                            new ScaledClock.Segment(
-                                    now.speed(), now.sinceNanos() + offsetNanos, now.leadNanos()));
-                    try {
-                        workers.execute(this::sendNewest);
-                    } catch (RejectedExecutionException e) {
-                        // The cluster has ended.
-                    }
-                });
+        clock.follow(now -> {
+            unsent.set(
+                    new ScaledClock.Segment(
+                            now.speed(), now.sinceNanos() + offsetNanos, now.leadNanos()));
+            try {
+                workers.execute(this::sendNewest);
+            } catch (RejectedExecutionException e) {
+                // The cluster has ended.
+            }
+        });
         sendNewest();
     }
 

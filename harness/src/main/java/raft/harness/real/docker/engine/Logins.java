@@ -102,12 +102,9 @@ final class Logins {
             throws IOException {
         Path program =
                 FileTools.program(helper, settings.variable("PATH"))
-                        .orElseThrow(
-                                () ->
-                                        new IOException(
-                                                "the credential helper "
-                                                        + helper
-                                                        + " is not in the PATH"));
+                        .orElseThrow(() ->
+                                new IOException(
+                                        "the credential helper " + helper + " is not in the PATH"));
         Process process =
                 new ProcessBuilder(program.toString(), "get")
                         .redirectError(ProcessBuilder.Redirect.DISCARD)

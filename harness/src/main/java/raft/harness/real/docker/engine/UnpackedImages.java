@@ -208,12 +208,11 @@ public final class UnpackedImages {
                                 .exec()
                                 .getVolumes())
                 .flatMap(List::stream)
-                .map(
-                        one ->
-                                new Cached(
-                                        one.getName(),
-                                        number(one.getLabels(), SIZE),
-                                        number(one.getLabels(), CREATED)))
+                .map(one ->
+                        new Cached(
+                                one.getName(),
+                                number(one.getLabels(), SIZE),
+                                number(one.getLabels(), CREATED)))
                 .toList();
     }
 

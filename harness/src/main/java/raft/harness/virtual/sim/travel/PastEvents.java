@@ -81,10 +81,8 @@ final class PastEvents {
             Moment moment = moments.get(i);
             boolean writes =
                     moment.changes().stream()
-                            .anyMatch(
-                                    change ->
-                                            change.node().equals(node)
-                                                    && change.field().equals(field));
+                            .anyMatch(change ->
+                                    change.node().equals(node) && change.field().equals(field));
             if (writes) {
                 return moment;
             }

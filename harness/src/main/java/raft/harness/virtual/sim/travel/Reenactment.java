@@ -140,14 +140,13 @@ public final class Reenactment {
                         .skip(index + 1L)
                         .filter(Decision::isTyped)
                         .limit(1)
-                        .anyMatch(
-                                next ->
-                                        next.act() instanceof Act.Invoke(Invocation again)
-                                                && again.timeoutNanos() < request.timeoutNanos()
-                                                && again.timeoutNanos() % 1_000_000_000 != 0
-                                                && again.f().equals(request.f())
-                                                && again.key().equals(request.key())
-                                                && again.value().equals(request.value()));
+                        .anyMatch(next ->
+                                next.act() instanceof Act.Invoke(Invocation again)
+                                        && again.timeoutNanos() < request.timeoutNanos()
+                                        && again.timeoutNanos() % 1_000_000_000 != 0
+                                        && again.f().equals(request.f())
+                                        && again.key().equals(request.key())
+                                        && again.value().equals(request.value()));
         return retried ? Type.FAIL : null;
     }
 

@@ -86,11 +86,10 @@ final class Rewinder {
         CompletableFuture<PastReplay> from =
                 near == null ? CompletableFuture.supplyAsync(this::start) : near.replay;
         CompletableFuture<PastReplay> brought =
-                from.thenApplyAsync(
-                        replay -> {
-                            replay.advanceTo(target, taken);
-                            return replay;
-                        });
+                from.thenApplyAsync(replay -> {
+                    replay.advanceTo(target, taken);
+                    return replay;
+                });
         waypoint = new Waypoint(target, brought);
     }
 

@@ -159,11 +159,9 @@ public final class Story {
     private String words(Moment moment) {
         boolean isVote =
                 moment.changes().stream()
-                        .anyMatch(
-                                change ->
-                                        change.field().equals("votedFor")
-                                                && change.after()
-                                                        .equals(moment.occurrence().from()));
+                        .anyMatch(change ->
+                                change.field().equals("votedFor")
+                                        && change.after().equals(moment.occurrence().from()));
         return Stream.of(
                         "state",
                         isVote ? "votedFor" : "role",
@@ -172,10 +170,8 @@ public final class Story {
                         "snapshot",
                         "last",
                         "commit")
-                .flatMap(
-                        field ->
-                                moment.changes().stream()
-                                        .filter(change -> change.field().equals(field)))
+                .flatMap(field ->
+                        moment.changes().stream().filter(change -> change.field().equals(field)))
                 // A new term clears the vote. Report the new term, not the cleared vote.
                 .filter(change -> !change.after().equals("none"))
                 .findFirst()
@@ -220,14 +216,13 @@ public final class Story {
     private static String state(Moment moment, Change change) {
         List<String> nodes =
                 moment.changes().stream()
-                        .filter(
-                                other ->
-                                        other.equals(
-                                                new Change(
-                                                        other.node(),
-                                                        "state",
-                                                        change.before(),
-                                                        change.after())))
+                        .filter(other ->
+                                other.equals(
+                                        new Change(
+                                                other.node(),
+                                                "state",
+                                                change.before(),
+                                                change.after())))
                         .map(Change::node)
                         .toList();
         return String.join(", ", nodes)
@@ -285,16 +280,14 @@ public final class Story {
     /** Returns whether a node has reported its vote for the winner, in the winner's term. */
     private boolean hasVoted(Moment won, String voter, String winner) {
         return travel.moments().subList(0, (int) won.number()).stream()
-                .filter(
-                        moment ->
-                                change(moment, voter, "votedFor")
-                                                .filter(vote -> vote.after().equals(winner))
-                                                .isPresent()
-                                        || change(moment, voter, "term").isPresent())
-                .anyMatch(
-                        moment ->
-                                term(moment, voter).equals(term(won, winner))
-                                        && voteAt(moment, voter).equals(winner));
+                .filter(moment ->
+                        change(moment, voter, "votedFor")
+                                        .filter(vote -> vote.after().equals(winner))
+                                        .isPresent()
+                                || change(moment, voter, "term").isPresent())
+                .anyMatch(moment ->
+                        term(moment, voter).equals(term(won, winner))
+                                && voteAt(moment, voter).equals(winner));
     }
 
     private String voteAt(Moment end, String voter) {

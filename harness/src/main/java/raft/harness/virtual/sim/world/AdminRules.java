@@ -142,11 +142,8 @@ final class AdminRules {
             long has = promises.acknowledgedIndex(entry.term(), world.nodeNamed(name).number);
             require(
                     causes.stream()
-                            .anyMatch(
-                                    one ->
-                                            !one.led
-                                                    || one.term != entry.term()
-                                                    || has >= one.lastIndex),
+                            .anyMatch(one ->
+                                    !one.led || one.term != entry.term() || has >= one.lastIndex),
                     leader,
                     "promotes " + name + ", which has caught up only to index " + has);
         } else {
@@ -234,11 +231,8 @@ final class AdminRules {
             }
             case Admin.TransferLeadership(String to) ->
                     leaders.subMap(asked.term, true, asked.raft.term(), true).values().stream()
-                            .anyMatch(
-                                    id ->
-                                            to == null
-                                                    ? !id.equals(asked.node.id)
-                                                    : id.name().equals(to));
+                            .anyMatch(id ->
+                                    to == null ? !id.equals(asked.node.id) : id.name().equals(to));
             case Admin.TakeSnapshot _ ->
                     ok.result() instanceof Result.Number(long index)
                             && index >= asked.appliedIndex
@@ -267,12 +261,9 @@ final class AdminRules {
         return told.members()
                 .equals(
                         members.members().stream()
-                                .map(
-                                        one ->
-                                                new raft.client.Member(
-                                                        one.id().name(),
-                                                        one.address(),
-                                                        one.voter()))
+                                .map(one ->
+                                        new raft.client.Member(
+                                                one.id().name(), one.address(), one.voter()))
                                 .toList());
     }
 

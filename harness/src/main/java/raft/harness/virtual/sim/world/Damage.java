@@ -86,10 +86,9 @@ final class Damage {
     private static boolean hasIntactMarks(SimDisk disk, SimDisk damaged) {
         return disk.list().stream()
                 .filter(name -> name.startsWith("mark"))
-                .allMatch(
-                        name ->
-                                damaged.list().contains(name)
-                                        && damaged.read(name).equals(disk.read(name)));
+                .allMatch(name ->
+                        damaged.list().contains(name)
+                                && damaged.read(name).equals(disk.read(name)));
     }
 
     private static boolean isOneBit(SimDisk disk, SimDisk damaged) {
@@ -188,11 +187,10 @@ final class Damage {
                         .reduce(LogEnd.EMPTY, LogEnd::max);
         boolean settled =
                 world.nodeList().stream()
-                        .noneMatch(
-                                one ->
-                                        one.hasLostDisk()
-                                                || one.shadow.memory.hasConfigurationFrom(
-                                                        world.watch.committedCount() + 1));
+                        .noneMatch(one ->
+                                one.hasLostDisk()
+                                        || one.shadow.memory.hasConfigurationFrom(
+                                                world.watch.committedCount() + 1));
         if (!settled || best.index() == 0 || best.index() < membersIndex) {
             return false;
         }

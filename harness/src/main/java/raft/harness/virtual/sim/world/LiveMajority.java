@@ -54,10 +54,8 @@ final class LiveMajority {
         return new LiveMajority(
                 world,
                 world.nodeList().stream()
-                        .filter(
-                                node ->
-                                        2L * Collections.frequency(senders, node.id.name())
-                                                > nodeCount)
+                        .filter(node ->
+                                2L * Collections.frequency(senders, node.id.name()) > nodeCount)
                         .toList());
     }
 
@@ -118,10 +116,9 @@ final class LiveMajority {
         return Stream.concat(Stream.of(world.watch.members()), used)
                 .map(Configuration::voters)
                 .filter(voters -> !voters.isEmpty())
-                .allMatch(
-                        voters ->
-                                2 * nodes.stream().filter(node -> voters.contains(node.id)).count()
-                                        > voters.size());
+                .allMatch(voters ->
+                        2 * nodes.stream().filter(node -> voters.contains(node.id)).count()
+                                > voters.size());
     }
 
     /** Returns whether this node leads, and all live members have applied its entries. */
@@ -134,10 +131,8 @@ final class LiveMajority {
         return live.stream()
                 .filter(one -> leader.configuration().contains(one.id) && !one.hasLostDisk())
                 .map(LiveMajority::raft)
-                .allMatch(
-                        member ->
-                                member.term() == leader.term()
-                                        && member.appliedIndex() >= owedIndex);
+                .allMatch(member ->
+                        member.term() == leader.term() && member.appliedIndex() >= owedIndex);
     }
 
     private static Raft raft(SimNode node) {

@@ -245,10 +245,9 @@ final class Shadow {
     /** Returns whether the disk ever had a snapshot that covers this index and matches the log. */
     boolean isInSnapshot(long index) {
         return saved.stream()
-                .anyMatch(
-                        snapshot ->
-                                snapshot.index() >= index
-                                        && memory.termAt(snapshot.index()) == snapshot.term());
+                .anyMatch(snapshot ->
+                        snapshot.index() >= index
+                                && memory.termAt(snapshot.index()) == snapshot.term());
     }
 
     /** Whether the log was damaged, so the node may recover less than was durable. */

@@ -347,10 +347,8 @@ final class SimDisk implements Disk {
         List<Write> lost =
                 unsynced.stream()
                         .dropWhile(write -> write.file != file)
-                        .filter(
-                                write ->
-                                        write.file == file
-                                                || (!isMark && marks.contains(write.file)))
+                        .filter(write ->
+                                write.file == file || (!isMark && marks.contains(write.file)))
                         .toList();
         lost.reversed().forEach(Write::restore);
         lostMarkedWrite = lost.stream().anyMatch(write -> write.file != file);
@@ -530,12 +528,11 @@ final class SimDisk implements Disk {
      */
     String flipOldBit(long key) {
         List<String> candidates = new ArrayList<>();
-        files.forEach(
-                (name, content) -> {
-                    if (content.usedBytes >= 8 * SECTOR_BYTES && !content.starts.isEmpty()) {
-                        candidates.add(name);
-                    }
-                });
+        files.forEach((name, content) -> {
+            if (content.usedBytes >= 8 * SECTOR_BYTES && !content.starts.isEmpty()) {
+                candidates.add(name);
+            }
+        });
         if (candidates.isEmpty()) {
             return NO_DAMAGE;
         }

@@ -109,10 +109,9 @@ final class SimEventLoop {
 
     boolean hasUnreadAdminRequest() {
         return inbox.stream()
-                .anyMatch(
-                        input ->
-                                input instanceof ClientCall call
-                                        && call.request() instanceof Request.Admin);
+                .anyMatch(input ->
+                        input instanceof ClientCall call
+                                && call.request() instanceof Request.Admin);
     }
 
     /** Returns the requests that the core has taken and not answered. */

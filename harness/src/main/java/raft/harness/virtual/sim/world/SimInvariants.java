@@ -80,15 +80,14 @@ final class SimInvariants {
     SimInvariants(SimCluster world) {
         this.world = world;
         this.rules =
-                new RaftRules(
-                        (rule, what) ->
-                                Judgment.violation(rule, what)
-                                        .named()
-                                        .headed(
-                                                String.format(
-                                                        "%.6f s, event %d",
-                                                        world.nowNanos() / 1e9, world.eventCount()))
-                                        .at(world.utcMillis()));
+                new RaftRules((rule, what) ->
+                        Judgment.violation(rule, what)
+                                .named()
+                                .headed(
+                                        String.format(
+                                                "%.6f s, event %d",
+                                                world.nowNanos() / 1e9, world.eventCount()))
+                                .at(world.utcMillis()));
         committedMembers.put(0L, world.membership.founders());
         int machineCount = world.options.nodeCount() + world.options.upkeep().spareCount() + 1;
         this.promises = new Promises(machineCount);
@@ -932,10 +931,8 @@ final class SimInvariants {
     void deposed(SimNode node, SimNode.Life life) {
         require(
                 life.loop.waiting().stream()
-                        .noneMatch(
-                                call ->
-                                        call instanceof SimClientServer.Call own
-                                                && own.isWriteOfClient()),
+                        .noneMatch(call ->
+                                call instanceof SimClientServer.Call own && own.isWriteOfClient()),
                 Rules.ANSWERS,
                 node,
                 () -> "stopped leading and leaves a client without an answer");

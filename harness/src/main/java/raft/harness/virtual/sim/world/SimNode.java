@@ -113,10 +113,8 @@ final class SimNode {
         this.id = id;
         this.survival = new Survival(world, this);
         this.log =
-                new Log(
-                        (level, text) ->
-                                world.recorder.log(
-                                        this, NodeLog.Level.valueOf(level.name()), text));
+                new Log((level, text) ->
+                        world.recorder.log(this, NodeLog.Level.valueOf(level.name()), text));
         this.clock = new SimClock(world, number);
         this.random = new NodeRandom(world.options.seed(), number);
         this.latency = new DiskLatency(world, random);

@@ -196,10 +196,8 @@ final class SimUpkeep {
         List<SimNode> up = world.nodeList().stream().filter(SimNode::isUp).toList();
         List<SimNode> leaders =
                 up.stream()
-                        .filter(
-                                node ->
-                                        node.life != null
-                                                && node.life.raft.role() == RoleName.LEADER)
+                        .filter(node ->
+                                node.life != null && node.life.raft.role() == RoleName.LEADER)
                         .toList();
         if (act == Act.BULK) {
             leaders.forEach(leader -> writeBulk(leader, Keyed.part(bulkDraw(), 1)));

@@ -48,9 +48,8 @@ final class ApiVersionTest {
         assertThat(ApiVersion.parse("1.9")).isLessThan(ApiVersion.parse("1.41"));
         assertThat(ApiVersion.parse("2.0")).isGreaterThan(ApiVersion.parse("1.99"));
         assertThatIllegalArgumentException()
-                .isThrownBy(
-                        () ->
-                                ApiVersion.PREFERRED.clampedTo(
-                                        ApiVersion.parse("1.50"), ApiVersion.parse("1.44")));
+                .isThrownBy(() ->
+                        ApiVersion.PREFERRED.clampedTo(
+                                ApiVersion.parse("1.50"), ApiVersion.parse("1.44")));
     }
 }

@@ -70,11 +70,9 @@ final class DockerSettingsTest {
         assertThat(findings.getFirst().found())
                 .isEqualTo(socket + " (context colima) does not exist");
         assertThat(findings.subList(0, 2))
-                .allMatch(
-                        finding ->
-                                finding.remedy()
-                                        .startsWith(
-                                                "start the engine of the Docker context 'colima'"));
+                .allMatch(finding ->
+                        finding.remedy()
+                                .startsWith("start the engine of the Docker context 'colima'"));
     }
 
     @ParameterizedTest

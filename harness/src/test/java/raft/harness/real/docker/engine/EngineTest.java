@@ -52,15 +52,14 @@ final class EngineTest {
     void silentProgramThatPreparesAnImageTimesOut(@TempDir Path folder) throws IOException {
         Path script = Files.writeString(folder.resolve("prepare"), "sleep 20");
         Path log = folder.resolve("log");
-        assertThatThrownBy(
-                        () ->
-                                Script.run(
-                                        Path.of("/bin/sh"),
-                                        Map.of(),
-                                        script.toString(),
-                                        log,
-                                        Duration.ofMillis(50),
-                                        why -> why))
+        assertThatThrownBy(() ->
+                        Script.run(
+                                Path.of("/bin/sh"),
+                                Map.of(),
+                                script.toString(),
+                                log,
+                                Duration.ofMillis(50),
+                                why -> why))
                 .isInstanceOf(EngineException.class)
                 .hasMessageEndingWith("did not end in time; see " + log);
     }

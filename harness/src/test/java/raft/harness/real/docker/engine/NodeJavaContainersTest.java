@@ -62,10 +62,8 @@ final class NodeJavaContainersTest {
 
         assertThat(java.origin(RESULT)).isEqualTo(Source.OWN_WITH_LIBRARIES.words);
         assertThat(said)
-                .anyMatch(
-                        line ->
-                                line.matches(
-                                        "the nodes cannot use this machine's Java: .*libm.so.6.*"));
+                .anyMatch(line ->
+                        line.matches("the nodes cannot use this machine's Java: .*libm.so.6.*"));
     }
 
     @Test
