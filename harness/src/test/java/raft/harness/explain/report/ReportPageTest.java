@@ -228,8 +228,9 @@ final class ReportPageTest {
         assertThat(data.path("accused").toString()).isEqualTo("[0,4]");
         JsonNode fault = data.path("faults").path(0);
         assertThat(fault.path("proven").asBoolean()).isTrue();
-        assertThat(fault.path("from").asLong()).isEqualTo(3000);
-        assertThat(fault.path("to").asLong()).isEqualTo(9000);
+        assertThat(fault.path("from").asLong()).isEqualTo(1000);
+        assertThat(fault.path("unprovenUntil").asLong()).isEqualTo(3000);
+        assertThat(fault.path("to").asLong()).as("the request of the heal").isEqualTo(5000);
         JsonNode lane = data.path("nodes").path(0);
         assertThat(lane.path("roles").toString())
                 .isEqualTo("[[0,\"follower\",1],[5000,\"down\",0]]");
