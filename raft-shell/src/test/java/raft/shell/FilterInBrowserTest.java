@@ -77,6 +77,8 @@ final class FilterInBrowserTest {
     private void load(String url) {
         browser.leave();
         browser.open(url);
+        // The lists and the picture of a key follow the timeline after a moment.
+        browser.until("document.getElementById('list').hasChildNodes()");
     }
 
     private void filter(String text) {
@@ -149,6 +151,29 @@ final class FilterInBrowserTest {
         assertThat(texts("#order .misfit text")).matches("client \\d+: read .* does not fit");
         assertThat(browser.count("#order .point")).isPositive();
         assertThat(browser.inaccessible()).isEmpty();
+    }
+
+    @Test
+    void aPartDoesNotBlameTheReadOfAValueFromBeforeIt() throws IOException {
+        Path part =
+                Files.writeString(
+                        root.resolve("part.jsonl"),
+"""
+{"schema":1,"run":"p","workload":"register","model":"register","nodes":[],"seed":1,"part":{"missing":["writes"]}}
+{"time":1,"process":0,"type":"invoke","f":"read"}
+{"time":2,"process":0,"type":"ok","f":"read","value":99}
+{"time":3,"process":0,"type":"invoke","f":"write","value":1}
+{"time":4,"process":0,"type":"ok","f":"write","value":1}
+{"time":5,"process":0,"type":"invoke","f":"write","value":2}
+{"time":6,"process":0,"type":"ok","f":"write","value":2}
+{"time":7,"process":0,"type":"invoke","f":"read"}
+{"time":8,"process":0,"type":"ok","f":"read","value":1}
+""");
+        assertThat(new Commands(root).run("history", "import", part.toString()).status()).isOne();
+
+        load(latestReport());
+
+        assertThat(browser.text("#order")).contains("no order for this key").doesNotContain("99");
     }
 
     @Test

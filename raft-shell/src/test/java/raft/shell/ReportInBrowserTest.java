@@ -288,9 +288,6 @@ final class ReportInBrowserTest {
         browser.find("#next").click();
         assertThat(browser.text("#matches")).isEqualTo("2 of " + wanted);
         assertThat(browser.text("#selected")).contains(" " + key);
-        browser.size(1280, 1400);
-        browser.value("document.getElementById('timeline').scrollIntoView({behavior: 'instant'})");
-        browser.until("!document.getElementById('order').hidden");
         browser.picture("report-search");
     }
 

@@ -3,10 +3,12 @@ package raft.harness.explain.report;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.KeyOrder;
+import raft.checker.PartRules;
 import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryIndex;
+import raft.checker.history.HistoryPart;
 import raft.checker.model.Invariant;
 import raft.checker.model.Isolation;
 import raft.checker.model.Model;
@@ -65,10 +67,13 @@ final class KeyOrderData {
         List<Integer> keys = new ArrayList<>(events.keySet());
         keys.sort(
                 Comparator.comparing((Integer key) -> key != accusedKey).thenComparing(key -> key));
+        // In a part of a history, a misfit may be a read of a value that is not in the part.
+        HistoryPart part = history.part();
+        boolean mayAccuse = part == null || PartRules.keepsEveryViolation(part, model);
         for (int key : keys) {
             KeyOrder order = order(events.getOrDefault(key, List.of()), model);
             // Only the run's verdict accuses. It may allow more than the model, such as old reads.
-            if (order != null && (order.misfit() == null || key == accusedKey)) {
+            if (order != null && (order.misfit() == null || (mayAccuse && key == accusedKey))) {
                 json.writeObjectPropertyStart(Integer.toString(key));
                 write(json, order);
                 json.writeEndObject();
