@@ -11,17 +11,18 @@ import java.nio.file.Path;
  *     values. The key "-" stands for none, and the result "refused" for a cas that failed
  */
 record WrittenHistory(String model, String operations) {
-    private static final String HEADER =
-            """
-            {"schema":1,"run":"r","workload":"w","model":"%s","nodes":["n1"],"seed":1}
-            """;
     private static final String EVENT =
             """
             {"index":%d,"time":%d,"process":%d,"type":"%s","f":"%s","key":%s,"value":%s}
             """;
 
     Path save(Path file) throws IOException {
-        var text = new StringBuilder(HEADER.formatted(model));
+        var text =
+                new StringBuilder(
+                        """
+                        {"schema":1,"run":"r","workload":"w","model":"%s","nodes":["n1"],"seed":1}
+                        """
+                                .formatted(model));
         int number = 0;
         for (String operation : operations.split("; ", -1)) {
             String[] words = operation.split(" ", -1);

@@ -1,5 +1,4 @@
 /* global window, document, CanvasRenderingContext2D */
-/* exported overprinted */
 
 /* Draws the timeline again, and returns the box of each text. */
 function canvasLabels() {
@@ -39,7 +38,7 @@ function collisions(labels) {
 }
 
 /* Returns the pairs of labels that cover each other. */
-function overprinted() {
+window.overprinted = () => {
   const labels = canvasLabels();
   return labels.length ? [...collisions(labels), ...collisions(svgLabels())] : ["the timeline has no labels"];
-}
+};

@@ -102,7 +102,9 @@ final class FilterFields {
                             .map(history::key)
                             .distinct()
                             .mapToObj(number -> Value.plain(history.keys().get(number)))
-                            .sorted(Comparator.comparing(String::length).thenComparing(key -> key))
+                            .sorted(
+                                    Comparator.comparingInt(String::length)
+                                            .thenComparing(key -> key))
                             .toList();
             throw FilterException.unknown("key", name, keys);
         }

@@ -26,7 +26,6 @@ public final class FollowedCluster extends GuestOfNodes {
     private final Host host;
     private final ClusterKind kind;
     private final List<String> nodes;
-    private final Recording recording;
     private final @Nullable Playhead playhead;
     private @Nullable SystemClients clients;
     private @Nullable EventCursor cursor;
@@ -41,7 +40,6 @@ public final class FollowedCluster extends GuestOfNodes {
         this.host = host;
         this.kind = kind;
         this.nodes = List.copyOf(nodes);
-        this.recording = recording;
         this.playhead = playhead;
     }
 
