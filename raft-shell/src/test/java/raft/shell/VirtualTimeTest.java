@@ -69,7 +69,7 @@ final class VirtualTimeTest extends ThreadsProject {
                         "#6 ",
                         "leader");
         assertThat(run(0, "shell -c", "load latest; faults; goto 1s; faults"))
-                .containsSubsequence("no active faults", "disk-lost-writes-all #1: ");
+                .containsSubsequence("no active faults", "fault 1: disk-lost-writes-all, since ");
         assertThat(run(254, "shell -c", "load latest; drop next")).contains("but not change it");
 
         edit(nothing, sync);
