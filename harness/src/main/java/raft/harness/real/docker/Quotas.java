@@ -5,6 +5,8 @@ import com.github.dockerjava.api.command.UpdateContainerCmd;
 import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.MemoryStatsConfig;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultOutcome.Status;
 import raft.harness.faults.Findings;
@@ -14,14 +16,14 @@ import raft.harness.real.docker.engine.Pod;
 import raft.harness.real.host.Limits;
 
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /** The limits of a node's container. Use this class from one thread only. */
 final class Quotas implements Limits {
-    private static final long PERIOD_MICROS = 100_000;
-
     /** Lowest memory limit; with less, the node could not be restarted. */
     private static final long MEMORY_BYTES_MIN = 16L << 20;
 
@@ -31,6 +33,7 @@ final class Quotas implements Limits {
     private final ControlGroup groups = new ControlGroup();
     private final Map<Long, Long> cpuPercent = new TreeMap<>();
     private final Map<Long, Long> memoryLimits = new TreeMap<>();
+    private @Nullable HostConfig original;
 
     /**
      * @param memoryBytes the node's memory limit without a fault
@@ -111,23 +114,22 @@ final class Quotas implements Limits {
     }
 
     private FaultOutcome applyCpu() {
-        long quota =
+        CpuLimit usual = CpuLimit.of(original());
+        CpuLimit limit =
                 cpuPercent.values().stream()
-                        .mapToLong(percent -> percent * PERIOD_MICROS / 100)
-                        .min()
-                        .orElse(-1);
-        update().withCpuPeriod(PERIOD_MICROS).withCpuQuota(quota).exec();
-        Long seen = host().getCpuQuota();
+                        .map(usual::loweredTo)
+                        .min(Comparator.comparingLong(CpuLimit::quotaMicros))
+                        .orElse(usual);
+        limit.setIn(update()).exec();
+        long quota = limit.quotaMicros();
+        long seen = CpuLimit.of(host()).quotaMicros();
         OptionalLong kernel = number(Fact.CPU_QUOTA);
-        boolean right =
-                seen != null
-                        && (seen == quota || (quota < 0 && seen <= 0))
-                        && (kernel.isEmpty() || kernel.getAsLong() == quota);
+        boolean right = seen == quota && (kernel.isEmpty() || kernel.getAsLong() == quota);
         return found(
                 right ? Status.INSTALLED : Status.INDETERMINATE,
                 (quota < 0
                                 ? "may use all processors"
-                                : "may use " + quota * 100 / PERIOD_MICROS + " % of a processor")
+                                : "may use " + limit.percent() + " % of a processor")
                         + "; Docker reports a CPU quota of "
                         + seen
                         + (kernel.isEmpty() ? "" : ", the kernel reports " + kernel.getAsLong()));
@@ -135,7 +137,13 @@ final class Quotas implements Limits {
 
     private FaultOutcome applyMemory() {
         long limit = memoryLimits.values().stream().mapToLong(l -> l).min().orElse(memoryBytes);
-        update().withMemory(limit).withMemorySwap(limit).exec();
+        long swap = Objects.requireNonNullElse(original().getMemorySwap(), 0L);
+        long reservation = Objects.requireNonNullElse(original().getMemoryReservation(), 0L);
+        update().withMemory(limit)
+                .withMemorySwap(memoryLimits.isEmpty() && swap != 0 ? swap : limit)
+                // An engine refuses a limit below the reservation. To it, 0 means no change.
+                .withMemoryReservation(Math.min(reservation, limit))
+                .exec();
         Long seen = host().getMemory();
         OptionalLong kernel = number(Fact.MEMORY_LIMIT);
         boolean right =
@@ -154,6 +162,14 @@ final class Quotas implements Limits {
 
     private UpdateContainerCmd update() {
         return engine.commands().updateContainerCmd(pod.nodeContainer());
+    }
+
+    /** Returns the limits that the container had before the first fault. */
+    private HostConfig original() {
+        if (original == null) {
+            original = host();
+        }
+        return original;
     }
 
     private HostConfig host() {
