@@ -64,6 +64,14 @@ public interface Cluster extends AutoCloseable {
         return "";
     }
 
+    /**
+     * Returns why the lab can no longer control the nodes, or "". From then on, the {@link #report}
+     * has this sentence as a hindrance.
+     */
+    default String whyLost() {
+        return "";
+    }
+
     /** Returns the coverage goals that neither messages nor the record of the faults show. */
     default GoalCounts innerGoals() {
         return new GoalCounts();

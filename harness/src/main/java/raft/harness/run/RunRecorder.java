@@ -96,6 +96,10 @@ final class RunRecorder {
 
     void record(PreparedRun prepared, Cluster cluster) throws IOException, InterruptedException {
         run = prepared;
+        if (!cluster.whyLost().isEmpty()) {
+            fail(cluster.whyLost());
+            return;
+        }
         judgments.addAll(run.obstacle().errors());
         if (!run.canBegin()) {
             return;
@@ -237,6 +241,7 @@ final class RunRecorder {
                 !context.isOfSearch() && context.policy().has(Trait.ENDS_AT_VIOLATION);
         hasEndedEarly =
                 hasEndedEarly
+                        || !cluster.whyLost().isEmpty()
                         || nodes.isBroken()
                         || (endsAtWrongAnswer && hasShownWrongAnswer(cluster))
                         || deliveries.isBroken();

@@ -102,9 +102,8 @@ final class Composed extends InContainers {
             throws IOException {
         Images.ensure(services.image(), progress);
         services.record(Files.createDirectories(scratch), List.of(), progress);
-        try (Engine engine = Engine.connect();
-                var _ = new SlowStep("preparing the images of the services", progress)) {
-            drafts = ContainerDrafts.of(engine, services, searchId);
+        try (var _ = new SlowStep("preparing the images of the services", progress)) {
+            drafts = Engine.with(engine -> ContainerDrafts.of(engine, services, searchId));
         }
     }
 

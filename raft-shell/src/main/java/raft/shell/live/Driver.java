@@ -58,6 +58,7 @@ final class Driver implements OwnerThread.Job {
 
     private @Nullable RuntimeException failure;
     private boolean brokenAnnounced;
+    private boolean lossAnnounced;
 
     /**
      * @param firstProcess the first process number of the user's clients
@@ -184,6 +185,10 @@ final class Driver implements OwnerThread.Job {
             Completion completion = cluster.poll(Math.min(now + SLICE_NANOS, wakeNanos));
             if (completion != null) {
                 take(completion, cluster.nowNanos());
+            }
+            if (!lossAnnounced && !cluster.whyLost().isEmpty()) {
+                lossAnnounced = true;
+                warn(cluster.whyLost());
             }
         }
         lookout.look(owner);

@@ -79,12 +79,7 @@ public final class DockerCluster extends HostCluster {
                 Thread.currentThread().interrupt();
                 throw new EngineException("interrupted before the cluster was up", e);
             }
-            throw e instanceof EngineException known
-                    ? known
-                    : e instanceof IOException
-                            ? new EngineException(String.valueOf(e.getMessage()), e)
-                            : new EngineException(
-                                    "the Docker engine failed: " + Engine.rootMessage(e), e);
+            throw engine.explain(e);
         }
     }
 

@@ -11,6 +11,8 @@ import java.util.concurrent.ExecutorService;
 final class PodHosts implements Hosts {
     private final Containers containers;
     private final List<NodeHost> all;
+    private volatile boolean isClosed;
+    private String whyLost = "";
 
     PodHosts(Containers containers) {
         this.containers = containers;
@@ -42,7 +44,19 @@ final class PodHosts implements Hosts {
 
     @Override
     public void close() {
+        isClosed = true;
         containers.close();
+    }
+
+    /** A pod's shell ends only with its container, or with the connection to the engine. */
+    @Override
+    public synchronized String whyLost() {
+        if (whyLost.isEmpty()
+                && !isClosed
+                && all.stream().anyMatch(host -> host.shell().hasEnded())) {
+            whyLost = containers.engine().lossOfContainers();
+        }
+        return whyLost;
     }
 
     @Override

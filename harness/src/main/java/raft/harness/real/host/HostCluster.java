@@ -383,7 +383,16 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
     }
 
     @Override
+    public String whyLost() {
+        return hosts.whyLost();
+    }
+
+    @Override
     public ClusterReport report() {
+        if (!whyLost().isEmpty()) {
+            // The nodes and the relay may have ended for the same reason.
+            return ClusterReport.EMPTY.plus(Stream.of(whyLost()), Stream.of());
+        }
         Stream<String> hindrances =
                 Stream.ofNullable(eavesdropper.carrier())
                         .map(Carrier::problem)

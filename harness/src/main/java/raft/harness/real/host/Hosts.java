@@ -43,6 +43,11 @@ public interface Hosts extends AutoCloseable {
         return "";
     }
 
+    /** Returns why the lab can no longer control these hosts, as a sentence for the user, or "". */
+    default String whyLost() {
+        return "";
+    }
+
     /** Returns why these hosts cannot have a fault that others can have, or "". */
     default String whyNot(FaultAction action) {
         return action.whyOnlyInVirtualTime();

@@ -20,7 +20,7 @@ public abstract class Shell implements AutoCloseable {
 
     // Guarded by `output`.
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
-    private boolean ended;
+    private volatile boolean ended;
 
     // Guarded by `turn`.
     private long commandCount;
@@ -146,6 +146,10 @@ public abstract class Shell implements AutoCloseable {
     /** Sends one byte to the program that has replaced the shell. */
     public final void ask() throws IOException {
         send("\n");
+    }
+
+    public final boolean hasEnded() {
+        return ended;
     }
 
     protected final void received(byte[] bytes) {

@@ -44,34 +44,36 @@ public final class ContainerDrafts {
      */
     public static Map<String, ContainerSpec> specs(
             Deployment deployment, String id, Consumer<String> progress) throws IOException {
-        try (Engine engine = Engine.connect()) {
-            Map<String, InspectContainerResponse> containers =
-                    create(engine, deployment, site(engine, id));
-            List<String> used = usedVolumes(containers);
-            var images = new UnpackedImages(engine, progress);
-            Map<String, ContainerSpec> specs = new TreeMap<>();
-            for (Map.Entry<String, InspectContainerResponse> service : containers.entrySet()) {
-                InspectContainerResponse container = service.getValue();
-                String tag = String.valueOf(container.getConfig().getImage());
-                UnpackedImage image =
-                        images.ensure(
-                                Cleaner.BUILT_FOR_RUN.matcher(tag).matches()
-                                        ? "of " + service.getKey()
-                                        : tag,
-                                container.getImageId());
-                specs.put(
-                        service.getKey(),
-                        ContainerSpec.of(
-                                image,
-                                container,
-                                volume -> Collections.frequency(used, volume) > 1));
-            }
-            return specs;
-        } catch (RuntimeException e) {
-            throw new EngineException("the Docker engine failed: " + Engine.rootMessage(e), e);
+        try {
+            return Engine.with(engine -> specs(engine, deployment, id, progress));
         } finally {
             Cleaner.removeRuns(List.of(id));
         }
+    }
+
+    private static Map<String, ContainerSpec> specs(
+            Engine engine, Deployment deployment, String id, Consumer<String> progress)
+            throws IOException {
+        Map<String, InspectContainerResponse> containers =
+                create(engine, deployment, site(engine, id));
+        List<String> used = usedVolumes(containers);
+        var images = new UnpackedImages(engine, progress);
+        Map<String, ContainerSpec> specs = new TreeMap<>();
+        for (Map.Entry<String, InspectContainerResponse> service : containers.entrySet()) {
+            InspectContainerResponse container = service.getValue();
+            String tag = String.valueOf(container.getConfig().getImage());
+            UnpackedImage image =
+                    images.ensure(
+                            Cleaner.BUILT_FOR_RUN.matcher(tag).matches()
+                                    ? "of " + service.getKey()
+                                    : tag,
+                            container.getImageId());
+            specs.put(
+                    service.getKey(),
+                    ContainerSpec.of(
+                            image, container, volume -> Collections.frequency(used, volume) > 1));
+        }
+        return specs;
     }
 
     private static Map<String, InspectContainerResponse> create(
@@ -155,7 +157,7 @@ public final class ContainerDrafts {
         return result;
     }
 
-    private static Stream<Mount> volumes(InspectContainerResponse container) {
+    static Stream<Mount> volumes(InspectContainerResponse container) {
         return Stream.ofNullable(container.getMounts())
                 .flatMap(List::stream)
                 .filter(mount -> mount.getName() != null && !mount.getName().isEmpty());

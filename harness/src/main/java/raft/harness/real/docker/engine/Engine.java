@@ -236,6 +236,65 @@ public final class Engine implements AutoCloseable {
         }
     }
 
+    /** Returns the sentence for a run whose shell in a container has ended by itself. */
+    public String lossOfContainers() {
+        return answers()
+                ? "the lab lost its connection to a container, so the run says nothing about the"
+                        + " nodes; make sure that nothing restarts the Docker engine or removes its"
+                        + " containers, and run this again"
+                : String.valueOf(lost(null).getMessage());
+    }
+
+    /** Work with an engine. */
+    public interface Task<T> {
+        T run(Engine engine) throws IOException;
+    }
+
+    /** Connects for one task. Its failure is one sentence for the user. */
+    public static <T> T with(Task<T> task) throws EngineException {
+        try (Engine engine = connect()) {
+            try {
+                return task.run(engine);
+            } catch (IOException | RuntimeException e) {
+                throw engine.explain(e);
+            }
+        }
+    }
+
+    /**
+     * Returns a failure as one sentence. Any step can fail because the engine has ended, so this
+     * asks it.
+     */
+    public EngineException explain(Exception failure) {
+        if (!Thread.currentThread().isInterrupted() && !answers()) {
+            return lost(failure);
+        }
+        return switch (failure) {
+            case EngineException known -> known;
+            case IOException _ ->
+                    new EngineException(String.valueOf(failure.getMessage()), failure);
+            default ->
+                    new EngineException(
+                            "the Docker engine failed: " + rootMessage(failure), failure);
+        };
+    }
+
+    boolean answers() {
+        try {
+            var _ = askVersion(settings.address());
+            return true;
+        } catch (EngineException e) {
+            return false;
+        }
+    }
+
+    private EngineException lost(@Nullable Exception cause) {
+        return new EngineException(
+                "the connection to the Docker engine at " + host + " was lost",
+                "start the engine, and run this again",
+                cause);
+    }
+
     DockerSettings settings() {
         return settings;
     }

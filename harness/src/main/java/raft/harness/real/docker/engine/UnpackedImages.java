@@ -62,7 +62,7 @@ public final class UnpackedImages {
     /** Builds or pulls an image unless it is present, and returns how its containers start. */
     public static ContainerSpec of(ImageSource source, Consumer<String> progress)
             throws IOException {
-        try (Engine engine = Engine.connect()) {
+        return Engine.with(engine -> {
             String tag = Images.ensure(engine, source, progress).node();
             String name =
                     source instanceof ImageSource.Named && !tag.startsWith("raftlab/")
@@ -72,9 +72,7 @@ public final class UnpackedImages {
                     new UnpackedImages(engine, progress).ensure(name, tag),
                     Objects.requireNonNull(
                             engine.commands().inspectImageCmd(tag).exec().getConfig()));
-        } catch (RuntimeException e) {
-            throw new EngineException("the Docker engine failed: " + Engine.rootMessage(e), e);
-        }
+        });
     }
 
     static String volume(String key) {
