@@ -13,7 +13,11 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The user's settings for the docker command: its environment variables, its {@code config.json}
@@ -21,6 +25,9 @@ import java.util.Map;
  */
 public record DockerSettings(Map<String, String> environment) {
     private static final String USUAL_SOCKET = "unix:///var/run/docker.sock";
+
+    /** The docker command ignores the case of these names. */
+    private static final Pattern PROXY = Pattern.compile("(?i)(http|https|ftp|all|no)Proxy");
 
     /** Returns the settings of this process. */
     public static DockerSettings ofUser() {
@@ -108,9 +115,33 @@ public record DockerSettings(Map<String, String> environment) {
                 null);
     }
 
+    /**
+     * Returns the variables that {@code docker build} takes from "proxies" in {@code config.json}.
+     * The engine keeps them out of the image.
+     */
+    Map<String, String> proxies(URI engine) {
+        JsonNode all = config().path("proxies");
+        JsonNode settings =
+                all.has(engine.toString()) ? all.path(engine.toString()) : all.path("default");
+        Map<String, String> variables = new TreeMap<>();
+        settings.forEachEntry((name, value) -> {
+            Matcher proxy = PROXY.matcher(name);
+            if (proxy.matches() && !value.asString("").isEmpty()) {
+                String variable = proxy.group(1) + "_proxy";
+                variables.put(variable.toLowerCase(Locale.ROOT), value.asString());
+                variables.put(variable.toUpperCase(Locale.ROOT), value.asString());
+            }
+        });
+        return variables;
+    }
+
     /** Returns {@code config.json}. Like the docker command, the lab works without a valid one. */
     JsonNode config() {
-        return json(folder().resolve("config.json"));
+        return json(configFile());
+    }
+
+    Path configFile() {
+        return folder().resolve("config.json");
     }
 
     private Path folder() {

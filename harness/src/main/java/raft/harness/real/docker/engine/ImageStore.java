@@ -137,6 +137,7 @@ record ImageStore(Engine engine, Path project, Path cache, Consumer<String> prog
                                 .withRemove(true)
                                 .withForcerm(true)
                                 .withPull(false);
+                engine.settings().proxies(engine.host()).forEach(command::withBuildArg);
                 arguments.forEach(command::withBuildArg);
                 String id = command.exec(output).awaitImageId(BUILD_SECONDS, TimeUnit.SECONDS);
                 assert !id.isEmpty();
@@ -196,8 +197,26 @@ record ImageStore(Engine engine, Path project, Path cache, Consumer<String> prog
         }
     }
 
-    String id(String image) {
-        return String.valueOf(engine.commands().inspectImageCmd(image).exec().getId());
+    /**
+     * Returns the tag for an image that is built on another one. It is the same in each of Docker's
+     * image stores, so a copied image is not built again.
+     *
+     * @param recipe a text that changes with everything else that the build uses
+     */
+    String tagOn(String base, String repository, String recipe) {
+        ImageIdentity identity = ImageIdentity.of(engine.commands().inspectImageCmd(base).exec());
+        String version = Hashes.shortHash(identity.digest() + recipe);
+        String tag = repository + ":" + version;
+        if (!has(tag)) {
+            // The tags of 0.4.0 depend on the base's ID. Saved runs need those very images.
+            identity.ids().stream()
+                    .map(id -> repository + ":" + Hashes.shortHash(id + recipe))
+                    .filter(this::has)
+                    .findFirst()
+                    .ifPresent(earlier ->
+                            engine.commands().tagImageCmd(earlier, repository, version).exec());
+        }
+        return tag;
     }
 
     /** Returns the text of a file in the folder docker/. */

@@ -82,9 +82,11 @@ public final class Images {
                         case ImageSource.Deployed _ -> new Ready(images.bases().net(), "");
                     });
         } catch (EngineException e) {
-            throw e;
+            throw engine.explain(e);
         } catch (IOException | RuntimeException e) {
-            throw new EngineException("the images could not be built: " + Engine.rootMessage(e), e);
+            throw engine.explain(
+                    new EngineException(
+                            "the images could not be built: " + Engine.rootMessage(e), e));
         }
     }
 
@@ -220,7 +222,7 @@ public final class Images {
                 needsJava
                         ? Map.of("JAVA", java.ensure(bases.base(), RuntimeImage.ANY_SYSTEM))
                         : Map.of("BASE", bases.base());
-        StringBuilder parts = new StringBuilder(store.id(base.values().iterator().next()));
+        StringBuilder parts = new StringBuilder();
         parts.append(new TreeMap<>(source.environment()));
         List<Path> files;
         try (Stream<Path> all = Files.walk(folder)) {
@@ -230,7 +232,7 @@ public final class Images {
             parts.append(folder.relativize(file))
                     .append(Hashes.shortHash(Files.readAllBytes(file)));
         }
-        String image = source.tag() + ":" + Hashes.shortHash(parts.toString());
+        String image = store.tagOn(base.values().iterator().next(), source.tag(), parts.toString());
         try (var _ = store.lock(source.tag())) {
             if (!store.has(image)) {
                 buildFolder(source, files, base, image);
@@ -339,9 +341,12 @@ public final class Images {
             }
             why = e.problem();
         }
-        if (!canBootstrap()) {
+        if (!canBootstrap() || !store.engine().answers()) {
             throw new EngineException(
-                    why, "check the network and the proxy settings of the engine", null);
+                    why,
+                    "check the network; behind a proxy, set \"proxies\" in "
+                            + store.engine().settings().configFile(),
+                    null);
         }
         progress.accept(why);
         bootstrap(made);

@@ -67,10 +67,7 @@ final class NodeJava {
     }
 
     String tag(String base, RuntimeImage runtime) throws IOException {
-        return IMAGE
-                + ":"
-                + Hashes.shortHash(
-                        store.id(base) + store.definition("runtime.Dockerfile") + runtime.key());
+        return store.tagOn(base, IMAGE, store.definition("runtime.Dockerfile") + runtime.key());
     }
 
     /** Says where the Java in one of these images came from. */
