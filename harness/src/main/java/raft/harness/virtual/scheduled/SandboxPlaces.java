@@ -91,7 +91,11 @@ public final class SandboxPlaces extends Places {
                 add(service, address(services.indexOf(service)), runFolder);
             }
         } catch (IOException | RuntimeException e) {
+            String whyLost = sandbox.whyLost();
             sandbox.close();
+            if (!whyLost.isEmpty()) {
+                throw new IOException(whyLost, e);
+            }
             throw e;
         }
     }
@@ -260,6 +264,11 @@ public final class SandboxPlaces extends Places {
         @Override
         public boolean isOnThisKernel() {
             return program.isOnThisKernel();
+        }
+
+        @Override
+        public String whyLost() {
+            return sandbox.whyLost();
         }
 
         @Override

@@ -107,10 +107,13 @@ final class SchedulerPipes {
             events.readFully(event.bytes);
             return event;
         } catch (IOException e) {
+            String whyLost = process.whyLost();
             throw new VirtualTimeException(
-                    "virtual time does not work here, because "
-                            + lastWords()
-                            + "; use --no-virtual-time",
+                    !whyLost.isEmpty()
+                            ? whyLost
+                            : "virtual time does not work here, because "
+                                    + lastWords()
+                                    + "; use --no-virtual-time",
                     e);
         }
     }

@@ -16,6 +16,11 @@ interface SchedulerProcess extends AutoCloseable {
     /** Returns whether it shares the processors with the lab. */
     boolean isOnThisKernel();
 
+    /** Returns a sentence if the container in which it ran has gone, or "". */
+    default String whyLost() {
+        return "";
+    }
+
     /** Returns why it has ended, or "". */
     String lastWords() throws IOException;
 

@@ -11,13 +11,16 @@ import raft.harness.real.host.Shell;
 import raft.harness.system.ImageSource;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -28,6 +31,16 @@ import java.util.stream.Stream;
  */
 public final class Sandbox implements AutoCloseable {
     private static final long COMMAND_MILLIS = 60_000;
+
+    /**
+     * With this setting, Ubuntu gives rights in a user namespace only to a process that has
+     * SYS_ADMIN. Only the sandbox can read it, because the engine may be in a virtual machine.
+     */
+    private static final String RESTRICTION =
+            "/proc/sys/kernel/apparmor_restrict_unprivileged_userns";
+
+    /** The engines on which this process has met that restriction. */
+    private static final Set<URI> RESTRICTED = ConcurrentHashMap.newKeySet();
 
     private final Engine engine;
     private final List<String> given;
@@ -80,8 +93,28 @@ public final class Sandbox implements AutoCloseable {
                                     progress)
                             .net();
             Path fifos = engine.sharesKernel() ? SandboxProgram.makeFifos() : null;
+            boolean isRestricted = RESTRICTED.contains(engine.host());
             var sandbox =
-                    new Sandbox(engine, given, create(engine, runId, tools, mounts, fifos), fifos);
+                    new Sandbox(
+                            engine,
+                            given,
+                            create(engine, runId, tools, mounts, fifos, isRestricted),
+                            fifos);
+            Shell.Answer trial = sandbox.tryUserNamespace();
+            if (!trial.ok() && !isRestricted && sandbox.seesRestriction()) {
+                RESTRICTED.add(engine.host());
+                sandbox.remove();
+                sandbox =
+                        new Sandbox(
+                                engine,
+                                given,
+                                create(engine, runId, tools, mounts, fifos, true),
+                                fifos);
+                trial = sandbox.tryUserNamespace();
+            }
+            if (!trial.ok()) {
+                throw sandbox.noUserNamespace(trial);
+            }
             sandbox.begin();
             return sandbox;
         } catch (IOException | RuntimeException e) {
@@ -92,12 +125,13 @@ public final class Sandbox implements AutoCloseable {
             if (wasInterrupted) {
                 Thread.currentThread().interrupt();
             }
-            throw e instanceof IOException known
-                    ? known
-                    : new EngineException(
-                            "the container for virtual time could not be started: "
-                                    + Engine.rootMessage(e),
-                            e);
+            throw engine.explain(
+                    e instanceof IOException
+                            ? e
+                            : new EngineException(
+                                    "the container for virtual time could not be started: "
+                                            + Engine.rootMessage(e),
+                                    e));
         }
     }
 
@@ -152,8 +186,12 @@ public final class Sandbox implements AutoCloseable {
     }
 
     private static String create(
-            Engine engine, String runId, String image, List<Mount> mounts, @Nullable Path fifos)
-            throws IOException {
+            Engine engine,
+            String runId,
+            String image,
+            List<Mount> mounts,
+            @Nullable Path fifos,
+            boolean isRestricted) {
         List<Mount> all = new ArrayList<>(mounts);
         if (fifos != null) {
             all.add(readOnly(MountType.BIND, fifos.toString(), SandboxProgram.FIFOS));
@@ -161,7 +199,8 @@ public final class Sandbox implements AutoCloseable {
         try {
             return engine.commands()
                     .createContainerCmd(image)
-                    .withName(Containers.prefix(runId) + "sandbox")
+                    .withName(
+                            Containers.prefix(runId) + (isRestricted ? "admin-sandbox" : "sandbox"))
                     .withLabels(Owner.here(runId).labels())
                     .withEntrypoint("bash", "--norc", "--noprofile")
                     .withCmd(List.of())
@@ -169,7 +208,7 @@ public final class Sandbox implements AutoCloseable {
                     .withStdInOnce(true)
                     .withAttachStdin(true)
                     .withHostConfig(
-                            SandboxRights.of(engine)
+                            SandboxRights.of(engine, isRestricted)
                                     .withMounts(all)
                                     .withAutoRemove(true)
                                     .withLogConfig(new LogConfig(LogConfig.LoggingType.NONE)))
@@ -180,20 +219,33 @@ public final class Sandbox implements AutoCloseable {
                 throw e;
             }
             // The lab itself may be in a container, whose files the engine does not see.
-            return create(engine, runId, image, mounts, null);
+            return create(engine, runId, image, mounts, null, isRestricted);
         }
     }
 
+    private Shell.Answer tryUserNamespace() throws IOException {
+        return shell.run(
+                "/opt/faults/lib/container userns mount -n -t tmpfs none /hosts", COMMAND_MILLIS);
+    }
+
+    /** A setting that the sandbox may not read counts as turned on. */
+    private boolean seesRestriction() throws IOException {
+        return shell.run("test -e %1$s && ! grep -qx 0 %1$s".formatted(RESTRICTION), COMMAND_MILLIS)
+                .ok();
+    }
+
+    private IOException noUserNamespace(Shell.Answer trial) throws IOException {
+        String remedy =
+                seesRestriction()
+                        ? "run 'sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0' there"
+                                + " (with Colima: after 'colima ssh'), or "
+                        : "";
+        return new IOException(
+                "virtual time does not work here, because the engine's machine allows no user namespaces (%s); %suse --no-virtual-time"
+                        .formatted(trial.output().strip().lines().findFirst().orElse(""), remedy));
+    }
+
     private void begin() throws IOException {
-        Shell.Answer trial =
-                shell.run(
-                        "/opt/faults/lib/container userns mount -n -t tmpfs none /hosts",
-                        COMMAND_MILLIS);
-        if (!trial.ok()) {
-            throw new IOException(
-                    "virtual time does not work here, because the engine's machine allows no user namespaces (%s); use --no-virtual-time"
-                            .formatted(trial.output().strip()));
-        }
         shell.replaceBy("/opt/faults/lib/container userns bash --norc --noprofile");
         var _ =
                 shell.check(
@@ -203,6 +255,17 @@ public final class Sandbox implements AutoCloseable {
     /** Returns a shell that has the functions of harness/native/sandbox. */
     public Shell shell() {
         return shell;
+    }
+
+    /** Returns why the container has gone although the lab still needs it, or "". */
+    public String whyLost() {
+        try {
+            // The shell's stream may end a moment after the streams of a program.
+            var _ = shell.run("true", COMMAND_MILLIS);
+            return "";
+        } catch (IOException e) {
+            return shell.hasEnded() && !isClosed.get() ? engine.lossOfContainers() : "";
+        }
     }
 
     /** Returns the path at which the shell sees a source of a mount. */
@@ -230,14 +293,19 @@ public final class Sandbox implements AutoCloseable {
             return;
         }
         boolean wasInterrupted = Thread.interrupted();
-        try (engine;
-                shell) {
-            engine.commands().removeContainerCmd(container).withForce(true).exec();
-        } catch (RuntimeException e) {
-            // The engine removes it by itself, because its input has ended.
+        try (engine) {
+            remove();
         }
         if (wasInterrupted) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private void remove() {
+        try (shell) {
+            engine.commands().removeContainerCmd(container).withForce(true).exec();
+        } catch (RuntimeException e) {
+            // The engine removes it by itself, because its input has ended.
         }
     }
 }

@@ -4,9 +4,6 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.github.dockerjava.api.model.Capability;
 import com.github.dockerjava.api.model.HostConfig;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,10 +26,6 @@ final class SandboxRights extends HostConfig {
               "io_uring_setup", "io_uring_enter", "io_uring_register", "uselib", "ustat", "sysfs", "vmsplice"]}]}
             """;
 
-    /** Ubuntu gives rights in a user namespace only to a process that has SYS_ADMIN. */
-    private static final Path RESTRICTION =
-            Path.of("/proc/sys/kernel/apparmor_restrict_unprivileged_userns");
-
     /**
      * The kernel mounts a new /proc only if no part of the old one is hidden. Each node gets its
      * own protection.
@@ -47,13 +40,15 @@ final class SandboxRights extends HostConfig {
 
     private SandboxRights() {}
 
-    static HostConfig of(Engine engine) throws IOException {
+    /**
+     * @param isRestricted whether the engine's kernel gives rights in a user namespace only to a
+     *     process that has SYS_ADMIN
+     */
+    static HostConfig of(Engine engine, boolean isRestricted) {
         // These three let it hand its user IDs to the namespace.
         List<Capability> capabilities =
                 new ArrayList<>(List.of(Capability.SETUID, Capability.SETGID, Capability.SETFCAP));
-        if (engine.sharesKernel()
-                && Files.exists(RESTRICTION)
-                && Files.readString(RESTRICTION).startsWith("1")) {
+        if (isRestricted) {
             capabilities.add(Capability.SYS_ADMIN);
         }
         List<String> options =
