@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.MatchResult;
@@ -86,6 +87,11 @@ public final class PythonImports {
     /** Returns what it does that any Python may not suffice for, such as "imports redis"; or "". */
     public String need() {
         return need;
+    }
+
+    /** Returns the script, and the modules beside it that it imports. */
+    public List<Path> files() {
+        return seen.stream().sorted().toList();
     }
 
     /** Returns the text of all its files. */

@@ -11,7 +11,6 @@ import raft.harness.real.docker.engine.ContainerSpec;
 import raft.harness.real.docker.engine.ContainerSpec.Mount;
 import raft.harness.real.docker.engine.Engine;
 import raft.harness.real.docker.engine.Images;
-import raft.harness.real.docker.engine.ProjectFolder;
 import raft.harness.real.docker.engine.Sandbox;
 import raft.harness.real.docker.engine.UnpackedImages;
 import raft.harness.system.ImageSource;
@@ -33,6 +32,7 @@ import java.util.regex.Pattern;
  *
  * <p>A client in Go, or in Python without packages, gets an image of the lab. It is then the same
  * on every machine. Any other client gets the programs of this machine, if the engine can run them.
+ * So does a client that needs a newer Python than the image has.
  */
 public final class SandboxClient {
     /** For a system whose driver is a part of the lab. */
@@ -43,6 +43,9 @@ public final class SandboxClient {
 
     /** The kits read this variable. */
     private static final String HEADERS = "RAFT_HTTP_HEADERS";
+
+    private static final String NO_MACHINE =
+            ", and the engine's Linux cannot run the programs of this machine";
 
     /** Compiles a client in Go for the engine's Linux, and returns the program's path. */
     @FunctionalInterface
@@ -79,14 +82,40 @@ public final class SandboxClient {
     public static String obstacle(Program client, boolean isGo, @Nullable String leader)
             throws IOException {
         String need = needOfMachine(client, isGo, leader);
-        if (need.isEmpty()) {
-            return "";
-        }
+        return need.isEmpty() || canUseMachine() ? "" : need + NO_MACHINE;
+    }
+
+    private static boolean canUseMachine() throws IOException {
         try (Engine engine = Engine.connect()) {
-            return engine.sharesKernel() && engine.runsProgramsOfThisMachine()
-                    ? ""
-                    : need + ", and the engine's Linux cannot run the programs of this machine";
+            return engine.sharesKernel() && engine.runsProgramsOfThisMachine();
         }
+    }
+
+    /**
+     * Returns whether a client must get this machine's Python instead of the image's.
+     *
+     * @throws IOException if it can run with neither
+     */
+    private static boolean needsOwnPython(List<String> words, Consumer<String> progress)
+            throws IOException {
+        var client = new PythonImports(Path.of(words.get(indexOfPythonScript(words))));
+        PythonImage.Misfit misfit = PythonImage.misfit(client, progress);
+        if (misfit == null) {
+            return false;
+        }
+        if (canUseMachine()) {
+            progress.accept("the client gets this machine's Python, because it " + misfit.words());
+            return true;
+        }
+        if (misfit.isCertain()) {
+            throw new IOException(
+                    "virtual time does not work here, because the client "
+                            + misfit.words()
+                            + NO_MACHINE
+                            + "; rewrite that line, or use --no-virtual-time");
+        }
+        progress.accept("the client may fail in virtual time, because it " + misfit.words());
+        return false;
     }
 
     /** Returns why no image of the lab suffices, or "". */
@@ -142,7 +171,8 @@ public final class SandboxClient {
             Path kits,
             Consumer<String> progress)
             throws IOException {
-        if (!needOfMachine(client, go != null, leader).isEmpty()) {
+        if (!needOfMachine(client, go != null, leader).isEmpty()
+                || (go == null && needsOwnPython(client.command(), progress))) {
             return new SandboxClient(
                     MachineFiles.of(client, leader), List.of(), List.of(), _ -> true);
         }
@@ -173,10 +203,7 @@ public final class SandboxClient {
             mounts.add(new Mount(Mount.Kind.LAYER, "/work", working.toString()));
         }
         ImageSource image =
-                go == null
-                        ? new ImageSource.Folder(
-                                "raftlab/python", ProjectFolder.find().resolve("docker/python"))
-                        : new ImageSource.Named(Images.base(progress));
+                go == null ? PythonImage.source() : new ImageSource.Named(Images.base(progress));
         ContainerSpec container =
                 UnpackedImages.of(image, progress)
                         .withCommand(List.of(), "/work")

@@ -8,14 +8,21 @@ import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.LogConfig;
 import com.github.dockerjava.api.model.Volume;
 
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
+
 import raft.harness.real.host.Shell;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Runs commands in short-lived containers that have the fault tools, no network, and only the
@@ -37,6 +44,11 @@ public final class Errands {
         this.labels = labels;
     }
 
+    /** Returns errands whose leftovers the next run removes, if this process dies. */
+    public static Errands outsideRuns(Engine engine, String image) {
+        return new Errands(engine, image, Owner.here("errand").labels());
+    }
+
     /**
      * Runs a command and removes its container.
      *
@@ -49,12 +61,47 @@ public final class Errands {
                 volumes.entrySet().stream()
                         .map(one -> new Bind(one.getValue(), new Volume(one.getKey()), true))
                         .toList();
+        return run(
+                command,
+                HostConfig.newHostConfig().withBinds(binds).withCapAdd(capabilities),
+                _ -> {});
+    }
+
+    /** Runs a command that finds copies of these files in an existing folder of the image. */
+    public Shell.Answer runOnCopies(List<String> command, List<Path> files, String folder)
+            throws IOException {
+        var archive = new ByteArrayOutputStream();
+        try (var tar = new TarArchiveOutputStream(archive)) {
+            tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
+            for (Path file : files) {
+                byte[] content = Files.readAllBytes(file);
+                var entry = new TarArchiveEntry(String.valueOf(file.getFileName()));
+                entry.setSize(content.length);
+                tar.putArchiveEntry(entry);
+                tar.write(content);
+                tar.closeArchiveEntry();
+            }
+        }
+        return run(
+                command,
+                HostConfig.newHostConfig(),
+                id ->
+                        engine.commands()
+                                .copyArchiveToContainerCmd(id)
+                                .withTarInputStream(new ByteArrayInputStream(archive.toByteArray()))
+                                .withRemotePath(folder)
+                                .exec());
+    }
+
+    /**
+     * @param preparation gets the container's ID before the start
+     */
+    private Shell.Answer run(List<String> command, HostConfig host, Consumer<String> preparation)
+            throws IOException {
         try {
-            String id =
-                    create(
-                            command,
-                            HostConfig.newHostConfig().withBinds(binds).withCapAdd(capabilities));
+            String id = create(command, host);
             try {
+                preparation.accept(id);
                 engine.commands().startContainerCmd(id).exec();
                 int status =
                         engine.streams()
