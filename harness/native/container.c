@@ -3,6 +3,7 @@
  *
  *   container userns COMMAND...     runs COMMAND as root of new namespaces, in which all users of the sandbox exist
  *   container place ROOT PATH KIND  makes a folder (KIND d) or a file (f) in ROOT, and prints its path without links
+ *   container name NAME             sets the host name; unlike the program 'hostname', an engine takes any name, such as store_1
  *   container hold ROOT             makes ROOT the root of a new mount namespace, prints its process ID, and waits
  *   container run [OPTION]... -- COMMAND...
  *
@@ -320,11 +321,14 @@ int main(int count, char **words) {
     enter_user_namespace(words + 2);
   } else if (strcmp(verb, "place") == 0 && count == 5) {
     return place(words[2], words[3], *words[4] == 'd');
+  } else if (strcmp(verb, "name") == 0) {
+    require(sethostname(words[2], strlen(words[2])) == 0, "set the host name", words[2]);
+    return 0;
   } else if (strcmp(verb, "hold") == 0) {
     hold(words[2]);
   } else if (strcmp(verb, "run") == 0) {
     run(count - 1, words + 1);
   }
-  fputs("usage: container userns|place|hold|run ARGUMENT...\n", stderr);
+  fputs("usage: container userns|place|name|hold|run ARGUMENT...\n", stderr);
   return STATUS_FAILED;
 }

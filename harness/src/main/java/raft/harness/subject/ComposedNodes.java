@@ -128,9 +128,15 @@ final class ComposedNodes implements ImageNodes {
     @Override
     public Lineup lineup(Setup setup) throws IOException {
         ComposeFile file = services.file();
+        Map<String, List<Deployment.VolumeOwner>> owners = file.volumeOwners();
         List<Service> all = new ArrayList<>();
         for (String name : Iterables.concat(services.hosts().keySet(), services.helpers())) {
-            ContainerSpec container = Objects.requireNonNull(specs(setup.progress()).get(name));
+            ContainerSpec container =
+                    Objects.requireNonNull(specs(setup.progress()).get(name))
+                            .withMounts(
+                                    owners.getOrDefault(name, List.of()).stream()
+                                            .map(ContainerSpec.Mount::new)
+                                            .toList());
             boolean isHelper = services.helpers().contains(name);
             Deployment.Host network = file.network(name);
             all.add(

@@ -110,6 +110,29 @@ public interface Deployment {
     record Fitting(List<String> command, Map<String, String> volumes) {}
 
     /**
+     * Who gets a new volume that stands for an empty folder of this machine.
+     *
+     * @param path of the volume in the container
+     * @param mode the rights, as chmod has them
+     * @param overridesImage false if an owner from the image stays, unless it is root
+     */
+    record VolumeOwner(String path, long uid, long gid, int mode, boolean overridesImage) {
+        /** Returns the arguments of the script harness/native/handover after the folder. */
+        public List<String> arguments() {
+            return List.of(
+                    uid + ":" + gid,
+                    "%05o".formatted(mode),
+                    overridesImage ? "always" : "from-root");
+        }
+    }
+
+    /** Changes the volumes of containers that have been created, and have not started. */
+    @FunctionalInterface
+    interface VolumeHandover {
+        void apply(String container, List<VolumeOwner> owners) throws IOException;
+    }
+
+    /**
      * Creates all containers without starting them, so that the lab can look at them. The lab
      * removes them again.
      *
@@ -124,7 +147,8 @@ public interface Deployment {
      * @param fittings by node; empty if nothing changes
      * @throws IOException if a container does not start; the message is one sentence
      */
-    void start(Site site, Map<String, Fitting> fittings) throws IOException;
+    void start(Site site, Map<String, Fitting> fittings, VolumeHandover handover)
+            throws IOException;
 
     /**
      * What the container of a service has from its settings and its image.

@@ -9,6 +9,7 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 import raft.harness.support.files.SecretFreeText;
 import raft.harness.support.files.SecretVariables;
+import raft.harness.support.os.OperatingSystem;
 import raft.harness.system.Deployment;
 
 import tools.jackson.databind.JsonNode;
@@ -525,6 +526,16 @@ public final class ComposeFile {
     /** Returns the files and folders of this machine that the started services mount. */
     public List<Path> mounted() {
         return started().stream().flatMap(service -> Mounts.sources(service).stream()).toList();
+    }
+
+    /** Returns, by service, who must get the volumes that stand for empty folders. */
+    public Map<String, List<Deployment.VolumeOwner>> volumeOwners() throws IOException {
+        Map<String, List<Deployment.VolumeOwner>> all = new TreeMap<>();
+        for (String name : Iterables.concat(hosts.keySet(), helpers)) {
+            all.put(name, VolumeOwners.of(service(name), OperatingSystem.current()));
+        }
+        all.values().removeIf(List::isEmpty);
+        return all;
     }
 
     /** Returns the network settings of a started service. One that is not tested has no port. */

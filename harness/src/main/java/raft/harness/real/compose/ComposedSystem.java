@@ -152,18 +152,25 @@ public final class ComposedSystem extends ClientSystem implements Deployment {
     }
 
     @Override
-    public void start(Site site, Map<String, Fitting> fittings) throws IOException {
+    public void start(Site site, Map<String, Fitting> fittings, VolumeHandover handover)
+            throws IOException {
         if (!file.leftOut().isEmpty()) {
             remarks.accept(
                     "left out, because their profiles are not enabled: "
                             + String.join(", ", file.leftOut()));
         }
-        compose(
-                site,
+        Path made =
                 Files.writeString(
                         folder.resolve("compose.json"),
-                        file.forRun(site, fittings, folder.resolve("mounts"))),
-                "-d");
+                        file.forRun(site, fittings, folder.resolve("mounts")));
+        Map<String, List<VolumeOwner>> owners = file.volumeOwners();
+        if (!owners.isEmpty()) {
+            compose(site, made, "--no-start");
+        }
+        for (Map.Entry<String, List<VolumeOwner>> service : owners.entrySet()) {
+            handover.apply(site.container(service.getKey()), service.getValue());
+        }
+        compose(site, made, "-d");
     }
 
     private void compose(Site site, Path made, String option) throws IOException {

@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -35,8 +37,7 @@ final class Mounts {
         for (int i = 0; i < volumes.size(); i++) {
             ObjectNode mount = longForm(volumes.get(i));
             Path source = Path.of(mount.path("source").asString(""));
-            if (mount.path("type").asString("").equals("bind")
-                    && !mount.path("read_only").asBoolean(false)) {
+            if (isWritableBind(mount)) {
                 if (isEmpty(source)) {
                     mount.put("type", "volume");
                     mount.remove(List.of("source", "bind"));
@@ -49,6 +50,11 @@ final class Mounts {
                 volumes.set(i, mount);
             }
         }
+    }
+
+    static boolean isWritableBind(ObjectNode mount) {
+        return mount.path("type").asString("").equals("bind")
+                && !mount.path("read_only").asBoolean(false);
     }
 
     /** Returns the files and folders of the host that a service mounts. */
@@ -100,7 +106,7 @@ final class Mounts {
         return made;
     }
 
-    private static boolean isEmpty(Path source) throws IOException {
+    static boolean isEmpty(Path source) throws IOException {
         if (!Files.exists(source)) {
             return true;
         }
@@ -139,13 +145,28 @@ final class Mounts {
                             + " MB"
                             + advice);
         }
-        Files.createDirectories(copy.getParent());
+        // Some copies may get more rights than their originals, so keep other users away.
+        Files.setPosixFilePermissions(
+                Files.createDirectories(copy.getParent()),
+                PosixFilePermissions.fromString("rwx------"));
         for (Path file : files) {
-            Files.copy(
-                    file,
-                    copy.resolve(source.relativize(file).toString()),
-                    LinkOption.NOFOLLOW_LINKS,
-                    StandardCopyOption.COPY_ATTRIBUTES);
+            Path target = copy.resolve(source.relativize(file).toString());
+            Files.copy(file, target, LinkOption.NOFOLLOW_LINKS, StandardCopyOption.COPY_ATTRIBUTES);
+            if (!Files.isSymbolicLink(file)) {
+                makeUpForOwner(file, target);
+            }
+        }
+    }
+
+    /**
+     * Only root can give a copy to the original's owner, as whom the service may run. Otherwise all
+     * users get that owner's rights.
+     */
+    static void makeUpForOwner(Path original, Path copy) throws IOException {
+        PosixFileAttributes wanted = Files.readAttributes(original, PosixFileAttributes.class);
+        if (!wanted.owner().equals(Files.getOwner(copy))) {
+            String rights = PosixFilePermissions.toString(wanted.permissions()).substring(0, 3);
+            Files.setPosixFilePermissions(copy, PosixFilePermissions.fromString(rights.repeat(3)));
         }
     }
 }

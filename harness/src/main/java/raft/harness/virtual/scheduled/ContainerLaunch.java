@@ -33,9 +33,8 @@ final class ContainerLaunch {
         return launch(spec, options, log);
     }
 
-    static Launch ofHealthCheck(ContainerSpec spec) {
-        return launch(
-                spec.withCommand(spec.healthCheck(), spec.folder()), List.of("-l", "-n"), null);
+    static Launch ofHealthCheck(ContainerSpec spec, List<String> command) {
+        return launch(spec.withCommand(command, spec.folder()), List.of("-l", "-n"), null);
     }
 
     /** Its input and output lead to the lab. */

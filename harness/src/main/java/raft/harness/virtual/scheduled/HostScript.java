@@ -86,6 +86,11 @@ final class HostScript {
             case PROJECT -> add("add_project", path, sandbox.pathOf(mount));
             case LAYER -> add("add_layer", path, sandbox.pathOf(mount));
         }
+        if (mount.owner() != null) {
+            List<String> words = new ArrayList<>(List.of("hand_over", path));
+            words.addAll(mount.owner().arguments());
+            commands.add(ShellWords.line(words));
+        }
     }
 
     private void add(String... words) {

@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 
 import raft.harness.cluster.Timeline;
 import raft.harness.real.compose.ServiceSettings;
+import raft.harness.real.docker.engine.ContainerSpec;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -101,12 +102,16 @@ final class StartOrder {
     private boolean becomesHealthy(Service service, ScheduledProcess process, long nanos) {
         Timeline timeline = starter.timeline();
         long deadline = timeline.nanoTime() + nanos;
-        while (!service.container().healthCheck().isEmpty()
-                && process.isAlive()
-                && timeline.nanoTime() < deadline) {
+        ContainerSpec.HealthProbe probe = service.container().healthCheck();
+        while (probe != null && process.isAlive() && timeline.nanoTime() < deadline) {
             ScheduledProcess check =
-                    starter.run(service.name(), ContainerLaunch.ofHealthCheck(service.container()));
-            if (check.endsWithin(deadline - timeline.nanoTime()) && check.exitValue() == 0) {
+                    starter.run(
+                            service.name(),
+                            ContainerLaunch.ofHealthCheck(service.container(), probe.command()));
+            long limit = Math.min(probe.timeout().toNanos(), deadline - timeline.nanoTime());
+            if (!check.endsWithin(limit)) {
+                check.destroy();
+            } else if (check.exitValue() == 0) {
                 return true;
             }
             timeline.pause(CHECK_PAUSE_MILLIS);

@@ -11,6 +11,7 @@ import tools.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 
 final class MountsTest {
     @Test
@@ -28,5 +29,20 @@ final class MountsTest {
         assertThat(mounted).hasContent("mine");
         Files.writeString(mounted, "changed");
         assertThat(original).hasContent("mine");
+    }
+
+    @Test
+    void aCopyWithAnotherOwnerGivesEveryUserTheRightsOfTheOriginalOwner(@TempDir Path folder)
+            throws IOException {
+        Path ofRoot = Path.of("/etc/passwd");
+        Path copy = Files.writeString(folder.resolve("copy"), "");
+        if (Files.getOwner(copy).equals(Files.getOwner(ofRoot))) {
+            Files.setAttribute(copy, "unix:uid", 1000);
+        }
+
+        Mounts.makeUpForOwner(ofRoot, copy);
+
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(copy)))
+                .isEqualTo("rw-rw-rw-");
     }
 }

@@ -9,7 +9,10 @@ import com.google.common.base.Strings;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.system.Deployment;
+
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +29,7 @@ import java.util.stream.Stream;
  *
  * @param image null for an empty root folder
  * @param folder the working folder
- * @param healthCheck a command that succeeds once the container is ready; empty if it has none
+ * @param healthCheck null if it has none
  */
 public record ContainerSpec(
         @Nullable UnpackedImage image,
@@ -36,14 +39,35 @@ public record ContainerSpec(
         Rights rights,
         Set<Trait> traits,
         List<Mount> mounts,
-        List<String> healthCheck) {
+        @Nullable HealthProbe healthCheck) {
     public static final String USUAL_PATH =
             "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
     /** For a host that runs only the lab's static programs. */
     public static final ContainerSpec EMPTY =
             new ContainerSpec(
-                    null, List.of(), Map.of(), "/", Rights.NONE, Set.of(), List.of(), List.of());
+                    null, List.of(), Map.of(), "/", Rights.NONE, Set.of(), List.of(), null);
+
+    /**
+     * @param command succeeds once the container is ready
+     * @param timeout a check that takes longer is ended, and counts as failed
+     */
+    public record HealthProbe(List<String> command, Duration timeout) {
+        private static final Duration USUAL_TIMEOUT = Duration.ofSeconds(30);
+
+        static @Nullable HealthProbe of(@Nullable HealthCheck check) {
+            List<String> test = check == null ? null : check.getTest();
+            if (check == null || test == null || test.size() < 2) {
+                return null;
+            }
+            long nanos = Objects.requireNonNullElse(check.getTimeout(), 0L);
+            return new HealthProbe(
+                    test.getFirst().equals("CMD-SHELL")
+                            ? List.of("/bin/sh", "-c", test.get(1))
+                            : test.subList(1, test.size()),
+                    nanos > 0 ? Duration.ofNanos(nanos) : USUAL_TIMEOUT);
+        }
+    }
 
     public enum Trait {
         READ_ONLY,
@@ -107,8 +131,10 @@ public record ContainerSpec(
 
     /**
      * @param source see each kind
+     * @param owner null unless this is a volume that stands for an empty folder of the user
      */
-    public record Mount(Kind kind, String path, String source) {
+    public record Mount(
+            Kind kind, String path, String source, Deployment.@Nullable VolumeOwner owner) {
         public enum Kind {
             /** The source is a name that other hosts share, or "". */
             VOLUME,
@@ -132,6 +158,14 @@ public record ContainerSpec(
 
             /** Like a copy, but read-only if the kernel allows no overlay there. */
             LAYER
+        }
+
+        public Mount(Kind kind, String path, String source) {
+            this(kind, path, source, null);
+        }
+
+        public Mount(Deployment.VolumeOwner owner) {
+            this(Kind.VOLUME, owner.path(), "", owner);
         }
 
         public Mount(Kind kind, String path) {
@@ -172,17 +206,7 @@ public record ContainerSpec(
                         .flatMap(all -> all.keySet().stream())
                         .map(path -> new Mount(Mount.Kind.VOLUME, path))
                         .toList(),
-                healthCheck(config.getHealthcheck()));
-    }
-
-    private static List<String> healthCheck(@Nullable HealthCheck check) {
-        List<String> test = check == null ? null : check.getTest();
-        if (test == null || test.size() < 2) {
-            return List.of();
-        }
-        return test.getFirst().equals("CMD-SHELL")
-                ? List.of("/bin/sh", "-c", test.get(1))
-                : test.subList(1, test.size());
+                HealthProbe.of(config.getHealthcheck()));
     }
 
     /**

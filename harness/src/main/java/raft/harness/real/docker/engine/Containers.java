@@ -193,7 +193,8 @@ public final class Containers implements AutoCloseable {
                         site,
                         fittings.areNeeded()
                                 ? ContainerDrafts.fit(engine, deployment, site, fittings)
-                                : Map.of());
+                                : Map.of(),
+                        fittings::handOver);
             } catch (IOException e) {
                 throw new EngineException(String.valueOf(e.getMessage()), e);
             }
@@ -687,8 +688,11 @@ public final class Containers implements AutoCloseable {
         if (relay != null) {
             relay.close();
         }
-        List<Cleaner.Report> removed = Cleaner.removeRun(engine, options.runId());
-        assert removed != null;
+        try {
+            var _ = Cleaner.removeRun(engine, options.runId());
+        } catch (RuntimeException e) {
+            // The engine has ended. The next run removes what this one leaves.
+        }
         workers.shutdownNow();
         engine.close();
     }
@@ -697,8 +701,9 @@ public final class Containers implements AutoCloseable {
         pod.shell().close();
         try {
             engine.commands().killContainerCmd(pod.nodeContainer()).exec();
-        } catch (DockerException e) {
-            // The node was down already, or its container is gone. Fetch the log anyway.
+        } catch (RuntimeException e) {
+            // The node was down already, or its container or the engine is gone. Fetch the log
+            // anyway.
         }
         try {
             pod.log().complete();

@@ -1,15 +1,22 @@
 package raft.harness.real.docker.engine;
 
+import com.github.dockerjava.api.command.InspectContainerResponse;
+import com.github.dockerjava.api.model.Capability;
+
 import raft.harness.cluster.ScaledClock;
 import raft.harness.faults.Needs;
 import raft.harness.real.host.Shell;
 import raft.harness.real.host.Tool;
 import raft.harness.real.launcher.Launcher;
+import raft.harness.system.Deployment;
 
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -106,6 +113,41 @@ final class Fittings implements AutoCloseable {
     /** Notes that a node keeps files in this volume, which it sees at this path. */
     void keepsFiles(String node, String path, String volume) {
         volumes.computeIfAbsent(node, _ -> new TreeMap<>()).put(path, volume);
+    }
+
+    /** Gives volumes of a container that has not started to their owners. */
+    void handOver(String container, List<Deployment.VolumeOwner> owners) throws IOException {
+        for (Deployment.VolumeOwner owner : owners) {
+            List<String> command =
+                    new ArrayList<>(List.of("sh", "/opt/faults/handover", "/volume"));
+            command.addAll(owner.arguments());
+            Shell.Answer answer =
+                    errands.run(
+                            command,
+                            Map.of("/volume", volumeAt(container, owner.path())),
+                            Capability.DAC_OVERRIDE,
+                            Capability.CHOWN,
+                            Capability.FOWNER,
+                            Capability.FSETID);
+            if (!answer.ok()) {
+                throw new EngineException(
+                        "the volume for %s cannot be given to the user %d (%s)"
+                                .formatted(owner.path(), owner.uid(), answer.output().strip()),
+                        "mount a named volume there",
+                        null);
+            }
+        }
+    }
+
+    private String volumeAt(String container, String path) {
+        return ContainerDrafts.volumes(engine.commands().inspectContainerCmd(container).exec())
+                .filter(mount ->
+                        Path.of(Objects.requireNonNull(mount.getDestination()).getPath())
+                                .equals(Path.of(path)))
+                .map(InspectContainerResponse.Mount::getName)
+                .findFirst()
+                .orElseThrow(
+                        () -> new IllegalStateException(container + " has no volume at " + path));
     }
 
     Tool<Launcher> launcherOf(String node, Shell shell) {
