@@ -36,6 +36,9 @@ final class OtherEnginesContainersTest {
 
     @TempDir private Path folder;
 
+    /** A sandbox mounts no folder that has the engine's socket. */
+    @TempDir private Path sockets;
+
     @BeforeAll
     static void anEngineAnswers() throws Exception {
         CommandRun.requireContainers();
@@ -150,7 +153,7 @@ final class OtherEnginesContainersTest {
                 services:
                   store: {image: "${IMAGE}", command: perl /server 80 81 /tmp, expose: [80], volumes: ["./server:/server:ro"]}
                 """);
-        try (var relay = new EngineRelay(folder.resolve("engine"))) {
+        try (var relay = new EngineRelay(sockets.resolve("engine"))) {
             CommandRun run =
                     start(relay.variable(), time + " --faults pause --time-limit 1h --rate 15");
             try {
@@ -158,11 +161,12 @@ final class OtherEnginesContainersTest {
                 relay.cut();
 
                 assertThat(run.awaitEnd()).as(run.said()).isEqualTo(255);
-                assertThat(run.out())
+                assertThat(run.said())
                         .containsPattern(
                                 "the connection to the Docker engine at \\S+ was lost: start the"
                                         + " engine")
-                        .doesNotContain("the harness failed", "use --no-virtual-time");
+                        .doesNotContain(
+                                "the harness failed", "the lab failed", "use --no-virtual-time");
             } finally {
                 run.kill();
                 Cleaner.removeRuns(List.of(run.runId()));

@@ -222,7 +222,7 @@ final class TimeModeSelector implements AutoCloseable {
     }
 
     private boolean staysAfter(RunResult run, VirtualTimeTrials.Trial replay) throws IOException {
-        if (replay.run() == null || replay.wasCutShort()) {
+        if (replay.run() == null || !hasWorked(replay)) {
             leaveAfter(replay);
             return false;
         }

@@ -7,6 +7,7 @@ import com.github.dockerjava.api.model.Frame;
 import raft.harness.real.host.Shell;
 
 import java.io.ByteArrayOutputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -35,7 +36,7 @@ public final class PodShell extends Shell {
     private PodShell(String container, Function<InputStream, AsyncDockerCmd<?, Frame>> command) {
         super(container);
         this.session =
-                command.apply(input)
+                command.apply(quietlyRead(input))
                         .exec(
                                 new ResultCallback.Adapter<Frame>() {
                                     @Override
@@ -56,6 +57,20 @@ public final class PodShell extends Shell {
                                         super.onComplete();
                                     }
                                 });
+    }
+
+    /**
+     * The library starts a thread that copies this input to the engine, and lets it die if the
+     * connection breaks. The session reports that too.
+     */
+    private static InputStream quietlyRead(ChunkQueue input) {
+        return new FilterInputStream(input) {
+            @Override
+            public int read(byte[] target, int offset, int length) {
+                Thread.currentThread().setUncaughtExceptionHandler((_, _) -> input.close());
+                return input.read(target, offset, length);
+            }
+        };
     }
 
     private static String createExec(Engine engine, String container) {
