@@ -1,13 +1,13 @@
 package raft.harness.cluster;
 
+import raft.harness.support.files.OutputFile;
+import raft.harness.support.files.OutputWatch;
+
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
@@ -49,16 +49,8 @@ public final class ThreadDumps {
     /** Moves the stacks out of the output of nodes that have ended, so that no judge sees them. */
     public static void separate(Path runFolder, Map<String, Long> starts) throws IOException {
         for (Map.Entry<String, Long> start : starts.entrySet()) {
-            Path log = log(runFolder, start.getKey());
-            if (log.toFile().length() > start.getValue()) {
-                try (FileChannel output =
-                        FileChannel.open(log, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-                    Files.copy(
-                            Channels.newInputStream(output.position(start.getValue())),
-                            log.resolveSibling(FILE));
-                    output.truncate(start.getValue());
-                }
-            }
+            Path log = OutputWatch.log(runFolder, start.getKey());
+            OutputFile.of(log).moveEnd(start.getValue(), log.resolveSibling(FILE));
         }
     }
 
@@ -66,18 +58,16 @@ public final class ThreadDumps {
         return cluster.nodes().stream()
                 .collect(
                         Collectors.toMap(
-                                node -> node, node -> log(runFolder, node).toFile().length()));
-    }
-
-    private static Path log(Path runFolder, String node) {
-        return runFolder.resolve("nodes").resolve(node).resolve("node.log");
+                                node -> node,
+                                node -> OutputFile.of(OutputWatch.log(runFolder, node)).size()));
     }
 
     /** Returns the dumps that a run has saved, by node. */
     public static Map<String, String> read(Path runFolder, Collection<String> nodes) {
         Map<String, String> dumps = new TreeMap<>();
         for (String node : nodes) {
-            try (InputStream in = Files.newInputStream(log(runFolder, node).resolveSibling(FILE))) {
+            try (InputStream in =
+                    Files.newInputStream(OutputWatch.log(runFolder, node).resolveSibling(FILE))) {
                 dumps.put(node, new String(in.readNBytes(BYTES_MAX), StandardCharsets.UTF_8));
             } catch (IOException e) {
                 // Most runs have none.

@@ -5,74 +5,79 @@ import com.google.common.base.Splitter;
 import raft.harness.cluster.Exit;
 import raft.harness.judge.Traces.Reach;
 import raft.harness.judge.Traces.Trace;
+import raft.harness.support.files.OutputFile;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Searches the nodes' log files for exceptions and for lines that match given patterns.
+ * Judges the exceptions and the forbidden lines that an {@link OutputScan} has found.
  *
  * <p>An exception is a crash only if its process ended. Many correct servers print one whenever a
  * peer hangs up, which the lab's own probes and faults provoke. Such exceptions are warnings.
  */
 public final class NodeLogs {
-    private static final int LINES_MAX = 20;
-    private static final int LAST_REPORTS = 8;
-    private static final int TRACE_BYTES_MAX = 1 << 14;
 
-    private final List<Pattern> failures;
+    private static final int LAST_REPORTS = 8;
+
     private final boolean strict;
     private final List<Judgment> crashes = new ArrayList<>();
     private final List<Judgment> matches = new ArrayList<>();
+    private final List<Judgment> doubts = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private final Map<String, String> lastExceptions = new TreeMap<>();
     private String lastOutput = "";
 
-    private NodeLogs(List<String> failures, boolean strict) {
-        this.failures = failures.stream().map(Pattern::compile).toList();
+    private NodeLogs(boolean strict) {
         this.strict = strict;
     }
 
     /**
-     * @param runFolder folder with nodes/ID/node.log
-     * @param failures regular expressions for lines that count as violations
      * @param exits the processes that ended without a signal from the lab
+     * @param ends for some nodes, the offset from which their output does not count
      * @param strict whether every uncaught exception is a crash, as in our own node, which needs
      *     all its threads
      */
-    public static NodeLogs read(
-            Path runFolder, List<String> failures, List<Exit> exits, boolean strict)
-            throws IOException {
-        var logs = new NodeLogs(failures, strict);
-        try (Stream<Path> nodes = Files.list(runFolder.resolve("nodes"))) {
-            for (Path folder : nodes.sorted().toList()) {
-                String node = folder.getFileName().toString();
-                Path log = folder.resolve("node.log");
-                if (Files.exists(log)) {
-                    logs.scan(
-                            node,
-                            log,
-                            exits.stream().filter(exit -> exit.node().equals(node)).toList());
-                }
+    public static NodeLogs of(
+            OutputScan scan, List<Exit> exits, Map<String, Long> ends, boolean strict) {
+        var logs = new NodeLogs(strict);
+        for (OutputScan.Node node : scan.finish()) {
+            logs.judge(
+                    node,
+                    exits.stream().filter(exit -> exit.node().equals(node.name)).toList(),
+                    ends.getOrDefault(node.name, Long.MAX_VALUE));
+            if (node.output.hasHoles()) {
+                logs.doubt(node.name, strict || scan.hasPatterns());
             }
         }
         return logs;
     }
 
-    /** Returns the crashes, then the lines that match a pattern; at most 20 of each. */
+    /**
+     * @param isEvidence whether a single line could be a violation
+     */
+    private void doubt(String node, boolean isEvidence) {
+        String words =
+                "the lab may have missed some output of "
+                        + node
+                        + ", which came faster than it could be read; print less";
+        if (isEvidence) {
+            doubts.add(new Judgment(Outcome.INSUFFICIENT_EVIDENCE, Rules.EVIDENCE, words));
+        } else {
+            warnings.add(words);
+        }
+    }
+
+    /** Returns at most 20 crashes and 20 lines that match a pattern, and then unread output. */
     public List<Judgment> findings() {
-        return Stream.concat(crashes.stream().limit(LINES_MAX), matches.stream()).toList();
+        return Stream.of(crashes, matches, doubts)
+                .flatMap(some -> some.stream().limit(OutputScan.LINES_MAX))
+                .toList();
     }
 
     /** Returns one sentence for each node that printed exceptions without crashing. */
@@ -90,17 +95,6 @@ public final class NodeLogs {
         return lastOutput;
     }
 
-    private static String text(Path log, long from, long to) {
-        try (InputStream in = Files.newInputStream(log)) {
-            in.skipNBytes(from);
-            return new String(
-                    in.readNBytes(Math.clamp(to - from, 0, TRACE_BYTES_MAX)),
-                    StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            return ""; // A crash also counts without its place.
-        }
-    }
-
     /**
      * Returns the last few lines with their indented frames. The process has survived earlier
      * exceptions.
@@ -111,49 +105,33 @@ public final class NodeLogs {
                 "\n", reports.subList(Math.max(0, reports.size() - LAST_REPORTS), reports.size()));
     }
 
-    private void scan(String node, Path log, List<Exit> exits) throws IOException {
+    private void judge(OutputScan.Node node, List<Exit> exits, long end) {
         for (Exit exit : exits) {
             if (!exit.provoked()) {
-                long from = Math.max(exit.logFrom(), exit.logTo() - TRACE_BYTES_MAX);
-                lastOutput = lastReports(text(log, from, exit.logTo()));
+                long from = Math.max(exit.logFrom(), exit.logTo() - OutputScan.TRACE_BYTES_MAX);
+                lastOutput = lastReports(node.output.text(from, exit.logTo()));
             }
         }
-        var uncaught = new Uncaught(node, log, exits);
-        Map<Long, String> matching = new TreeMap<>();
-        Traces.scan(
-                log,
-                trace -> {
-                    lastExceptions.put(node, trace.words());
-                    uncaught.add(trace);
-                    // The first line of a traceback does not name the exception.
-                    matching.computeIfPresent(
-                            trace.offset(),
-                            (_, line) ->
-                                    line.contains(trace.words())
-                                            ? line
-                                            : trace.words().contains(line)
-                                                    ? trace.words()
-                                                    : line + " … " + trace.words());
-                },
-                (line, offset) -> {
-                    if (matches.size() + matching.size() < LINES_MAX
-                            && failures.stream().anyMatch(one -> one.matcher(line).find())) {
-                        matching.put(offset, Traces.cut(line));
-                    }
-                });
-        matching.values()
-                .forEach(line ->
-                        matches.add(
-                                Judgment.violation(Rules.LOG_LINE, node + " " + line)
-                                        .by(node)
-                                        .withTrace(line)));
+        for (String line : node.matching.headMap(end).values()) {
+            matches.add(
+                    Judgment.violation(Rules.LOG_LINE, node.name + " " + line)
+                            .by(node.name)
+                            .withTrace(line));
+        }
+        var uncaught = new Uncaught(node, exits);
+        for (Trace trace : node.traces()) {
+            if (trace.offset() < end) {
+                lastExceptions.put(node.name, trace.words());
+                uncaught.add(trace);
+            }
+        }
         uncaught.end();
     }
 
     /** Sorts the uncaught exceptions of one node into crashes and a warning. */
     private final class Uncaught {
         private final String node;
-        private final Path log;
+        private final OutputFile output;
         private final List<Exit> exits;
 
         /** For each exit, the last exception so far that may have caused it. */
@@ -162,9 +140,10 @@ public final class NodeLogs {
         private long survivedCount;
         private Trace survived = new Trace("", Reach.LOGGED, -1);
 
-        Uncaught(String node, Path log, List<Exit> exits) {
-            this.node = node;
-            this.log = log;
+        Uncaught(OutputScan.Node printed, List<Exit> exits) {
+            this.node = printed.name;
+            this.output = printed.output;
+            this.survivedCount = strict ? 0 : printed.forgottenCount;
             this.exits = exits;
         }
 
@@ -194,17 +173,18 @@ public final class NodeLogs {
         }
 
         private void crashed(Trace trace) {
-            if (crashes.size() < LINES_MAX) {
+            if (crashes.size() < OutputScan.LINES_MAX) {
+                long end = trace.offset() + OutputScan.TRACE_BYTES_MAX;
                 crashes.add(
                         Judgment.violation(Rules.CRASH, node + " " + trace.words())
                                 .by(node)
-                                .withTrace(text(log, trace.offset(), Long.MAX_VALUE)));
+                                .withTrace(output.text(trace.offset(), end)));
             }
         }
 
         void end() {
             exits.stream().map(causes::get).filter(Objects::nonNull).forEach(this::crashed);
-            if (survivedCount > 0) {
+            if (survived.offset() >= 0) {
                 warnings.add(
                         node
                                 + (survivedCount == 1

@@ -2,12 +2,9 @@ package raft.harness.judge;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
+import raft.harness.support.files.OutputLines;
+
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,8 +38,25 @@ public final class Traces {
 
     private static final int WORDS_MAX = 500;
 
-    /** The rest of a longer line is not read. */
-    private static final int LINE_BYTES_MAX = 1 << 14;
+    /**
+     * Each line that begins a report has one of these words. Most lines have none, which spares
+     * them the patterns.
+     */
+    private static final List<String> CUES =
+            List.of(
+                    "Traceback",
+                    "Exception",
+                    "Error",
+                    "panic",
+                    "fatal",
+                    "stopped by a bug",
+                    "Segmentation fault",
+                    "terminate called",
+                    "libc++abi",
+                    "Assertion",
+                    "AddressSanitizer",
+                    ":in ",
+                    "^");
 
     /** Not printed when our node stops because its disk fails or its memory runs out. */
     private static final Pattern BUG = Pattern.compile("stopped by a bug: .*");
@@ -82,7 +96,7 @@ public final class Traces {
     private boolean inThread;
     private boolean followsCaret;
 
-    private Traces(Consumer<Trace> found) {
+    Traces(Consumer<Trace> found) {
         this.found = found;
     }
 
@@ -90,9 +104,10 @@ public final class Traces {
     public static void scan(Path log, Consumer<Trace> found, ObjLongConsumer<String> lines)
             throws IOException {
         var traces = new Traces(found);
-        eachLine(
+        OutputLines.read(
                 log,
-                (line, offset) -> {
+                (printed, offset) -> {
+                    String line = printed.stripTrailing();
                     lines.accept(line, offset);
                     traces.see(line, offset);
                 });
@@ -127,36 +142,21 @@ public final class Traces {
                 .orElse("");
     }
 
-    private static void eachLine(Path log, ObjLongConsumer<String> lines) throws IOException {
-        try (InputStream in = new BufferedInputStream(Files.newInputStream(log))) {
-            var line = new ByteArrayOutputStream();
-            byte[] chunk = new byte[1 << 16];
-            long start = 0;
-            long position = 0;
-            for (int count = in.read(chunk); count >= 0; count = in.read(chunk)) {
-                int from = 0;
-                for (int i = 0; i <= count; i++) {
-                    if (i < count && chunk[i] != '\n') {
-                        continue;
-                    }
-                    line.write(chunk, from, Math.min(i - from, LINE_BYTES_MAX - line.size()));
-                    from = i + 1;
-                    if (i < count) {
-                        lines.accept(line.toString(StandardCharsets.UTF_8).stripTrailing(), start);
-                        line.reset();
-                        start = position + from;
-                    }
-                }
-                position += count;
-            }
-            if (line.size() > 0) {
-                lines.accept(line.toString(StandardCharsets.UTF_8), start);
+    private static boolean hasCue(String line) {
+        for (String cue : CUES) {
+            if (line.contains(cue)) {
+                return true;
             }
         }
+        return false;
     }
 
-    private void see(String line, long offset) {
+    void see(String line, long offset) {
         if (open != null && continues(open, line)) {
+            return;
+        }
+        if (!hasCue(line)) {
+            followsCaret &= line.isEmpty();
             return;
         }
         Matcher bug = BUG.matcher(line);
@@ -211,7 +211,7 @@ public final class Traces {
         return true;
     }
 
-    private void close() {
+    void close() {
         if (open != null) {
             report(open.words, open.reach, open.offset);
         }
@@ -223,7 +223,8 @@ public final class Traces {
         found.accept(new Trace(cut(words), reach, offset));
     }
 
-    static String cut(String line) {
+    /** Shortens a line of output for a sentence. */
+    public static String cut(String line) {
         return line.length() <= WORDS_MAX ? line : line.substring(0, WORDS_MAX) + "…";
     }
 }

@@ -1,63 +1,53 @@
 package raft.harness.run;
 
+import raft.harness.support.files.OutputWatch;
+
 import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
-import java.util.Map;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
 
-/** Reads the nodes' logs, {@code nodes/ID/node.log}, while the nodes still write them. */
+/** Collects the nodes' lines for the triggers of a plan, from the first call on. */
 final class NodeLogTail {
-    /** If a node logs more than this between two reads, its oldest lines are left out. */
-    private static final int BYTES_MAX = 16 << 20;
+    /** If the nodes log more than this between two calls, their oldest lines are left out. */
+    private static final int CHARS_MAX = 64 << 20;
 
-    private final Path nodes;
-    private final Map<Path, Long> readBytes = new HashMap<>();
+    /** What a line costs in memory beside its text. */
+    private static final int LINE_CHARS = 48;
 
-    NodeLogTail(Path runFolder) {
-        this.nodes = runFolder.resolve("nodes");
+    private final OutputWatch watch;
+    private boolean isListening;
+
+    // Guarded by this.
+    private final Deque<String> lines = new ArrayDeque<>();
+    private long chars;
+
+    NodeLogTail(OutputWatch watch) {
+        this.watch = watch;
     }
 
     /** Returns the complete lines that were written since the last call. */
     List<String> newLines() throws IOException {
-        List<String> lines = new ArrayList<>();
-        readNew((_, line) -> lines.add(line));
-        return lines;
+        if (!isListening) {
+            isListening = true;
+            watch.add((_, _) -> (line, _) -> line.lines().forEach(this::add));
+        }
+        watch.catchUp();
+        return take();
     }
 
-    /** Passes on each such line, after the name of its node. */
-    void readNew(BiConsumer<String, String> lines) throws IOException {
-        if (Files.isDirectory(nodes)) {
-            try (Stream<Path> folders = Files.list(nodes)) {
-                for (Path folder : folders.sorted().toList()) {
-                    Path log = folder.resolve("node.log");
-                    if (Files.exists(log)) {
-                        read(log, line -> lines.accept(String.valueOf(folder.getFileName()), line));
-                    }
-                }
-            }
+    private synchronized void add(String line) {
+        lines.addLast(line);
+        chars += line.length() + LINE_CHARS;
+        while (chars > CHARS_MAX) {
+            chars -= lines.removeFirst().length() + LINE_CHARS;
         }
     }
 
-    private void read(Path log, Consumer<String> lines) throws IOException {
-        try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {
-            long from = Math.max(readBytes.getOrDefault(log, 0L), file.length() - BYTES_MAX);
-            byte[] bytes = new byte[(int) (file.length() - from)];
-            file.seek(from);
-            file.readFully(bytes);
-            int end = bytes.length;
-            while (end > 0 && bytes[end - 1] != '\n') {
-                end--;
-            }
-            readBytes.put(log, from + end);
-            new String(bytes, 0, end, StandardCharsets.UTF_8).lines().forEach(lines);
-        }
+    private synchronized List<String> take() {
+        List<String> taken = List.copyOf(lines);
+        lines.clear();
+        chars = 0;
+        return taken;
     }
 }

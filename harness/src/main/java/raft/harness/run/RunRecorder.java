@@ -53,7 +53,7 @@ final class RunRecorder {
                     + " at normal speed";
 
     private final RunContext context;
-    private final DeliveryWatch deliveries;
+    private final RunOutput output;
     private final List<Judgment> judgments = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private final GoalCounts goals = new GoalCounts();
@@ -81,11 +81,11 @@ final class RunRecorder {
     /**
      * @param asked stands for the run if its cluster does not start
      */
-    RunRecorder(RunContext context, PreparedRun asked) {
+    RunRecorder(RunContext context, PreparedRun asked, RunOutput output) {
         this.context = context;
         this.run = asked;
-        this.deliveries =
-                new DeliveryWatch(context.path(), context.policy().has(Trait.REPORTS_DELIVERIES));
+        this.output = output;
+        output.startJudging();
     }
 
     void add(Judgment error) {
@@ -194,12 +194,12 @@ final class RunRecorder {
     }
 
     private Interpreter.Observer observer(Witness nodes) {
-        var logs = new NodeLogTail(context.path());
+        NodeLogTail logs = output.newTail();
         return new Interpreter.Observer() {
             @Override
             public void observed(long timeNanos, List<NodeStatus> statuses) throws IOException {
                 nodes.observed(record, timeNanos, statuses);
-                var _ = deliveries.look();
+                var _ = output.lookAtDeliveries();
             }
 
             @Override
@@ -244,7 +244,7 @@ final class RunRecorder {
                         || !cluster.whyLost().isEmpty()
                         || nodes.isBroken()
                         || (endsAtWrongAnswer && hasShownWrongAnswer(cluster))
-                        || deliveries.isBroken();
+                        || output.hasBrokenDelivery();
         return hasEndedEarly || context.isStopped();
     }
 
@@ -306,6 +306,7 @@ final class RunRecorder {
     RecordedRun finish() {
         readElections();
         NodeLogs logs = nodeLogs();
+        warnings.addAll(output.warnings());
         boolean hasBegun = Files.exists(context.folder().historyFile());
         History history = hasBegun ? history() : null;
         if (history != null) {
@@ -363,13 +364,9 @@ final class RunRecorder {
 
     private @Nullable NodeLogs nodeLogs() {
         try {
-            ThreadDumps.separate(context.path(), outputEnds);
-            addInOrder(deliveries.look());
-            return NodeLogs.read(
-                    context.path(),
-                    context.origin().logFailures(),
-                    exits,
-                    context.policy().has(Trait.NEEDS_ALL_THREADS));
+            NodeLogs logs = output.finish(exits, outputEnds);
+            addInOrder(output.lookAtDeliveries());
+            return logs;
         } catch (IOException | UncheckedIOException e) {
             fail("the nodes' logs could not be read: " + e.getMessage());
             return null;

@@ -13,7 +13,6 @@ import raft.harness.judge.Judges;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.NodeLogs;
 import raft.harness.plan.SubjectRunDefaults;
-import raft.harness.plan.SubjectRunDefaults.Trait;
 import raft.harness.support.files.FileFormat;
 import raft.harness.support.files.Scrubber;
 import raft.harness.support.files.Secrets;
@@ -25,7 +24,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Judges a session of the shell after its cluster was closed, and completes its folder. */
 public final class SessionResults {
@@ -34,6 +35,7 @@ public final class SessionResults {
 
     private final RunFolder folder;
     private final RunParameters parameters;
+    private final RunOutput output;
     private final Secrets secrets;
     private final Consumer<String> warnings;
 
@@ -43,10 +45,12 @@ public final class SessionResults {
     public SessionResults(
             RunFolder folder,
             RunParameters parameters,
+            RunOutput output,
             Secrets secrets,
             Consumer<String> warnings) {
         this.folder = folder;
         this.parameters = parameters;
+        this.output = output;
         this.secrets = secrets;
         this.warnings = warnings;
     }
@@ -63,8 +67,9 @@ public final class SessionResults {
             @Nullable SubjectRunDefaults policy,
             SessionWaivers waivers) {
         // A mask could hide a crash, so the output is read first.
-        NodeLogs logs = policy == null ? null : nodeLogs(session, policy);
+        NodeLogs logs = policy == null ? null : nodeLogs(session);
         Scrubber.scrub(folder.path(), SavedRun.EXACT, secrets, warnings);
+        output.close();
 
         long startNanos = System.nanoTime();
         var evidence =
@@ -83,7 +88,8 @@ public final class SessionResults {
                         RunResults.tested(parameters.system(), session.version, parameters.image()),
                         RepeatCommand.of(new SavedRun(folder.path())),
                         history == null ? "" : history.header().model(),
-                        session.warnings,
+                        Stream.concat(session.warnings.stream(), output.warnings().stream())
+                                .toList(),
                         session.messages);
         Results results = new RunResults(judged, secrets).results(facts);
         write(session, results);
@@ -104,16 +110,11 @@ public final class SessionResults {
                 : "";
     }
 
-    private @Nullable NodeLogs nodeLogs(SessionRecord session, SubjectRunDefaults policy) {
+    private @Nullable NodeLogs nodeLogs(SessionRecord session) {
         try {
-            new DeliveryWatch(folder.path(), policy.has(Trait.REPORTS_DELIVERIES))
-                    .look()
-                    .forEach(session::add);
-            return NodeLogs.read(
-                    folder.path(),
-                    parameters.logFailures(),
-                    session.exits,
-                    policy.has(Trait.NEEDS_ALL_THREADS));
+            NodeLogs logs = output.finish(session.exits, Map.of());
+            output.lookAtDeliveries().forEach(session::add);
+            return logs;
         } catch (IOException | UncheckedIOException e) {
             session.add(Judgment.error("the nodes' logs could not be read: " + e.getMessage()));
             return null;

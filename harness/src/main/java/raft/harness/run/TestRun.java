@@ -136,7 +136,9 @@ public final class TestRun {
         context.saveParameters(settings);
         context.savePlan(asked.plan(), null, null);
         context.folder().setRunning(true);
-        RunRecorder recorder = new RunRecorder(context, asked);
+        var output =
+                new RunOutput(context.path(), context.origin().logFailures(), context.policy());
+        RunRecorder recorder = new RunRecorder(context, asked, output);
         try {
             try (Cluster cluster = starter.start(context.path(), context::tell)) {
                 recorder.record(new RunPreparer(context, cluster).prepare(settings), cluster);
@@ -169,6 +171,7 @@ public final class TestRun {
                     SavedRun.EXACT,
                     control.secrets,
                     line -> control.progress.accept("warning: " + line));
+            output.close();
             context.folder().setRunning(false);
         }
     }

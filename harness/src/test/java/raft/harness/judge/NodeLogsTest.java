@@ -8,11 +8,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import raft.harness.cluster.Exit;
+import raft.harness.support.files.OutputWatch;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 final class NodeLogsTest {
     private static final List<Exit> ENDED = List.of(new Exit("db1", 0, Long.MAX_VALUE));
@@ -24,7 +26,17 @@ final class NodeLogsTest {
     private NodeLogs read(String log, List<Exit> exits, String... patterns) throws IOException {
         Files.writeString(
                 Files.createDirectories(folder.resolve("nodes/db1")).resolve("node.log"), log);
-        return NodeLogs.read(folder, List.of(patterns), exits, false);
+        return judged(exits, false, patterns);
+    }
+
+    private NodeLogs judged(List<Exit> exits, boolean strict, String... patterns)
+            throws IOException {
+        var scan = new OutputScan(List.of(patterns));
+        try (var watch = OutputWatch.open(folder)) {
+            watch.add(scan);
+            watch.finish();
+            return NodeLogs.of(scan, exits, Map.of(), strict);
+        }
     }
 
     @Test
@@ -121,7 +133,7 @@ final class NodeLogsTest {
     void ourNodeNeedsAllItsThreads() throws IOException {
         read("Exception in thread \"apply\" java.lang.AssertionError\n", List.of());
 
-        assertThat(NodeLogs.read(folder, List.of(), List.of(), true).findings())
+        assertThat(judged(List.of(), true).findings())
                 .extracting(Judgment::rule)
                 .containsExactly(Rules.CRASH);
     }

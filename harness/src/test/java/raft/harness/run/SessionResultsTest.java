@@ -83,6 +83,8 @@ final class SessionResultsTest {
                 new SessionResults(
                                 folder,
                                 RunParameters.ofSession(origin, 1, 1),
+                                new RunOutput(
+                                        folder.path(), List.of(), SubjectRunDefaults.SIMULATED),
                                 new Secrets(),
                                 _ -> {})
                         .save(

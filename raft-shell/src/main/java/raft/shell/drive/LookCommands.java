@@ -1,5 +1,7 @@
 package raft.shell.drive;
 
+import com.google.common.collect.EvictingQueue;
+
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
@@ -14,6 +16,8 @@ import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Transition;
 import raft.harness.faults.FaultEffect;
 import raft.harness.subject.follow.FollowedCluster;
+import raft.harness.support.files.OutputLines;
+import raft.harness.support.files.OutputWatch;
 import raft.shell.command.DurationOption;
 import raft.shell.command.Verb;
 import raft.shell.live.LiveCluster;
@@ -35,6 +39,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -254,13 +259,14 @@ public final class LookCommands {
                                 + " that started it");
             }
             Path run = host == null ? cluster().folder() : Path.of(host.record());
-            Path file = run.resolve("nodes").resolve(name).resolve("node.log");
+            Path file = OutputWatch.log(run, name);
             if (!Files.exists(file)) {
                 throw new UsageException(name + " has not written anything yet");
             }
-            List<String> lines = session().secrets().mask(Files.readString(file)).lines().toList();
+            Queue<String> lines = EvictingQueue.create(count);
+            OutputLines.read(file, (line, _) -> lines.add(line));
             long at = Files.size(file);
-            sayLast(lines);
+            sayLast(lines.stream().map(session().secrets()::mask).toList());
             try {
                 while (follow) {
                     at = copy(file, at);
@@ -312,8 +318,9 @@ public final class LookCommands {
         private long copy(Path file, long from) throws IOException {
             try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
                 long size = in.length();
+                // The file shrinks if it loses its middle.
                 if (size <= from) {
-                    return from;
+                    return size;
                 }
                 byte[] fresh = new byte[(int) Math.min(1 << 20, size - from)];
                 in.seek(from);

@@ -9,6 +9,7 @@ import raft.harness.explain.report.SavedRun;
 import raft.harness.judge.Judgment;
 import raft.harness.plan.SubjectRunDefaults;
 import raft.harness.run.RunFolder;
+import raft.harness.run.RunOutput;
 import raft.harness.run.SessionRecord;
 import raft.harness.run.SessionResults;
 import raft.harness.run.SessionWaivers;
@@ -34,6 +35,7 @@ final class SessionFolder {
     private final RunFolder folder;
     private final Session.Origin origin;
     private final RunParameters parameters;
+    private final RunOutput output;
     private final Secrets secrets;
     private final Consumer<String> warnings;
 
@@ -59,6 +61,15 @@ final class SessionFolder {
         this.secrets = subject == null ? new Secrets() : subject.choice().nodes().newSecrets();
         this.warnings = warnings;
         folder.save(SavedRun.TEST, FileFormat.TEST, parameters);
+        this.output =
+                new RunOutput(
+                        path(),
+                        parameters.logFailures(),
+                        subject == null ? null : subject.policy());
+        // A simulation may go back in time, which undoes what its nodes have printed.
+        if (hasRealNodes()) {
+            output.startJudging();
+        }
     }
 
     private RunParameters.Origin described(String version, String kind) {
@@ -164,6 +175,6 @@ final class SessionFolder {
     }
 
     private SessionResults results() {
-        return new SessionResults(folder, parameters, secrets, warnings);
+        return new SessionResults(folder, parameters, output, secrets, warnings);
     }
 }

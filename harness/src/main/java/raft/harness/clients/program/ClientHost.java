@@ -1,6 +1,7 @@
 package raft.harness.clients.program;
 
 import raft.harness.cluster.Timeline;
+import raft.harness.support.files.OutputPipe;
 import raft.harness.support.os.Signal;
 
 import java.io.IOException;
@@ -18,7 +19,8 @@ public interface ClientHost {
                 @Override
                 public Process start(ProcessBuilder command, String node, Path folder)
                         throws IOException {
-                    return ProcessGuard.LAB.start(command, node, folder);
+                    return OutputPipe.start(
+                            command, piped -> ProcessGuard.LAB.start(piped, node, folder));
                 }
 
                 @Override
@@ -34,7 +36,7 @@ public interface ClientHost {
 
     Timeline timeline();
 
-    /** Starts a process that cannot outlive the lab. */
+    /** Starts a process that cannot outlive the lab. Its standard error must go to a file. */
     Process start(ProcessBuilder command, String node, Path folder) throws IOException;
 
     /** Starts a process that ends by itself. */

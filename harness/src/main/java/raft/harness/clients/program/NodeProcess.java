@@ -1,16 +1,16 @@
 package raft.harness.clients.program;
 
 import raft.harness.judge.Traces;
+import raft.harness.support.files.OutputFile;
+import raft.harness.support.files.OutputWatch;
 import raft.harness.support.os.Signal;
 
 import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -20,11 +20,10 @@ import java.util.concurrent.TimeUnit;
  */
 public final class NodeProcess {
     private static final long KILL_MILLIS = 5_000;
-    private static final int LOG_TAIL_BYTES = 64 << 10;
 
     private final ClientHost host;
     private final Process process;
-    private final Path log;
+    private final OutputFile log;
     private final OutputStream input;
     public final MessageReader output;
 
@@ -42,7 +41,7 @@ public final class NodeProcess {
             ClientHost host, Program program, String node, Path folder, Path directory, Path log)
             throws IOException {
         this.host = host;
-        this.log = log;
+        this.log = OutputFile.of(log);
         Files.createDirectories(log.getParent());
         this.process =
                 host.start(
@@ -66,17 +65,8 @@ public final class NodeProcess {
                         folder,
                         Path.of("").toAbsolutePath(),
                         clientLog(folder, node));
-        client.output.divertTo(client::appendToLog);
+        client.output.divertTo(line -> client.log.append(line + "\n"));
         return client;
-    }
-
-    private void appendToLog(String line) {
-        try {
-            Files.writeString(
-                    log, line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-        } catch (IOException e) {
-            // The client works without its log.
-        }
     }
 
     /** Returns the file with everything that the clients of a node print on standard error. */
@@ -86,7 +76,7 @@ public final class NodeProcess {
 
     /** Returns the file with everything that the processes of a node print on standard error. */
     public static Path log(Path folder, String node) {
-        return folder.resolve("nodes/" + node + "/node.log");
+        return OutputWatch.log(folder, node);
     }
 
     public long pid() {
@@ -120,6 +110,7 @@ public final class NodeProcess {
         // This is harmless if the process has just ended.
         signal(Signal.KILL);
         waitFor(KILL_MILLIS);
+        var _ = log.size(); // The pipe may hold its last words.
     }
 
     /** Returns whether the process ended in time. */
@@ -160,32 +151,14 @@ public final class NodeProcess {
 
     /** Returns a clause if the program has printed its init_ok into its log, or else "". */
     String misplacedAnswer() {
-        return tail(log, 0, log.toFile().length()).contains("\"init_ok\"")
+        return log.lastText(0).contains("\"init_ok\"")
                 ? "; it printed init_ok on standard error, but messages must go to standard output,"
                         + " with a flush after each"
                 : "";
     }
 
     private String lastWords() {
-        List<String> lines =
-                tail(log, 0, log.toFile().length())
-                        .lines()
-                        .filter(line -> !line.isBlank())
-                        .toList();
+        List<String> lines = log.lastLines();
         return lines.isEmpty() ? "" : Excerpt.of(cause(lines));
-    }
-
-    /**
-     * Returns the text between two offsets of a log, or "" on errors. Longer text is cut to its
-     * last 64 KiB.
-     */
-    public static String tail(Path log, long from, long to) {
-        long start = Math.max(from, to - LOG_TAIL_BYTES);
-        try (InputStream in = Files.newInputStream(log)) {
-            in.skipNBytes(start);
-            return new String(in.readNBytes((int) (to - start)), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            return "";
-        }
     }
 }

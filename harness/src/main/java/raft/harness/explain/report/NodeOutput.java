@@ -6,6 +6,7 @@ import raft.harness.judge.DeliveryRules;
 import raft.harness.judge.Traces;
 import raft.harness.support.files.FileFormat;
 import raft.harness.support.files.OutputTimes;
+import raft.harness.support.files.OutputWatch;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -79,7 +80,7 @@ final class NodeOutput {
     }
 
     static Path file(Path runFolder, String node) {
-        return runFolder.resolve("nodes").resolve(node).resolve("node.log");
+        return OutputWatch.log(runFolder, node);
     }
 
     /**

@@ -7,6 +7,7 @@ import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
+import raft.harness.real.docker.engine.EngineLog;
 import raft.harness.support.files.SecretFreeText;
 import raft.harness.support.files.SecretVariables;
 import raft.harness.support.os.OperatingSystem;
@@ -473,7 +474,8 @@ public final class ComposeFile {
             service.remove(REPLACED);
             service.put("container_name", site.container(name));
             service.put("restart", "no");
-            service.putObject("logging").put("driver", "json-file");
+            ObjectNode logging = service.putObject("logging").put("driver", "json-file");
+            EngineLog.OPTIONS.forEach(logging.putObject("options")::put);
             add(service, "labels", site.labels());
             // Compose names such an image after the run, so no later run can use it. The labels let
             // the lab remove it.

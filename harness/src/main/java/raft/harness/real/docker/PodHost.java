@@ -17,6 +17,7 @@ import raft.harness.real.host.NodeControl;
 import raft.harness.real.host.NodeHost;
 import raft.harness.real.host.OpenPort;
 import raft.harness.real.host.Shell;
+import raft.harness.support.files.OutputFile;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -200,8 +201,8 @@ final class PodHost implements NodeHost, NodeControl {
     }
 
     @Override
-    public long outputBytes(boolean complete) {
-        return complete ? pod.log().completeSize() : pod.log().size();
+    public OutputFile output(boolean complete) {
+        return complete ? pod.log().complete() : pod.log().output();
     }
 
     @Override

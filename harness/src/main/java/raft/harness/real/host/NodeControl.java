@@ -2,6 +2,8 @@ package raft.harness.real.host;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.support.files.OutputFile;
+
 /**
  * Controls the process of one node. It proves nothing; {@link NodeProcess} does that. A method that
  * fails throws an unchecked exception.
@@ -50,11 +52,11 @@ public interface NodeControl {
     String pauseEvidence();
 
     /**
-     * Returns the size of the node's text output.
+     * Returns the node's text output.
      *
      * @param complete whether to wait for everything that an ended process has printed
      */
-    long outputBytes(boolean complete);
+    OutputFile output(boolean complete);
 
     /** Returns the limits of processor time and memory, or null if they cannot be changed. */
     @Nullable Limits limits();

@@ -8,6 +8,7 @@ import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultOutcome.Status;
 import raft.harness.faults.Findings;
 import raft.harness.real.host.NodeControl.State;
+import raft.harness.support.files.OutputFile;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -334,7 +335,7 @@ final class NodeProcess {
      * without such a fault.
      */
     synchronized void provoke() {
-        provokedFrom = provokedFrom < 0 ? control.outputBytes(false) : provokedFrom;
+        provokedFrom = provokedFrom < 0 ? control.output(false).size() : provokedFrom;
     }
 
     boolean isRunning() {
@@ -564,7 +565,11 @@ final class NodeProcess {
 
     private void noteExit() {
         if (!accounted) {
-            exits.add(new Exit(host.node(), logBytesAtStart, control.outputBytes(true)));
+            OutputFile output = control.output(true);
+            if (provokedFrom < 0) {
+                output.keepPresent();
+            }
+            exits.add(new Exit(host.node(), logBytesAtStart, output.size()));
             accounted = true;
         }
     }
@@ -579,10 +584,10 @@ final class NodeProcess {
         if (isSpoiled) {
             provoke();
         } else if (provokedFrom >= 0 && !isEndangered.getAsBoolean()) {
-            exits.add(new Exit(host.node(), provokedFrom, control.outputBytes(true), true));
+            exits.add(new Exit(host.node(), provokedFrom, control.output(true).size(), true));
             provokedFrom = -1;
         }
-        logBytesAtStart = control.outputBytes(false);
+        logBytesAtStart = control.output(false).size();
 
         control.start();
         restarts.accept(host.node());

@@ -3,13 +3,13 @@ package raft.harness.real.netns;
 import raft.harness.clients.program.NodeProcess;
 import raft.harness.cluster.ClusterReport;
 import raft.harness.cluster.Exit;
+import raft.harness.judge.Traces;
+import raft.harness.support.files.OutputFile;
+import raft.harness.support.files.OutputLines;
 
 import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BooleanSupplier;
@@ -68,12 +68,8 @@ public final class DiskLimits {
 
     /** See {@link raft.harness.real.host.Hosts#whatItSaid}. */
     public String lastWords() {
-        List<String> lines =
-                NodeProcess.tail(log, 0, log.toFile().length())
-                        .lines()
-                        .filter(line -> !line.isBlank())
-                        .toList();
-        String last = lines.isEmpty() ? "" : NodeProcess.cause(lines).strip();
+        List<String> lines = OutputFile.of(log).lastLines();
+        String last = lines.isEmpty() ? "" : Traces.cut(NodeProcess.cause(lines).strip());
         String hindrance = inLog();
         return (last.isEmpty() ? "; it printed nothing" : "; its last log line: " + last)
                 + " (log: "
@@ -116,26 +112,26 @@ public final class DiskLimits {
 
     /** Returns the first limit that the node's output names, and the remedy; or "". */
     private String inLog() {
-        try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
-            return lines.map(this::inText)
-                    .filter(reason -> !reason.isEmpty())
-                    .findFirst()
-                    .orElse("");
-        } catch (IOException | UncheckedIOException e) {
-            return "";
-        }
-    }
-
-    private String inLastWords(Exit exit) {
-        try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {
-            long start = Math.max(exit.logFrom(), exit.logTo() - TAIL_BYTES);
-            byte[] bytes = new byte[(int) Math.max(0, exit.logTo() - start)];
-            file.seek(start);
-            file.readFully(bytes);
-            return inText(new String(bytes, StandardCharsets.ISO_8859_1));
+        List<String> found = new ArrayList<>();
+        var _ = OutputFile.of(log).size(); // The pipe may hold the newest lines.
+        try {
+            OutputLines.read(
+                    log,
+                    (line, _) -> {
+                        String reason = found.isEmpty() ? inText(line) : "";
+                        if (!reason.isEmpty()) {
+                            found.add(reason);
+                        }
+                    });
         } catch (IOException e) {
             return "";
         }
+        return found.isEmpty() ? "" : found.getFirst();
+    }
+
+    private String inLastWords(Exit exit) {
+        long start = Math.max(exit.logFrom(), exit.logTo() - TAIL_BYTES);
+        return inText(OutputFile.of(log).text(start, exit.logTo()));
     }
 
     private String inText(String output) {

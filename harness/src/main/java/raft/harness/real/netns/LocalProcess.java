@@ -6,7 +6,8 @@ import raft.harness.clients.program.Signals;
 import raft.harness.cluster.ScaledClock;
 import raft.harness.real.host.Limits;
 import raft.harness.real.host.NodeControl;
-import raft.harness.support.files.OutputTimes;
+import raft.harness.support.files.OutputFile;
+import raft.harness.support.files.OutputPipe;
 import raft.harness.support.os.OperatingSystem;
 import raft.harness.support.os.Signal;
 
@@ -34,8 +35,7 @@ final class LocalProcess implements NodeControl {
 
     private final NodeCommand command;
     private final List<String> entry;
-    private final Path log;
-    private final ScaledClock clock;
+    private final OutputFile output;
 
     // Guarded by this.
     private @Nullable Process process;
@@ -49,9 +49,10 @@ final class LocalProcess implements NodeControl {
     LocalProcess(NodeCommand command, List<String> entry, ScaledClock clock) throws IOException {
         this.command = command;
         this.entry = entry;
-        this.clock = clock;
-        this.log = command.log();
-        Files.createDirectories(log.getParent());
+
+        this.output = OutputFile.of(command.log());
+        Files.createDirectories(command.log().getParent());
+        output.stampWith(clock::utcNanos);
     }
 
     NodeCommand command() {
@@ -66,8 +67,7 @@ final class LocalProcess implements NodeControl {
     @Override
     public synchronized void start() {
         try {
-            process = command.builder(this::entering).start();
-            OutputTimes.follow(log, clock::utcNanos, process::isAlive);
+            process = OutputPipe.start(command.builder(this::entering), ProcessBuilder::start);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -232,8 +232,8 @@ final class LocalProcess implements NodeControl {
     }
 
     @Override
-    public long outputBytes(boolean complete) {
-        return log.toFile().length();
+    public OutputFile output(boolean complete) {
+        return output;
     }
 
     @Override

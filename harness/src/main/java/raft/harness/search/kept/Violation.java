@@ -5,15 +5,14 @@ import raft.harness.explain.report.RunParameters;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Rules;
+import raft.harness.support.files.OutputLines;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -93,13 +92,12 @@ public record Violation(
                     all.map(node -> node.resolve("node.log"))
                             .filter(Files::isRegularFile)
                             .toList()) {
-                try (var lines =
-                        new BufferedReader(
-                                new InputStreamReader(
-                                        Files.newInputStream(log), StandardCharsets.UTF_8))) {
-                    if (lines.lines().anyMatch(pattern.asPredicate())) {
-                        return true;
-                    }
+                var isFound = new AtomicBoolean();
+                OutputLines.read(
+                        log,
+                        (line, _) -> isFound.set(isFound.get() || pattern.matcher(line).find()));
+                if (isFound.get()) {
+                    return true;
                 }
             }
         }

@@ -23,6 +23,8 @@ import raft.harness.search.SearchListener;
 import raft.harness.search.warm.ProcessRunPool;
 import raft.harness.search.warm.ScenarioRunner;
 import raft.harness.support.files.FileFormat;
+import raft.harness.support.files.OutputTimes;
+import raft.harness.support.files.OutputWatch;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -169,12 +171,16 @@ final class CounterfactualReplays {
         if (breakpoint == null || replay == null) {
             return;
         }
-        Path log = Path.of("nodes", breakpoint.node(), "node.log");
-        long start = Files.mismatch(original.folder().resolve(log), replay.folder().resolve(log));
-        if (start < 0) {
+        Path plain = OutputWatch.log(original.folder(), breakpoint.node());
+        Path dumped = OutputWatch.log(replay.folder(), breakpoint.node());
+        long start = Files.mismatch(plain, dumped);
+        // After a cut, the logs also differ elsewhere.
+        if (start < 0
+                || !OutputTimes.isBeforeCuts(plain, start)
+                || !OutputTimes.isBeforeCuts(dumped, start)) {
             return;
         }
-        try (InputStream output = Files.newInputStream(replay.folder().resolve(log))) {
+        try (InputStream output = Files.newInputStream(dumped)) {
             output.skipNBytes(start);
             String stacks = new String(output.readNBytes(DUMP_BYTES_MAX), StandardCharsets.UTF_8);
             keep(

@@ -1,135 +1,127 @@
 package raft.harness.support.files;
 
-import java.io.Closeable;
-import java.io.File;
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * Records when a node's output grew, in a file beside its log. The log itself stays as the node
- * wrote it, and the node never waits for the lab.
+ * Records when an {@link OutputFile} grew, in a file beside it.
  *
  * <p>Each line has the size of the log ("bytes") and the time at which it had that size ("utc"), in
- * microseconds on the clock of the cluster.
+ * microseconds on the clock of the cluster. If the log lacks some output, the first line has the
+ * size of its whole beginning ("cutAt").
  */
-public final class OutputTimes implements Closeable {
+public final class OutputTimes {
     public static final String FILE = "output.jsonl";
 
-    private static final long BUSY_PAUSE_MILLIS = 2;
-    private static final long QUIET_PAUSE_MILLIS = 10;
+    /** Without a limit, the times of short lines would need far more room than the lines. */
+    private static final int STAMPS_MAX = 16_000;
 
-    /** After so many looks without news, the nodes count as quiet. */
-    private static final int LOOKS_UNTIL_QUIET = 1_000;
+    private record Stamp(long offset, long utcMicros) {}
 
-    private final File log;
-    private final OutputStream out;
-    private boolean isBegun;
-    private long bytes;
+    private final Path file;
+    private final List<Stamp> stamps = new ArrayList<>();
+    private @Nullable OutputStream out;
 
-    /** Continues the times of a log. */
-    public OutputTimes(Path log) throws IOException {
+    OutputTimes(Path log) {
+        this.file = log.resolveSibling(FILE);
+    }
+
+    /** Returns whether the log of a saved run lacks nothing up to this position. */
+    public static boolean isBeforeCuts(Path log, long position) throws IOException {
         Path file = log.resolveSibling(FILE);
-        Files.createDirectories(file.toAbsolutePath().getParent());
-        this.log = log.toFile();
-        this.out =
-                Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-        this.isBegun = Files.size(file) > 0;
-    }
-
-    /**
-     * Watches a log until its process has ended.
-     *
-     * @param utcNanos the clock of the cluster
-     */
-    public static void follow(Path log, LongSupplier utcNanos, BooleanSupplier isAlive)
-            throws IOException {
-        Follower.LOGS.add(new Followed(new OutputTimes(log), utcNanos, isAlive));
-    }
-
-    private record Followed(OutputTimes times, LongSupplier utcNanos, BooleanSupplier isAlive) {}
-
-    /** One thread watches all logs, because its wake-ups cost more than its looks. */
-    private static final class Follower {
-        static final BlockingQueue<Followed> LOGS = new LinkedBlockingQueue<>();
-
-        static {
-            Thread.ofPlatform().daemon().name("output").start(Follower::follow);
+        if (!Files.exists(file)) {
+            return true;
         }
+        try (Stream<String> lines = Files.lines(file)) {
+            return lines.limit(1)
+                    .map(JsonMapper.shared()::readTree)
+                    .allMatch(first -> position < first.path("cutAt").asLong(Long.MAX_VALUE));
+        }
+    }
 
-        private static void follow() {
-            List<Followed> all = new ArrayList<>();
-            int quietCount = LOOKS_UNTIL_QUIET;
-            try {
-                while (true) {
-                    if (all.isEmpty()) {
-                        all.add(LOGS.take());
-                    }
-                    LOGS.drainTo(all);
-                    quietCount = look(all) ? 0 : Math.min(quietCount + 1, LOOKS_UNTIL_QUIET);
-                    Thread.sleep(
-                            quietCount < LOOKS_UNTIL_QUIET
-                                    ? BUSY_PAUSE_MILLIS
-                                    : QUIET_PAUSE_MILLIS);
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
+    /** Notes that the output had this size at this time. */
+    void note(long size, long utcNanos, OutputParts parts) throws IOException {
+        stamps.add(new Stamp(size, utcNanos / 1_000));
+        if (stamps.size() > STAMPS_MAX) {
+            thinOut();
+            rewrite(parts);
+            return;
+        }
+        if (out == null) {
+            out = new FileOutputStream(file.toFile(), true);
+        }
+        out.write(line(stamps.size() - 1, parts).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Drops the quarter of the stamps that their successors replace with the least error. */
+    private void thinOut() {
+        Set<Stamp> dropped = new HashSet<>();
+        IntStream.range(0, stamps.size() - 1)
+                .boxed()
+                .sorted(
+                        Comparator.comparingLong(
+                                at -> stamps.get(at + 1).utcMicros - stamps.get(at).utcMicros))
+                .limit(STAMPS_MAX / 4)
+                .forEach(at -> dropped.add(stamps.get(at)));
+        stamps.removeIf(dropped::contains);
+    }
+
+    /** Brings the file up to date after a cut. */
+    void rewrite(OutputParts parts) throws IOException {
+        if (stamps.isEmpty()) {
+            return;
+        }
+        // The first stamp in a gap still tells the time of the lines before the gap.
+        List<Stamp> all = List.copyOf(stamps);
+        stamps.clear();
+        long previous = -1;
+        for (Stamp stamp : all) {
+            long position = parts.position(stamp.offset);
+            if (position > previous) {
+                stamps.add(stamp);
             }
+            previous = position;
         }
 
-        /** Drops the logs of ended processes. Returns whether any log has grown. */
-        private static boolean look(List<Followed> all) {
-            boolean hasGrown = false;
-            for (Followed one : List.copyOf(all)) {
-                boolean isAlive = one.isAlive.getAsBoolean();
-                hasGrown |= one.times.look(one.utcNanos.getAsLong());
-                if (!isAlive) {
-                    one.times.close();
-                    all.remove(one);
-                }
-            }
-            return hasGrown;
+        var text = new StringBuilder();
+        for (int at = 0; at < stamps.size(); at++) {
+            text.append(line(at, parts));
         }
+        close();
+        out = new FileOutputStream(file.toFile());
+        out.write(text.toString().getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Stamps what was printed since the last look. Returns whether there was anything. */
-    public boolean look(long utcNanos) {
-        return note(log.length(), utcNanos);
+    private String line(int at, OutputParts parts) {
+        Stamp stamp = stamps.get(at);
+        String fields = "\"bytes\":" + parts.position(stamp.offset) + ",\"utc\":" + stamp.utcMicros;
+        if (at > 0) {
+            return "{" + fields + "}\n";
+        }
+        String cut = parts.isCut() ? ",\"cutAt\":" + parts.firstCut() : "";
+        return FileFormat.OUTPUT_LINES.stampedLine("{" + fields + cut + "}\n");
     }
 
-    /** Like {@link #look}, for a size that the log had at that time. */
-    public boolean note(long size, long utcNanos) {
-        if (size <= bytes) {
-            return false;
-        }
-        bytes = size;
-        String line = "{\"bytes\":" + size + ",\"utc\":" + utcNanos / 1_000 + "}\n";
-        try {
-            out.write(
-                    (isBegun ? line : FileFormat.OUTPUT_LINES.stampedLine(line))
-                            .getBytes(StandardCharsets.UTF_8));
-            isBegun = true;
-        } catch (IOException e) {
-            // A full disk must not stop the run; the writer of the history reports it.
-        }
-        return true;
-    }
-
-    @Override
-    public void close() {
-        try {
-            out.close();
-        } catch (IOException e) {
-            // Nothing is buffered, so nothing is lost.
+    void close() throws IOException {
+        OutputStream open = out;
+        out = null;
+        if (open != null) {
+            open.close();
         }
     }
 }

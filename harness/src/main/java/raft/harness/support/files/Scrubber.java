@@ -47,6 +47,10 @@ public final class Scrubber {
                 }
             } else if (Files.isRegularFile(path)) {
                 scrubFile(path, secrets);
+                OutputFile output = OutputFile.find(path);
+                if (output != null) {
+                    output.maskCuts(secrets);
+                }
             }
         } catch (IOException | UncheckedIOException e) {
             warnings.accept(path + " may still contain a secret (" + e + "); do not share it");

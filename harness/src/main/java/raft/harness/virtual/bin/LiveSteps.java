@@ -5,11 +5,11 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.clients.program.Message;
 import raft.harness.clients.program.NodeProcess;
 import raft.harness.clients.program.Program;
+import raft.harness.support.files.OutputFile;
 import raft.harness.support.os.Signal;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -221,7 +221,7 @@ public class LiveSteps implements StepNode {
         kill();
         hangs = false;
         disk.erase();
-        Files.write(NodeProcess.log(folder, node), new byte[0]);
+        OutputFile.of(NodeProcess.log(folder, node)).clear();
     }
 
     @Override

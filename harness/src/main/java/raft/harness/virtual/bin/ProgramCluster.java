@@ -29,6 +29,7 @@ import raft.harness.judge.SelfChecking;
 import raft.harness.judge.Traces;
 import raft.harness.plan.Keyed;
 import raft.harness.plan.Keyed.Purpose;
+import raft.harness.support.files.OutputFile;
 import raft.harness.traffic.messages.ClusterObserver;
 import raft.harness.traffic.messages.MessageLog;
 import raft.harness.traffic.messages.UserFieldNames;
@@ -55,9 +56,6 @@ import java.util.function.Consumer;
  * uses the real clock, {@link StepCluster} jumps from event to event.
  */
 abstract class ProgramCluster implements Cluster, Inspection, SelfChecking, Overheard.Source {
-    /** Limit for what a node prints on standard error, so that it cannot fill the disk. */
-    private static final long LOG_BYTES_MAX = 1 << 30;
-
     final ProgramSettings settings;
     final List<ProgramNode> nodes = new ArrayList<>();
     final TreeSet<Event> agenda = new TreeSet<>();
@@ -271,7 +269,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking, Over
     /** Records an error of a program. The run then ends early. */
     final void broken(String node, String problem) {
         Path log = NodeProcess.log(settings.folder(), node);
-        String trace = Traces.fromLastFatal(NodeProcess.tail(log, 0, log.toFile().length()));
+        String trace = Traces.fromLastFatal(OutputFile.of(log).lastText(0));
         broken(Judgment.violation(Rules.PROGRAM, node + " " + problem).by(node).withTrace(trace));
     }
 
@@ -330,18 +328,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking, Over
                 }
             }
             case Event.Change(Event.FaultChange change) -> processFaults.turn(change);
-            case Event.Look() -> {
-                nodes.forEach(this::limitLog);
-                completions.addLast(new Completion.Observation(look()));
-            }
-        }
-    }
-
-    private void limitLog(ProgramNode node) {
-        if (NodeProcess.log(settings.folder(), node.name()).toFile().length() > LOG_BYTES_MAX) {
-            broken(
-                    node.name(),
-                    "prints endless text on standard error: its log file is larger than" + " 1 GB");
+            case Event.Look() -> completions.addLast(new Completion.Observation(look()));
         }
     }
 

@@ -24,10 +24,10 @@ import raft.harness.plan.ScenarioGenerator;
 import raft.harness.plan.SimOptions;
 import raft.harness.run.TransitionFile;
 import raft.harness.support.files.FileTools;
+import raft.harness.support.files.OutputFile;
 import raft.harness.virtual.sim.NodeCode;
 import raft.harness.virtual.sim.SimRun;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -93,15 +93,14 @@ public final class ProgramRuns {
     private StepNode apart(ProgramNode node) {
         Path folder = temporaryFolder();
         return new LiveSteps(program, node.name(), folder, abilities.disk(), false) {
-            private final File log = NodeProcess.log(folder, node.name()).toFile();
+            private final OutputFile log = OutputFile.of(NodeProcess.log(folder, node.name()));
             private long readBytes;
 
             @Override
             public Answer step(String line) {
                 Answer answer = super.step(line);
-                long size = log.length();
-                String stderr =
-                        size > readBytes ? NodeProcess.tail(log.toPath(), readBytes, size) : "";
+                long size = log.size();
+                String stderr = size > readBytes ? log.excerpt(readBytes) : "";
                 readBytes = size;
                 return new Answer(answer.messages(), answer.problem(), stderr);
             }

@@ -14,7 +14,7 @@ import raft.harness.cluster.ScaledClock;
 import raft.harness.faults.Needs;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Rules;
-import raft.harness.support.files.OutputTimes;
+import raft.harness.support.files.OutputFile;
 import raft.harness.support.os.Signal;
 
 import java.io.IOException;
@@ -303,13 +303,12 @@ public final class RealTimeCluster extends ProgramCluster {
     void start(ProgramNode node) {
         node.mayEnd = node.failingCount > 0;
         node.started(utcMillis());
+        OutputFile output = OutputFile.of(NodeProcess.log(settings.folder(), node.name()));
+        output.stampWith(clock::utcNanos);
         NodeProcess process;
         try {
             process = new NodeProcess(machines.program(node), node.name(), settings.folder());
-            OutputTimes.follow(
-                    NodeProcess.log(settings.folder(), node.name()),
-                    clock::utcNanos,
-                    process::isAlive);
+            output.stamp(clock.utcNanos());
         } catch (IOException e) {
             broken(node.name(), "could not be started: " + e.getMessage());
             return;

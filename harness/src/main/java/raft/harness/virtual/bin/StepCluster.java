@@ -12,7 +12,7 @@ import raft.harness.faults.GoalCounts;
 import raft.harness.plan.Keyed;
 import raft.harness.plan.Keyed.Purpose;
 import raft.harness.plan.coverage.Coverage;
-import raft.harness.support.files.OutputTimes;
+import raft.harness.support.files.OutputFile;
 import raft.harness.traffic.messages.NodeState;
 import raft.harness.traffic.messages.ReportedStateRules;
 import raft.harness.virtual.sim.Steppable;
@@ -57,7 +57,7 @@ public class StepCluster extends ProgramCluster implements Steppable {
         final StepNode steps;
         final ArrayDeque<Event.What> held = new ArrayDeque<>();
         final StringBuilder stderr = new StringBuilder();
-        final @Nullable OutputTimes outputTimes;
+        final @Nullable OutputFile output;
         boolean running;
 
         /** Number of the newest timer. Wake-ups of older timers are ignored. */
@@ -69,9 +69,9 @@ public class StepCluster extends ProgramCluster implements Steppable {
         /** When the program wants to be woken, on its own clock. */
         long wakeMillis = Long.MAX_VALUE;
 
-        Seat(StepNode steps, @Nullable OutputTimes outputTimes) {
+        Seat(StepNode steps, @Nullable OutputFile output) {
             this.steps = steps;
-            this.outputTimes = outputTimes;
+            this.output = output;
         }
     }
 
@@ -90,10 +90,7 @@ public class StepCluster extends ProgramCluster implements Steppable {
         this.reportedStateRules = new ReportedStateRules(nodes, rules, settings.chapter());
         for (ProgramNode node : nodes) {
             Path log = NodeProcess.log(settings.folder(), node.name());
-            seats.add(
-                    new Seat(
-                            steps.apply(node),
-                            settings.isRecorded() ? new OutputTimes(log) : null));
+            seats.add(new Seat(steps.apply(node), settings.isRecorded() ? created(log) : null));
         }
         for (ProgramNode node : nodes) {
             if (brokenRules().isEmpty()) {
@@ -186,11 +183,17 @@ public class StepCluster extends ProgramCluster implements Steppable {
                 && nodes.stream().anyMatch(one -> one.life() > 1);
     }
 
+    private static OutputFile created(Path log) throws IOException {
+        OutputFile output = OutputFile.of(log);
+        output.create();
+        return output;
+    }
+
     private void take(ProgramNode node, StepNode.Answer answer) {
         seat(node).stderr.append(answer.stderr());
-        OutputTimes times = seat(node).outputTimes;
-        if (times != null) {
-            var _ = times.look(nowNanos);
+        OutputFile output = seat(node).output;
+        if (output != null) {
+            output.stamp(nowNanos);
         }
         for (Message message : answer.messages()) {
             digest = Keyed.mix(digest ^ message.line().hashCode());
@@ -325,8 +328,8 @@ public class StepCluster extends ProgramCluster implements Steppable {
         trace = null;
         for (Seat seat : seats) {
             seat.steps.close();
-            if (seat.outputTimes != null) {
-                seat.outputTimes.close();
+            if (seat.output != null) {
+                seat.output.close();
             }
         }
         super.close();

@@ -2,7 +2,6 @@ package raft.harness.virtual.scheduled;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
@@ -16,12 +15,4 @@ record Launch(
         List<String> words,
         SortedMap<String, String> variables,
         String folder,
-        @Nullable Path log) {
-    /** Returns the file to which a command appends its standard error, or null. */
-    static @Nullable Path logOf(ProcessBuilder command) {
-        File log =
-                (command.redirectErrorStream() ? command.redirectOutput() : command.redirectError())
-                        .file();
-        return log == null ? null : log.toPath();
-    }
-}
+        @Nullable Path log) {}

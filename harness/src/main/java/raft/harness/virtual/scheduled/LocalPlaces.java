@@ -9,6 +9,7 @@ import raft.harness.cluster.Exit;
 import raft.harness.real.netns.LocalHost;
 import raft.harness.real.netns.LocalHosts;
 import raft.harness.real.netns.NodeCommand;
+import raft.harness.support.files.OutputPipe;
 import raft.harness.support.files.ShellWords;
 import raft.harness.support.os.OperatingSystem;
 
@@ -138,7 +139,7 @@ public final class LocalPlaces extends Places {
                 restored.moved(
                         Objects.requireNonNullElse(command.directory(), new File(""))
                                 .getAbsolutePath()),
-                Launch.logOf(command));
+                OutputPipe.logOf(command));
     }
 
     private String withFixedNames(String word) {

@@ -12,6 +12,7 @@ import raft.harness.real.host.Shell;
 import raft.harness.real.host.Tool;
 import raft.harness.real.netns.DiskLimits;
 import raft.harness.real.netns.LocalHosts;
+import raft.harness.support.files.OutputPipe;
 import raft.harness.support.files.ShellWords;
 
 import java.io.IOException;
@@ -213,7 +214,7 @@ public final class SandboxPlaces extends Places {
 
     @Override
     Launch ofClient(ProcessBuilder command) {
-        return ContainerLaunch.ofClient(client.running(command), Launch.logOf(command));
+        return ContainerLaunch.ofClient(client.running(command), OutputPipe.logOf(command));
     }
 
     @Override

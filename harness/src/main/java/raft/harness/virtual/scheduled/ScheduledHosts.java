@@ -55,7 +55,7 @@ public final class ScheduledHosts implements Hosts, ClientHost {
         this.network =
                 new DialedNetwork(
                         scheduler.timeline,
-                        () -> scheduler.start(clientHost, places.ofTool("dialer"), null));
+                        () -> scheduler.start(clientHost, places.ofTool("dialer"), false));
         try {
             for (Place place : all.subList(1, all.size())) {
                 if (place.role().isNode()) {
@@ -95,7 +95,7 @@ public final class ScheduledHosts implements Hosts, ClientHost {
                     @Override
                     public ScheduledProcess run(String name, Launch launch) {
                         return scheduler.start(
-                                Objects.requireNonNull(numbers.get(name)), launch, null);
+                                Objects.requireNonNull(numbers.get(name)), launch, false);
                     }
 
                     @Override
@@ -175,7 +175,7 @@ public final class ScheduledHosts implements Hosts, ClientHost {
 
     @Override
     public Process startBriefly(ProcessBuilder command) {
-        return scheduler.start(clientHost, places.ofClient(command), null);
+        return scheduler.start(clientHost, places.ofClient(command), false);
     }
 
     @Override

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.cluster.Timeline;
 import raft.harness.real.host.Limits;
 import raft.harness.real.host.NodeControl;
-import raft.harness.support.files.OutputTimes;
+import raft.harness.support.files.OutputFile;
 import raft.harness.support.os.Signal;
 import raft.harness.virtual.scheduled.SchedulerPipes.Request;
 
@@ -29,7 +29,7 @@ final class ScheduledNode implements NodeControl, AutoCloseable {
     private final Scheduler scheduler;
     private final int host;
     private final Place place;
-    private final OutputTimes times;
+    private final OutputFile output;
     private final SplittableRandom random;
     private @Nullable ScheduledProcess process;
     private boolean isPaused;
@@ -38,7 +38,8 @@ final class ScheduledNode implements NodeControl, AutoCloseable {
         this.scheduler = scheduler;
         this.host = host;
         this.place = place;
-        this.times = new OutputTimes(place.log());
+        this.output = OutputFile.of(place.log());
+        output.create();
         this.random = scheduler.timeline.newRandom();
     }
 
@@ -63,7 +64,7 @@ final class ScheduledNode implements NodeControl, AutoCloseable {
     @Override
     public void start() {
         isPaused = false;
-        process = scheduler.start(host, Objects.requireNonNull(place.start()), times);
+        process = scheduler.start(host, Objects.requireNonNull(place.start()), true);
     }
 
     @Override
@@ -102,10 +103,10 @@ final class ScheduledNode implements NodeControl, AutoCloseable {
 
     @Override
     public boolean askForStacks() {
-        long before = outputBytes(false);
+        long before = output.size();
         last().signal(Signal.QUIT, place.depth());
         scheduler.timeline.pause(STACKS_MILLIS);
-        return outputBytes(false) > before;
+        return output.size() > before;
     }
 
     @Override
@@ -114,8 +115,8 @@ final class ScheduledNode implements NodeControl, AutoCloseable {
     }
 
     @Override
-    public long outputBytes(boolean complete) {
-        return place.log().toFile().length();
+    public OutputFile output(boolean complete) {
+        return output;
     }
 
     @Override
@@ -125,6 +126,6 @@ final class ScheduledNode implements NodeControl, AutoCloseable {
 
     @Override
     public void close() {
-        times.close();
+        output.close();
     }
 }

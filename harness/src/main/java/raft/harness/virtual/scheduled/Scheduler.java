@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.VirtualTimeException;
 import raft.harness.real.host.Forwarding;
-import raft.harness.support.files.OutputTimes;
 import raft.harness.virtual.scheduled.SchedulerPipes.Event;
 import raft.harness.virtual.scheduled.SchedulerPipes.Request;
 
@@ -95,16 +94,16 @@ final class Scheduler implements AutoCloseable {
     }
 
     /**
-     * @param times learns when the program's log has grown, or null
+     * @param isTimed whether to record when the program's log grows
      */
-    ScheduledProcess start(int host, Launch launch, @Nullable OutputTimes times) {
+    ScheduledProcess start(int host, Launch launch, boolean isTimed) {
         List<String> texts = new ArrayList<>(List.of(launch.folder()));
         launch.variables().forEach((name, value) -> texts.add(name + "=" + value));
         texts.add("");
         texts.addAll(launch.words());
         int number = ++programCount;
         send(Request.START, number, host, String.join("\0", texts) + "\0");
-        var started = new ScheduledProcess(this, number, new ProgramLog(launch.log(), times));
+        var started = new ScheduledProcess(this, number, new ProgramLog(launch.log(), isTimed));
         programs.put(number, started);
         return started;
     }

@@ -6,11 +6,12 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Transition;
 import raft.harness.run.TransitionFile;
+import raft.harness.support.files.OutputFile;
+import raft.harness.support.files.OutputWatch;
 import raft.harness.traffic.messages.MessageLog;
 
 import tools.jackson.databind.json.JsonMapper;
 
-import java.io.BufferedWriter;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,7 +20,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -38,7 +38,7 @@ public final class NodeLogFiles implements SimulatedCluster.NodeLog {
                     .withZone(ZoneOffset.UTC);
 
     private final Path folder;
-    private final Map<String, BufferedWriter> logs = new TreeMap<>();
+    private final Map<String, OutputFile> logs = new TreeMap<>();
     private final TransitionFile changes;
     private final MessageLog messages;
 
@@ -75,19 +75,16 @@ public final class NodeLogFiles implements SimulatedCluster.NodeLog {
 
     @Override
     public void line(String node, long timeNanos, Level level, String text) {
-        write(() -> {
-            BufferedWriter log = log(node);
-            log.write(TIME.format(Instant.EPOCH.plusNanos(timeNanos)));
-            log.write(" " + level + " " + node + " " + text.replace('\n', ' ') + "\n");
-            log.flush();
-        });
+        String time = TIME.format(Instant.EPOCH.plusNanos(timeNanos));
+        String line = time + " " + level + " " + node + " " + text.replace('\n', ' ') + "\n";
+        write(() -> log(node).append(line));
     }
 
-    private BufferedWriter log(String node) throws IOException {
-        BufferedWriter log = logs.get(node);
+    private OutputFile log(String node) throws IOException {
+        OutputFile log = logs.get(node);
         if (log == null) {
-            Path home = Files.createDirectories(folder.resolve("nodes").resolve(node));
-            log = Files.newBufferedWriter(home.resolve("node.log"));
+            log = OutputFile.of(OutputWatch.log(folder, node));
+            log.clear();
             logs.put(node, log);
         }
         return log;
@@ -117,9 +114,8 @@ public final class NodeLogFiles implements SimulatedCluster.NodeLog {
 
     @Override
     public void close() {
-        List<Closeable> files = new ArrayList<>(List.of(changes, messages));
-        files.addAll(logs.values());
-        for (Closeable file : files) {
+        logs.values().forEach(OutputFile::close);
+        for (Closeable file : List.<Closeable>of(changes, messages)) {
             try {
                 file.close();
             } catch (IOException e) {

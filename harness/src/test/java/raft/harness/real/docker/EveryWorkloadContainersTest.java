@@ -22,7 +22,9 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
 import raft.harness.judge.NodeLogs;
+import raft.harness.judge.OutputScan;
 import raft.harness.run.Runs;
+import raft.harness.support.files.OutputWatch;
 import raft.harness.workload.Workloads;
 
 import java.nio.file.Path;
@@ -96,7 +98,12 @@ final class EveryWorkloadContainersTest {
         assertThat(results.faults())
                 .extracting(Results.FaultResult::healed)
                 .containsExactly("installed");
-        assertThat(NodeLogs.read(folder, List.of(), List.of(), true).findings()).isEmpty();
+        var scan = new OutputScan(List.of());
+        try (var watch = OutputWatch.open(folder)) {
+            watch.add(scan);
+            watch.finish();
+        }
+        assertThat(NodeLogs.of(scan, List.of(), Map.of(), true).findings()).isEmpty();
     }
 
     /**

@@ -3,7 +3,6 @@ package raft.harness.real.docker.engine;
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.command.CreateVolumeCmd;
 import com.github.dockerjava.api.exception.DockerException;
-import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.AccessMode;
 import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.Capability;
@@ -20,11 +19,13 @@ import com.github.dockerjava.api.model.Volume;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.Needs;
+import raft.harness.judge.Traces;
 import raft.harness.real.host.Eavesdropper;
 import raft.harness.real.host.Equipment;
 import raft.harness.real.host.Forwarding;
 import raft.harness.real.host.Instruments;
 import raft.harness.real.host.Tool;
+import raft.harness.support.files.OutputWatch;
 import raft.harness.system.Deployment;
 import raft.harness.system.ImageSource;
 import raft.harness.system.Placement;
@@ -377,10 +378,7 @@ public final class Containers implements AutoCloseable {
             }
             NodeLog log =
                     new NodeLog(
-                            engine,
-                            process,
-                            runFolder.resolve("nodes").resolve(node).resolve("node.log"),
-                            equipment.clock());
+                            engine, process, OutputWatch.log(runFolder, node), equipment.clock());
             if (deployment == null) {
                 engine.commands().startContainerCmd(process).exec();
             }
@@ -552,7 +550,7 @@ public final class Containers implements AutoCloseable {
                         .withRestartPolicy(RestartPolicy.noRestart())
                         .withLogConfig(
                                 // The engine's default log driver may not support reading the log.
-                                new LogConfig(LogConfig.LoggingType.JSON_FILE, Map.of()));
+                                new LogConfig(LogConfig.LoggingType.JSON_FILE, EngineLog.OPTIONS));
         SortedMap<String, String> known = new TreeMap<>(addresses);
         known.keySet().removeIf(other -> isSpare(other) && !other.equals(node));
         Start start =
@@ -661,15 +659,11 @@ public final class Containers implements AutoCloseable {
         if (pod == null) {
             return "";
         }
-        try {
-            pod.log().complete();
-        } catch (IOException e) {
-            return " (" + e.getMessage() + ")";
-        }
-        String tail = pod.log().tail(1).strip();
+        List<String> lines = pod.log().complete().lastLines();
+        String tail = lines.isEmpty() ? "" : Traces.cut(lines.getLast().strip());
         return (tail.isEmpty() ? "; it printed nothing" : "; its last log line: " + tail)
                 + " (log: "
-                + runFolder.resolve("nodes").resolve(node).resolve("node.log")
+                + OutputWatch.log(runFolder, node)
                 + ")";
     }
 
@@ -705,10 +699,6 @@ public final class Containers implements AutoCloseable {
             // The node was down already, or its container or the engine is gone. Fetch the log
             // anyway.
         }
-        try {
-            pod.log().complete();
-        } catch (IOException | NotFoundException e) {
-            // The log file keeps the lines that were fetched while the node ran.
-        }
+        pod.log().complete().close();
     }
 }

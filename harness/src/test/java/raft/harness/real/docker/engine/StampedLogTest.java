@@ -4,12 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import java.time.Instant;
 
 class StampedLogTest {
-    private final StampedLog log = new StampedLog(Instant.parse("2026-01-01T00:00:01Z"));
+    private StampedLog log = new StampedLog();
+
+    @BeforeEach
+    void readTheFirstLine() {
+        assertEquals("old and long\n", read("2026-01-01T00:00:01Z old and long\n"));
+        log = log.next();
+    }
 
     private String read(String... pieces) {
         StringBuilder text = new StringBuilder();
@@ -40,6 +47,20 @@ class StampedLogTest {
                         "2026-01-01T00:00:03Z b\n",
                         "2026-01-01T00:00:02Z c\n"));
         assertEquals(Instant.parse("2026-01-01T00:00:03Z"), log.newest());
+    }
+
+    @Test
+    void aReadingContinuesInTheMiddleOfALongLine() {
+        assertEquals("one ", read("2026-01-01T00:00:02Z one "));
+        log = log.next();
+        assertEquals("two\n", read("2026-01-01T00:00:02Z one ", "2026-01-01T00:00:02Z two\n"));
+        assertEquals(false, log.hasLostItsPlace());
+    }
+
+    @Test
+    void noticesThatTheEngineHasDroppedTheLastKnownLine() {
+        assertEquals("new\n", read("2026-01-01T00:00:09Z new\n"));
+        assertEquals(true, log.hasLostItsPlace());
     }
 
     @Test
