@@ -101,7 +101,7 @@ public final class RunOutput implements AutoCloseable {
         return NodeLogs.of(scan, exits, stackStarts, isStrict);
     }
 
-    /** Returns a sentence for each output that has reached its limit. */
+    /** See {@link OutputWatch#warnings}. */
     List<String> warnings() {
         return watch.warnings();
     }

@@ -51,7 +51,10 @@ final class RunOutputTest {
         log.append("not corrupt".repeat(400_000));
 
         assertThat(findings()).isEmpty();
-        assertThat(output.warnings()).singleElement().asString().startsWith("n1 ").contains("2 MB");
+        assertThat(output.warnings())
+                .singleElement()
+                .asString()
+                .contains("2 MB", "n1 printed 5 MB");
     }
 
     @Test

@@ -36,6 +36,7 @@ final class LocalProcess implements NodeControl {
     private final NodeCommand command;
     private final List<String> entry;
     private final OutputFile output;
+    private final ScaledClock clock;
 
     // Guarded by this.
     private @Nullable Process process;
@@ -52,7 +53,7 @@ final class LocalProcess implements NodeControl {
 
         this.output = OutputFile.of(command.log());
         Files.createDirectories(command.log().getParent());
-        output.stampWith(clock::utcNanos);
+        this.clock = clock;
     }
 
     NodeCommand command() {
@@ -66,6 +67,7 @@ final class LocalProcess implements NodeControl {
 
     @Override
     public synchronized void start() {
+        output.stampWith(clock::utcNanos);
         try {
             process = OutputPipe.start(command.builder(this::entering), ProcessBuilder::start);
         } catch (IOException e) {

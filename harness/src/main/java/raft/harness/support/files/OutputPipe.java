@@ -127,7 +127,12 @@ public final class OutputPipe {
         private static long look(Set<OutputFile> all) {
             long most = 0;
             for (OutputFile file : all) {
-                most = Math.max(most, file.catchUp());
+                try {
+                    most = Math.max(most, file.catchUp());
+                } catch (OutOfMemoryError e) {
+                    // Without this thread, all processes would stand still at their next line.
+                    file.noteHole();
+                }
             }
             all.removeIf(file -> !file.hasPipes());
             return most;

@@ -122,21 +122,27 @@ public final class OutputWatch implements AutoCloseable {
         return List.copyOf(files.values());
     }
 
-    /** Returns a sentence for each output that has reached the limit. */
+    /** Returns one sentence about the outputs that have reached the limit, or none. */
     public List<String> warnings() {
-        return all().stream().filter(OutputFile::isCut).map(this::warning).toList();
+        List<String> cut = all().stream().filter(OutputFile::isCut).map(this::described).toList();
+        if (cut.isEmpty()) {
+            return List.of();
+        }
+        return List.of(
+                "the limit of output is "
+                        + OutputFile.LIMIT
+                        + ", but "
+                        + String.join(", ", cut)
+                        + (cut.size() == 1 ? "; its log lacks" : "; their logs lack")
+                        + " the middle, so print less if you need it");
     }
 
-    private String warning(OutputFile output) {
+    private String described(OutputFile output) {
         String node = nodeOf(output);
-        return (node == null ? "a client or service" : node)
-                + " printed "
-                + Math.ceilDiv(output.size(), 1 << 20)
-                + " MB, but the limit is "
-                + OutputFile.LIMIT
-                + ", so "
-                + folder.relativize(output.path())
-                + " lacks the middle; print less to keep it all";
+        String amount = Math.ceilDiv(output.size(), 1 << 20) + " MB";
+        return node == null
+                ? folder.relativize(output.path()) + " got " + amount
+                : node + " printed " + amount;
     }
 
     /** Call it after the {@link Scrubber}, which needs to know the cuts. */
