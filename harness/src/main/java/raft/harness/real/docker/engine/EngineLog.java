@@ -29,6 +29,9 @@ public final class EngineLog {
     /** A file is skipped only in a flood. The reader then gets at least so much too late. */
     private static final int FLOOD_BYTES = 1 << 20;
 
+    /** A node is assumed to fill a file at most this much faster than it was seen to print. */
+    private static final int SPEED_UP_MAX = 4;
+
     /** What the engine's JSON needs for each piece, and at most for a byte with an escape. */
     private static final int PIECE_BYTES = 80;
 
@@ -38,7 +41,13 @@ public final class EngineLog {
 
     // Both start again when the reader catches up.
     private long lateBytes;
-    private boolean hasGap;
+    private Duration longestGap = Duration.ZERO;
+
+    /** The shortest time in which the node has printed {@link #FLOOD_BYTES}. */
+    private Duration fastest = Duration.ofDays(1);
+
+    private Instant windowStart = Instant.EPOCH;
+    private long windowBytes;
 
     private Instant lastStamp = Instant.EPOCH;
     private Duration lastLag = Duration.ZERO;
@@ -52,12 +61,15 @@ public final class EngineLog {
     boolean mayHaveSkipped(byte[] piece, Instant stamp, Instant arrival) {
         // After a skip, the new piece was already written when the piece before it arrived.
         Duration gap = Duration.between(lastStamp, stamp);
-        hasGap |= gap.compareTo(FILLING) >= 0 && lastLag.plus(PROMPT).compareTo(gap) >= 0;
-        long size = sizeInJson(piece);
-        bytes += size;
-        lateBytes += size;
+        if (lastLag.plus(PROMPT).compareTo(gap) >= 0) {
+            longestGap = Comparators.max(longestGap, gap);
+        }
+        count(sizeInJson(piece), stamp);
+        Duration filling = fastest.multipliedBy(FILE_MEGABYTES).dividedBy(SPEED_UP_MAX);
         boolean mayHaveSkipped =
-                hasGap && lateBytes >= FLOOD_BYTES && bytes >= FILE_MEGABYTES * 1_000_000L;
+                longestGap.compareTo(Comparators.max(filling, FILLING)) >= 0
+                        && lateBytes >= FLOOD_BYTES
+                        && bytes >= FILE_MEGABYTES * 1_000_000L;
 
         Duration delay = Duration.between(stamp, arrival);
         leastDelay = Comparators.min(delay, leastDelay);
@@ -65,9 +77,20 @@ public final class EngineLog {
         lastLag = delay.minus(leastDelay);
         if (lastLag.compareTo(PROMPT) <= 0) {
             lateBytes = 0;
-            hasGap = false;
+            longestGap = Duration.ZERO;
         }
         return mayHaveSkipped;
+    }
+
+    private void count(long size, Instant stamp) {
+        bytes += size;
+        lateBytes += size;
+        windowBytes += size;
+        if (windowBytes >= FLOOD_BYTES) {
+            fastest = Comparators.min(fastest, Duration.between(windowStart, stamp));
+            windowStart = stamp;
+            windowBytes = 0;
+        }
     }
 
     private static long sizeInJson(byte[] piece) {

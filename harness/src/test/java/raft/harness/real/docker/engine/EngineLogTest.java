@@ -20,7 +20,7 @@ final class EngineLogTest {
 
     private void readPromptly() {
         for (int second = 1; second <= 20; second++) {
-            assertThat(read(1_000, second * 1_000L, 0)).isFalse();
+            assertThat(read(1_024, second * 1_000L, 0)).isFalse();
         }
     }
 
@@ -29,6 +29,13 @@ final class EngineLogTest {
         readPromptly();
         assertThat(read(2_000, 20_001, 900)).isFalse();
         assertThat(read(1, 20_500, 400)).isTrue();
+    }
+
+    @Test
+    void aGapThatIsTooShortForAFileAtTheNodesSpeedIsAPause() {
+        readPromptly();
+        assertThat(read(2_000, 21_000, 900)).isFalse();
+        assertThat(read(1, 21_500, 400)).isFalse();
     }
 
     @Test
