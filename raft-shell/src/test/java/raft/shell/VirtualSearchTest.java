@@ -140,6 +140,25 @@ final class VirtualSearchTest extends ThreadsProject {
     }
 
     @Test
+    void aCrashAfterAFloodOfOutputHasItsCauseAndItsTime() throws Exception {
+        edit(
+                MAIN,
+                MAIN
+                        + "    threading.Timer(2, lambda: (os.write(1, bytes(3_000_000)),"
+                        + " os.write(1, b'\\npanic: flooded\\n'), os._exit(2))).start()\n");
+        String lateFault =
+                """
+                {"id": 1, "kind": "partition-one", "order": ["n3", "n2", "n1"], "startMillis": 3000, "endMillis": 3001}
+                """;
+
+        assertThat(play(1, "--virtual-time", lateFault))
+                .contains("panic: flooded", "the limit of output is 2 MB, but n1 printed")
+                .doesNotContain("at -");
+        assertThat(Files.size(project.resolve("histories/latest/nodes/n1/node.log")))
+                .isLessThanOrEqualTo(2 << 20);
+    }
+
+    @Test
     void aCrashPointWaitsForBackgroundWorkAndAFailedWriteMayEndANode() throws Exception {
         edit(
                 MAIN,
