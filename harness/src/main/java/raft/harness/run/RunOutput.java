@@ -34,6 +34,7 @@ public final class RunOutput implements AutoCloseable {
 
     private boolean isJudging;
     private boolean hasBrokenDelivery;
+    private boolean hasSeenViolation;
 
     /**
      * @param logFailures regular expressions for lines that count as violations
@@ -62,6 +63,14 @@ public final class RunOutput implements AutoCloseable {
     private void see(String node, String line) {
         synchronized (deliveries) {
             deliveries.see(node, line);
+        }
+    }
+
+    /** Keeps what led to the first violation, because a long run goes on after it. */
+    void sawViolation() {
+        if (!hasSeenViolation) {
+            hasSeenViolation = true;
+            watch.keepPresent();
         }
     }
 

@@ -236,6 +236,9 @@ final class RunRecorder {
     }
 
     private boolean isOver(Cluster cluster, Witness nodes) {
+        if (liveWatch != null && liveWatch.hasFoundViolation()) {
+            output.sawViolation();
+        }
         // Only the final reads tell a search whether a write is lost.
         boolean endsAtWrongAnswer =
                 !context.isOfSearch() && context.policy().has(Trait.ENDS_AT_VIOLATION);

@@ -40,7 +40,7 @@ public final class SessionResults {
     private final Consumer<String> warnings;
 
     /**
-     * @param warnings gets a sentence for each file that cannot be written
+     * @param warnings gets a sentence for each file that cannot be written, or that was cut
      */
     public SessionResults(
             RunFolder folder,
@@ -70,6 +70,7 @@ public final class SessionResults {
         NodeLogs logs = policy == null ? null : nodeLogs(session);
         Scrubber.scrub(folder.path(), SavedRun.EXACT, secrets, warnings);
         output.close();
+        output.warnings().forEach(warnings);
 
         long startNanos = System.nanoTime();
         var evidence =

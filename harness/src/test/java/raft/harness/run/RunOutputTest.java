@@ -80,6 +80,21 @@ final class RunOutputTest {
     }
 
     @Test
+    void theLinesBeforeTheFirstViolationStayInTheFile() {
+        log.append(FLOOD + "became leader\n");
+        output.sawViolation();
+        log.append(FLOOD + "stepped down\n");
+        output.sawViolation();
+        log.append(FLOOD);
+
+        assertThat(
+                        log.text(0, log.size())
+                                .lines()
+                                .filter(line -> line.matches("became leader|stepped down")))
+                .containsExactly("became leader");
+    }
+
+    @Test
     void anErrorThatAFaultHasProvokedStaysExcused() throws IOException {
         log.append(FLOOD);
         long from = log.size();

@@ -118,6 +118,11 @@ public final class OutputWatch implements AutoCloseable {
         }
     }
 
+    /** See {@link OutputFile#keepPresent}. */
+    public void keepPresent() {
+        all().forEach(OutputFile::keepPresent);
+    }
+
     private synchronized List<OutputFile> all() {
         return List.copyOf(files.values());
     }
