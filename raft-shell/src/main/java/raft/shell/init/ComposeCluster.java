@@ -159,7 +159,7 @@ record ComposeCluster(String file, SortedMap<String, JsonNode> nodes, boolean ha
         if (words.indexOf("-c") != 1 || !words.getFirst().endsWith("sh")) {
             return words;
         }
-        List<StartLine> script = ScriptReader.commands(project, file, words.getLast());
+        List<StartLine> script = ScriptReader.read(project, file, words.getLast()).commands();
         return script.isEmpty() ? List.of() : script.getLast().words();
     }
 

@@ -69,7 +69,12 @@ final class ComposeReader {
                         .stream()
                         .map(name -> Project.join(Project.folder(file), name))
                         .toList();
-        return new ComposeReader(project).services(files, new ComposeVariables(environment));
+        try {
+            var variables = new ComposeVariables(environment, new TextAllowance());
+            return new ComposeReader(project).services(files, variables);
+        } catch (TextAllowance.ExceededException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     /** Reads files of which each changes the earlier ones. */
@@ -128,7 +133,8 @@ final class ComposeReader {
                                 tree(other.getFirst(), variables),
                                 parentName,
                                 variables);
-        return merged(inherited, service, "");
+        // Each service that extends another has its own copy of the values.
+        return merged(JsonStrings.map(inherited, variables.allowance()::spend), service, "");
     }
 
     private void countReference() throws IOException {
@@ -168,7 +174,8 @@ final class ComposeReader {
         // The schema allows merge keys.
         LoadSettings settings = LoadSettings.builder().setSchema(new CoreSchema()).build();
         try {
-            Object tree = new Load(settings, new Tags(settings)).loadFromString(project.text(file));
+            String text = variables.allowance().spend(project.text(file));
+            Object tree = new Load(settings, new Tags(settings)).loadFromString(text);
             if (size(tree, 0) > SIZE_MAX) {
                 throw new IOException(file + " has too many values");
             }

@@ -37,7 +37,7 @@ public final class Drafter {
     }
 
     public Draft draft() {
-        Optional<StartLines> lines = StartLines.find(project, launchers);
+        Optional<StartLines> lines = StartLines.find(project, launchers, skipped::put);
         ComposeCluster cluster = findCluster(programs.isEmpty() && lines.isEmpty());
         if (cluster == null) {
             return lines.map(this::ofLines).orElseGet(this::ofMainProgram);
@@ -86,7 +86,7 @@ public final class Drafter {
         return null;
     }
 
-    /** Returns the Compose files that {@link #draft} has passed over, each with the reason. */
+    /** Returns the files that {@link #draft} has passed over, each with the reason. */
     public Map<String, String> skipped() {
         return skipped;
     }

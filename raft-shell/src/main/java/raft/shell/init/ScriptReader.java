@@ -66,10 +66,19 @@ final class ScriptReader {
         this.folder = Project.folder(file);
     }
 
-    static List<StartLine> commands(Project project, String file, String text) {
+    /**
+     * @param isPartial whether the variables expand to so much text that commands may be missing
+     */
+    record Script(List<StartLine> commands, boolean isPartial) {}
+
+    static Script read(Project project, String file, String text) {
         var reader = new ScriptReader(project, file);
-        reader.follow(reader.statements(text, 1), 0);
-        return reader.commands;
+        try {
+            reader.follow(reader.statements(text, 1), 0);
+            return new Script(reader.commands, reader.variables.hasDroppedText());
+        } catch (TextAllowance.ExceededException e) {
+            return new Script(List.of(), true);
+        }
     }
 
     private List<Statement> statements(String text, int firstLine) {

@@ -10,9 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Function;
 import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -41,6 +39,14 @@ final class ScriptVariables {
                             List.of("."),
                             "CURDIR",
                             List.of(".")));
+
+    private final TextAllowance allowance = new TextAllowance();
+    private boolean hasDroppedText;
+
+    /** Returns whether a text has grown so long that it was treated as unknown. */
+    boolean hasDroppedText() {
+        return hasDroppedText;
+    }
 
     void set(String name, String value) {
         values.put(name, List.of(value));
@@ -76,21 +82,18 @@ final class ScriptVariables {
     }
 
     String expand(String written) {
-        String text = written;
+        String text = allowance.spend(written);
         for (int i = 0; i < NESTING_MAX && text.length() <= LENGTH_MAX; i++) {
-            text = replace(text, REFERENCE, this::value);
-            text = replace(text, ARITHMETIC, this::sum);
+            text = allowance.replace(text, REFERENCE, this::value);
+            text = allowance.replace(text, ARITHMETIC, this::sum);
             text =
-                    replace(
+                    allowance.replace(
                             text.replaceAll("seq (\\d+\\))", "seq 1 $1"),
                             RANGE,
                             ScriptVariables::range);
         }
+        hasDroppedText |= text.length() > Math.max(LENGTH_MAX, written.length());
         return text.length() <= LENGTH_MAX ? text : "$";
-    }
-
-    private static String replace(String text, Pattern pattern, Function<MatchResult, String> by) {
-        return pattern.matcher(text).replaceAll(found -> Matcher.quoteReplacement(by.apply(found)));
     }
 
     private String value(MatchResult reference) {

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -35,12 +36,16 @@ record StartLines(List<StartLine> lines, String build, boolean isWritten) {
 
     /**
      * Returns the lines in the project's documents and scripts that most likely start a cluster.
+     *
+     * @param skipped receives each file that could not be read, with the reason
      */
-    static Optional<StartLines> find(Project project, Launchers launchers) {
+    static Optional<StartLines> find(
+            Project project, Launchers launchers, BiConsumer<String, String> skipped) {
         List<StartLines> candidates = new ArrayList<>();
         for (String file : Iterables.limit(project.files(FILES), FILES_MAX)) {
+            ScriptReader.Script script = ScriptReader.read(project, file, project.text(file));
             Map<String, List<Launchers.Launch>> byProgram =
-                    ScriptReader.commands(project, file, project.text(file)).stream()
+                    script.commands().stream()
                             .flatMap(line -> launchers.recognise(line).stream())
                             .limit(LINES_MAX)
                             .collect(
@@ -48,6 +53,9 @@ record StartLines(List<StartLine> lines, String build, boolean isWritten) {
                                             launch -> withoutNumbers(launch.program()),
                                             LinkedHashMap::new,
                                             Collectors.toList()));
+            if (byProgram.isEmpty() && script.isPartial()) {
+                skipped.accept(file, TextAllowance.REASON);
+            }
             byProgram.values().forEach(launches -> candidates.addAll(candidates(launches)));
         }
         return candidates.stream()

@@ -380,4 +380,84 @@ final class DrafterTest {
         Files.createSymbolicLink(folder.resolve("again"), folder);
         assertThat(draft().text()).contains("found no main program");
     }
+
+    /** Returns assignments of which each repeats the previous variable. */
+    private static String growing(String reference, int factor, int count) {
+        var lines = new StringBuilder("V0=aaaaaaaaaa\n");
+        for (int i = 1; i <= count; i++) {
+            lines.append("V%d=%s\n".formatted(i, reference.formatted(i - 1).repeat(factor)));
+        }
+        return lines.toString();
+    }
+
+    private void assertSkippedForItsVariables(String file) {
+        var drafter = new Drafter(folder);
+        var _ = drafter.draft();
+        assertThat(drafter.skipped()).containsEntry(file, TextAllowance.REASON);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"${V%d}", "$V%d", "${NONE:-${V%d}}", "${V0:+${V%d}}"})
+    void aComposeFileIsSkippedIfItsVariablesMultiply(String reference) throws IOException {
+        write(".env", growing(reference, 10, 11));
+        write("compose.yml", COMPOSE);
+
+        assertSkippedForItsVariables("compose.yml");
+    }
+
+    @Test
+    void aComposeFileIsSkippedIfTheVariablesOfAnIncludeMultiply() throws IOException {
+        write("more.env", growing("${V%d}", 2, 60));
+        write("nodes.yml", COMPOSE);
+        write("compose.yml", "include: [{path: nodes.yml, env_file: more.env}]");
+
+        assertSkippedForItsVariables("compose.yml");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{command: '$V3 $V3 $V3'}", "{extends: base}"})
+    void aComposeFileIsSkippedIfManyServicesRepeatALargeValue(String service) throws IOException {
+        write(".env", growing("${V%d}", 10, 3));
+        var text = new StringBuilder("services:\n  base: {command: '$V3 $V3 $V3'}\n");
+        for (int i = 0; i < 190; i++) {
+            text.append("  n%d: %s\n".formatted(i, service));
+        }
+        write("compose.yml", text.toString());
+
+        assertSkippedForItsVariables("compose.yml");
+    }
+
+    @Test
+    void aLargeValueOrAVariableThatNamesItselfSkipsNoComposeFile() throws IOException {
+        write(".env", growing("${V%d}", 10, 3) + "A=${B}${A}\nB=${A:-${B}}\n");
+        write("compose.yml", COMPOSE.replace("build: .", "build: .\n  labels: [$V3, $A, $B]"));
+
+        assertThat(options()).startsWith("--compose", "compose.yml");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"run.sh", "Makefile", "Procfile", "README.md"})
+    void aScriptIsSkippedIfItsVariablesMultiply(String file) throws IOException {
+        writeGo(file, growing("${V%d}", 10, 11) + THREE_LINES.replace("-id", "$V11 -id"));
+
+        assertSkippedForItsVariables(file);
+    }
+
+    @Test
+    void aScriptIsSkippedIfManyCommandsInheritLargeVariables() throws IOException {
+        var text = new StringBuilder(growing("${V%d}", 10, 2));
+        for (int i = 0; i < 100; i++) {
+            text.append("export E%d=$V2\n".formatted(i));
+        }
+        writeGo("run.sh", text + THREE_LINES.repeat(100));
+
+        assertSkippedForItsVariables("run.sh");
+    }
+
+    @Test
+    void aLongVariableHidesNoStartLineThatDoesNotUseIt() throws IOException {
+        writeGo("run.sh", growing("${V%d}", 10, 3) + THREE_LINES);
+
+        assertRun(THEIR_TEMPLATE, "{8001+index}", 3);
+    }
 }
