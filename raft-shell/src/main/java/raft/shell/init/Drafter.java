@@ -264,9 +264,14 @@ public final class Drafter {
         return !programs.isEmpty() && programs.getFirst().isIn(extension);
     }
 
+    /** Returns whether the project's dependencies or imports suggest that it serves gRPC. */
+    public boolean usesGrpc() {
+        return GrpcUse.isLikelyIn(project);
+    }
+
     /** Returns whether clients probably need Go's net/rpc, which Python cannot speak. */
     public boolean needsGoClient() {
-        return project.files(".*\\.proto").isEmpty()
+        return (project.files(".*\\.proto").isEmpty() || !usesGrpc())
                 && project.files(".*\\.go").stream()
                         .anyMatch(file -> project.text(file).contains("\"net/rpc\""))
                 && project.files("readme.*").stream()

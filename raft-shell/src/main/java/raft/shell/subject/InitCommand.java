@@ -188,7 +188,9 @@ public final class InitCommand implements Callable<Integer> {
         // Many projects have a client of their own.
         Path client = Path.of(Files.exists(Path.of(CLIENT)) ? "raftlab_" + CLIENT : CLIENT);
         GrpcClient grpc =
-                Files.exists(client) ? null : GrpcClient.find(Path.of("").toAbsolutePath());
+                Files.exists(client) || !drafter.usesGrpc()
+                        ? null
+                        : GrpcClient.find(Path.of("").toAbsolutePath());
         if (grpc != null) {
             Files.writeString(client, grpc.text(), StandardOpenOption.CREATE_NEW);
             out.println("wrote " + client + " from " + grpc.origin() + ": check it");

@@ -460,4 +460,59 @@ final class DrafterTest {
 
         assertRun(THEIR_TEMPLATE, "{8001+index}", 3);
     }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    true  | go.mod | require google.golang.org/grpc v1.70.0
+                    false | go.mod | require google.golang.org/grpc v1.70.0 // indirect
+                    false | go.mod | require google.golang.org/protobuf v1.36.0
+                    true  | rpc/kv.go | import rpc "google.golang.org/grpc"
+                    false | rpc/kv.go | // import "google.golang.org/grpc"
+                    true  | pom.xml | <groupId>io.grpc</groupId>
+                    false | pom.xml | <!-- <groupId>io.grpc</groupId> -->
+                    false | pom.xml | <description>Raft without gRPC</description>
+                    true  | kv/build.gradle.kts | implementation("io.grpc:grpc-stub:1.70.0")
+                    true  | Kv.java | import io.grpc.ServerBuilder;
+                    true  | Cargo.toml | tonic = "0.12"
+                    false | Cargo.toml | prost = "0.13" # no gRPC
+                    true  | src/kv.rs | use tonic::transport::Server;
+                    true  | CMakeLists.txt | find_package(gRPC CONFIG REQUIRED)
+                    true  | kv.cc | #include <grpcpp/grpcpp.h>
+                    true  | Kv.csproj | <PackageReference Include="Grpc.AspNetCore" />
+                    true  | Kv.cs | using Grpc.Core;
+                    true  | requirements.txt | grpcio==1.70.0
+                    true  | kv.py | import os, grpc
+                    false | kv.py | import kv_pb2  # not grpc
+                    true  | package.json | {"dependencies": {"@grpc/grpc-js": "1"}}
+                    true  | kv.js | const grpc = require('@grpc/grpc-js')
+                    true  | kv.ts | import * as grpc from "@grpc/grpc-js"
+                    false | README.md | We may use gRPC later.
+                    """)
+    void onlyADependencyOrAnImportShowsTheUseOfGrpc(boolean uses, String file, String line)
+            throws IOException {
+        writeGo(file, line + "\n");
+
+        assertThat(new Drafter(folder).usesGrpc()).isEqualTo(uses);
+    }
+
+    @Test
+    void aProtoFileWithoutSourcesStandsForGrpc() throws IOException {
+        write("kv.proto", "service KV {}");
+
+        assertThat(new Drafter(folder).usesGrpc()).isTrue();
+    }
+
+    @Test
+    void anUnusedProtoFileDoesNotHideNetRpc() throws IOException {
+        writeGo("kv.go", "import \"net/rpc\"");
+        write("later.proto", "service KV {}");
+        assertThat(new Drafter(folder).needsGoClient()).isTrue();
+
+        write("api.go", "import \"google.golang.org/grpc\"");
+        assertThat(new Drafter(folder).needsGoClient()).isFalse();
+    }
 }
