@@ -37,6 +37,7 @@ import raft.shell.test.ReplayCommand;
 import raft.shell.test.SearchCommand;
 import raft.shell.test.SimCommand;
 import raft.shell.test.TestCommand;
+import raft.shell.view.TerminalSize;
 import raft.shell.view.TextLines;
 
 import java.io.BufferedWriter;
@@ -129,7 +130,7 @@ public final class Main implements Runnable {
                         });
         session.setColour(isTerminal("out") && System.getenv("NO_COLOR") == null);
         session.setKeyboard(isTerminal("in") && isTerminal("err"));
-        session.setColumns(Integer.getInteger("raft.terminal.columns", 80));
+        session.setColumns(TerminalSize.columns());
         return session;
     }
 

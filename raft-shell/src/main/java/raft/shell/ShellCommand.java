@@ -19,6 +19,7 @@ import raft.shell.repl.Engine;
 import raft.shell.repl.Pager;
 import raft.shell.repl.Repl;
 import raft.shell.repl.Script;
+import raft.shell.view.SizedTerminal;
 
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;
@@ -129,14 +130,17 @@ final class ShellCommand extends Verb {
 
     /** Opens the terminal of this process. */
     static Terminal terminal() throws IOException {
-        return TerminalBuilder.builder()
-                .system(true)
-                .dumb(true)
-                .jni(false)
-                // Otherwise JLine asks the terminal whether it supports grapheme clusters, and
-                // discards what the user has typed while it waits for the answer.
-                .graphemeCluster(false)
-                .build();
+        Terminal terminal =
+                TerminalBuilder.builder()
+                        .system(true)
+                        .dumb(true)
+                        .jni(false)
+                        // Otherwise JLine asks the terminal whether it supports grapheme clusters,
+                        // and
+                        // discards what the user has typed while it waits for the answer.
+                        .graphemeCluster(false)
+                        .build();
+        return SizedTerminal.of(terminal);
     }
 
     private static Path historyFile() {

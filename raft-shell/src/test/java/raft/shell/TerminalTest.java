@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -202,5 +206,20 @@ final class TerminalTest {
                 .doesNotContain("raft>")
                 .doesNotContain("\u001b");
         assertThat(Files.readString(folder.resolve("err"))).contains("there is no node 'n9'");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    @EnabledOnOs(OS.LINUX)
+    void aSearchRunsOnATerminalOfAnySize(int size) throws Exception {
+        String line = "stty cols %d rows %1$d; ../raft search --cluster sim --count 2 --store '%s'";
+        Path output = folder.resolve("output");
+        Process script =
+                new ProcessBuilder("script", "-qec", line.formatted(size, folder), "/dev/null")
+                        .redirectErrorStream(true)
+                        .redirectOutput(output.toFile())
+                        .start();
+
+        assertThat(script.waitFor()).as(Files.readString(output)).isZero();
     }
 }

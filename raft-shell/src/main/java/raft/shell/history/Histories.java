@@ -24,6 +24,7 @@ import raft.shell.command.OutputForm;
 import raft.shell.live.LiveCluster;
 import raft.shell.live.Session;
 import raft.shell.live.UsageException;
+import raft.shell.view.TerminalSize;
 
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -42,7 +43,6 @@ import java.util.Set;
 
 /** Shared by all commands on recorded runs: finds a run by name and prints the command's output. */
 public final class Histories implements InSession {
-    private static final int WIDTH = 80;
 
     @Option(
             names = "--store",
@@ -96,15 +96,8 @@ public final class Histories implements InSession {
 
     /** Returns the width of the terminal. */
     public int width() {
-        String columns = System.getenv("COLUMNS");
-        if (columns != null && columns.matches("\\d{2,4}")) {
-            return Math.max(40, Integer.parseInt(columns));
-        }
-        int known =
-                session == null
-                        ? Integer.getInteger("raft.terminal.columns", WIDTH)
-                        : session.columns();
-        return Math.max(40, known);
+        return TerminalSize.tableColumns(
+                session == null ? TerminalSize.columns() : session.columns());
     }
 
     public RunList runs() {

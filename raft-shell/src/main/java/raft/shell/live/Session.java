@@ -20,6 +20,7 @@ import raft.harness.support.files.ShellWords;
 import raft.harness.virtual.sim.travel.Decision;
 import raft.harness.workload.Workload;
 import raft.harness.workload.Workloads;
+import raft.shell.view.TerminalSize;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -85,7 +86,7 @@ public final class Session implements AutoCloseable {
     private final AtomicReference<@Nullable Runnable> onInterrupt = new AtomicReference<>();
     private volatile Runnable showAtOnce = () -> {};
     private volatile @Nullable Terminal terminal;
-    private volatile int columns = 80;
+    private volatile int columns = TerminalSize.USUAL_COLUMNS;
     private volatile boolean colour;
 
     /**
@@ -144,8 +145,7 @@ public final class Session implements AutoCloseable {
     }
 
     public void setColumns(int count) {
-        // A dumb terminal reports 0.
-        columns = count <= 0 ? 80 : Math.max(20, count);
+        columns = TerminalSize.columns(count);
     }
 
     public boolean isColour() {

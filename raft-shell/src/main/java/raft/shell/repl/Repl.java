@@ -27,6 +27,7 @@ import raft.shell.live.RecordedFault;
 import raft.shell.live.Session;
 import raft.shell.live.Tally;
 import raft.shell.view.Paint;
+import raft.shell.view.TerminalSize;
 import raft.shell.view.TextLines;
 
 import java.io.IOException;
@@ -114,7 +115,9 @@ public final class Repl {
                 dumb
                         ? null
                         : new CommandOutput(
-                                out, pager, () -> terminal.getSize().getRows() - OWN_ROWS);
+                                out,
+                                pager,
+                                () -> TerminalSize.rows(terminal.getSize().getRows()) - OWN_ROWS);
         PrintWriter errors = out;
         if (output != null) {
             answers = new PrintWriter(output);
@@ -387,7 +390,7 @@ public final class Repl {
     AttributedString statusLine() {
         LiveCluster up = session.clusterOrNull();
         String text = up == null ? " no cluster is up" : words(up);
-        int width = Math.max(20, terminal.getSize().getColumns());
+        int width = TerminalSize.columns(terminal.getSize().getColumns());
         String fitted = text.length() <= width - 1 ? text : text.substring(0, width - 2) + "…";
         return new AttributedString(
                 fitted + " ".repeat(Math.max(0, width - 1 - fitted.length())),

@@ -14,6 +14,7 @@ import raft.harness.search.FindingPrecondition;
 import raft.harness.search.RunResult;
 import raft.harness.search.SavedFinding;
 import raft.shell.view.DiagnosisView;
+import raft.shell.view.TerminalSize;
 import raft.shell.view.TextLines;
 
 import java.io.PrintWriter;
@@ -43,7 +44,7 @@ final class FindingView {
                         : null;
         List<String> lines =
                 new ArrayList<>(
-                        TextLines.wrap("", "Finding: " + saved.title(), SearchReport.columns()));
+                        TextLines.wrap("", "Finding: " + saved.title(), TerminalSize.columns()));
         List<String> end = new ArrayList<>(recorded == null ? List.of() : plan(recorded));
         end.addAll(commands(saved, diagnosedRun));
         if (diagnosedRun == null) {
@@ -53,7 +54,7 @@ final class FindingView {
             boolean hasNamedRule =
                     saved.signature().diagnosis() != null && diagnosis.namesRuleOfStep();
             int room = DiagnosisView.SCREEN_LINES - lines.size() - end.size() - 1;
-            new DiagnosisView(diagnosis, SearchReport.columns() - 2)
+            new DiagnosisView(diagnosis, TerminalSize.columns() - 2)
                     .brief(true, !hasNamedRule, room)
                     .forEach(line -> lines.add(("  " + line).stripTrailing()));
             lines.add("");
@@ -159,7 +160,7 @@ final class FindingView {
         return TextLines.fit(
                 String.format(
                         Locale.ROOT, "    %5.1f s  %s", fault.askedMillis() / 1e3, fault.action()),
-                SearchReport.columns());
+                TerminalSize.columns());
     }
 
     private static String clocks(RunResult run) {
@@ -176,6 +177,6 @@ final class FindingView {
     }
 
     private static List<String> wrapped(String text) {
-        return TextLines.wrap("  ", text, SearchReport.columns());
+        return TextLines.wrap("  ", text, TerminalSize.columns());
     }
 }

@@ -16,6 +16,7 @@ import raft.shell.command.OutputForm;
 import raft.shell.command.ProgressLine;
 import raft.shell.command.ProjectFindings;
 import raft.shell.command.Trust;
+import raft.shell.view.TerminalSize;
 
 import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
@@ -64,7 +65,7 @@ final class SearchConsole implements SearchListener, AutoCloseable {
     public void progress(String activity, String line) {
         if (System.nanoTime() - nextProgressNanos >= 0) {
             nextProgressNanos = System.nanoTime() + PROGRESS_NANOS;
-            progress.show(activity, line, SearchReport.columns());
+            progress.show(activity, line, TerminalSize.columns());
         }
     }
 

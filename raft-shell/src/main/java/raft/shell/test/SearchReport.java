@@ -25,6 +25,7 @@ import raft.harness.search.WarmSearchResults;
 import raft.harness.search.engine.MissedGoalExplainer;
 import raft.harness.search.shards.ShardFolders;
 import raft.harness.support.files.ShellWords;
+import raft.shell.view.TerminalSize;
 import raft.shell.view.TextLines;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -311,11 +312,7 @@ final class SearchReport {
     }
 
     static void say(PrintWriter to, String indent, String text) {
-        TextLines.wrap(indent, text, columns()).forEach(to::println);
+        TextLines.wrap(indent, text, TerminalSize.columns()).forEach(to::println);
         to.flush();
-    }
-
-    static int columns() {
-        return Integer.getInteger("raft.terminal.columns", 80);
     }
 }

@@ -19,6 +19,7 @@ import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
 import raft.shell.command.ProgressLine;
 import raft.shell.command.ShutdownHook;
+import raft.shell.view.TerminalSize;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -229,7 +230,7 @@ final class ShardOptions {
                         arguments,
                         logs,
                         failFast ? ExitStatus.VIOLATION : -1,
-                        text -> line.show(text, text, 80));
+                        text -> line.show(text, text, TerminalSize.columns()));
             } catch (IOException e) {
                 throw new IOException(
                         e.getMessage()

@@ -1,5 +1,6 @@
 package raft.shell.test;
 
+import raft.shell.view.TerminalSize;
 import raft.shell.view.TextLines;
 
 import java.io.PrintWriter;
@@ -17,17 +18,13 @@ public final class SimOutput {
     /** Prints sentences, wrapped to the width of the terminal. Prints nothing for "". */
     static void note(PrintWriter out, String sentences) {
         if (!sentences.isEmpty()) {
-            TextLines.wrap(
-                            "",
-                            sentences,
-                            Integer.getInteger("raft.terminal.columns", Integer.MAX_VALUE))
-                    .forEach(line -> print(out, line));
+            int width = TerminalSize.isOfTerminal() ? TerminalSize.columns() : Integer.MAX_VALUE;
+            TextLines.wrap("", sentences, width).forEach(line -> print(out, line));
         }
     }
 
     /** Prints lines that may be indented, wrapped to the terminal or else to 80 columns. */
     static void printWrapped(PrintWriter out, List<String> lines) {
-        TextLines.wrapEach(lines, Integer.getInteger("raft.terminal.columns", 80))
-                .forEach(line -> print(out, line));
+        TextLines.wrapEach(lines, TerminalSize.columns()).forEach(line -> print(out, line));
     }
 }

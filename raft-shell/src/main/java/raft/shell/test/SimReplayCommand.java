@@ -25,6 +25,7 @@ import raft.harness.virtual.sim.travel.JourneyFile;
 import raft.shell.command.Consent;
 import raft.shell.command.ExitStatus;
 import raft.shell.view.ExplanationView;
+import raft.shell.view.TerminalSize;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -156,11 +157,7 @@ public class SimReplayCommand implements Callable<Integer> {
                 .limit(diagnosedRun == null ? Long.MAX_VALUE : isOfHistory ? 0 : 1)
                 .forEach(line -> SimOutput.print(out, line));
         if (diagnosedRun != null) {
-            ExplanationView.lines(
-                            diagnosedRun,
-                            isOfHistory,
-                            List.of(),
-                            Integer.getInteger("raft.terminal.columns", 80))
+            ExplanationView.lines(diagnosedRun, isOfHistory, List.of(), TerminalSize.columns())
                     .forEach(line -> SimOutput.print(out, line));
         }
         SimOutput.note(out, outcome == Outcome.VALID ? found.seedCaveat() : "");

@@ -37,6 +37,7 @@ import raft.shell.live.Session;
 import raft.shell.subject.SavedSubject;
 import raft.shell.view.DiagnosisView;
 import raft.shell.view.ExplanationView;
+import raft.shell.view.TerminalSize;
 import raft.shell.view.TextLines;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -287,9 +288,7 @@ record TestOutput(
     }
 
     private int columns() {
-        return session == null
-                ? Integer.getInteger("raft.terminal.columns", 80)
-                : session.columns();
+        return session == null ? TerminalSize.columns() : session.columns();
     }
 
     private static boolean isOfUser(Subject subject) {
@@ -377,8 +376,7 @@ record TestOutput(
      * whole, so that the user can copy it.
      */
     private void say(PrintWriter to, String line) {
-        boolean terminal = Integer.getInteger("raft.terminal.columns") != null;
-        if (session == null || !terminal || line.contains("/")) {
+        if (session == null || !TerminalSize.isOfTerminal() || line.contains("/")) {
             to.println(line);
         } else {
             TextLines.wrapEach(List.of(line), columns()).forEach(to::println);

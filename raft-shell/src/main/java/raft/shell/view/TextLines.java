@@ -5,7 +5,8 @@ import java.util.List;
 
 /** Breaks or cuts text so that it fits a terminal. */
 public final class TextLines {
-    private static final int NARROWEST = 20;
+    /** Room for text that remains beside any indent. */
+    private static final int ROOM_MIN = 10;
 
     /** Characters of a message that is still shown whole. It may list all faults. */
     private static final int MESSAGE_MAX = 4000;
@@ -35,7 +36,7 @@ public final class TextLines {
                     .flatMap(line -> wrap(indent, line, width).stream())
                     .toList();
         }
-        int most = Math.max(NARROWEST, width);
+        int most = Math.max(Math.max(TerminalSize.COLUMNS_MIN, width), indent.length() + ROOM_MIN);
         List<String> lines = new ArrayList<>();
         String before = indent;
         String rest = text.strip();
@@ -79,7 +80,7 @@ public final class TextLines {
 
     /** Cuts a line that is too long and adds an ellipsis. */
     public static String fit(String line, int width) {
-        int most = Math.max(NARROWEST, width);
+        int most = Math.max(TerminalSize.COLUMNS_MIN, width);
         return line.length() <= most ? line : line.substring(0, most - 1) + "…";
     }
 }

@@ -21,6 +21,7 @@ import raft.shell.live.News;
 import raft.shell.live.Session;
 import raft.shell.repl.Engine;
 import raft.shell.view.Paint;
+import raft.shell.view.TerminalSize;
 import raft.shell.watch.Snapshot.State;
 
 import java.io.IOException;
@@ -208,10 +209,10 @@ public final class Watch {
             if (failed != null) {
                 throw failed;
             }
-            Size size = terminal.getSize();
+            Size size = TerminalSize.ofScreen(terminal.getSize());
             if (!size.equals(before)) {
                 before = size;
-                session.setColumns(size.getColumns() - 2);
+                session.setColumns(TerminalSize.columns(size.getColumns()) - 2);
                 display.resize(size);
                 display.clear();
             }
