@@ -28,6 +28,7 @@ import raft.harness.plan.NodeImplementation;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.SavedFinding;
 import raft.harness.search.nightly.SavedNight;
+import raft.harness.support.files.FileTools;
 import raft.shell.command.Candidates;
 import raft.shell.command.Consent;
 import raft.shell.command.DurationOption;
@@ -429,6 +430,6 @@ public final class WhyCommand implements Callable<Integer> {
                     .append(files.results().operations());
             words.append("\n* to run it again: `").append(RepeatCommand.of(files)).append("`\n");
         }
-        Files.writeString(Path.of(prefix + ".md"), words);
+        FileTools.writeText(Path.of(prefix + ".md"), words);
     }
 }

@@ -6,6 +6,7 @@ import com.google.common.collect.Multiset;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.checker.history.Encodings;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryEvent.Type;
 import raft.harness.cluster.Completion;
@@ -250,10 +251,11 @@ public final class RunRecord {
             timeoutCounts.merge(event.f(), 1L, Long::sum);
         }
         if (event.error() != null) {
+            // An error names a field of results.json, and parsers refuse half a surrogate pair
+            // there.
+            String error = Encodings.encodable(event.error());
             errors.merge(
-                    event.type().name().toLowerCase(Locale.ROOT) + ": " + event.error(),
-                    1L,
-                    Long::sum);
+                    event.type().name().toLowerCase(Locale.ROOT) + ": " + error, 1L, Long::sum);
         }
         boolean ofWorkload = workloadNanos == 0 || invocation.timeNanos() < workloadNanos;
         if (ofWorkload && isDecided(event)) {

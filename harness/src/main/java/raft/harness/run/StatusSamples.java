@@ -5,11 +5,11 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.support.files.FileFormat;
+import raft.harness.support.files.FileTools;
 
 import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -114,10 +114,9 @@ public final class StatusSamples {
         Path folder = nodes.resolve(node);
         Files.createDirectories(folder);
         Path file = folder.resolve(name);
-        Files.writeString(
+        FileTools.writeText(
                 file,
                 Files.exists(file) ? line : format.stampedLine(line),
-                StandardCharsets.UTF_8,
                 StandardOpenOption.CREATE,
                 StandardOpenOption.APPEND);
     }

@@ -3,6 +3,7 @@ package raft.harness.run;
 import raft.harness.cluster.Transition;
 import raft.harness.explain.earlier.OlderTransitions;
 import raft.harness.support.files.FileFormat;
+import raft.harness.support.files.FileTools;
 
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -23,7 +24,7 @@ public final class TransitionFile implements Closeable {
     private boolean begun;
 
     public TransitionFile(Path runFolder) throws IOException {
-        this.out = Files.newBufferedWriter(runFolder.resolve(FILE));
+        this.out = FileTools.newWriter(runFolder.resolve(FILE));
     }
 
     /** Returns a run's transitions, or an empty list if it recorded none. */

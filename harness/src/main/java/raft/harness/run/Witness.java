@@ -13,9 +13,9 @@ import raft.harness.judge.Overheard;
 import raft.harness.judge.Rules;
 import raft.harness.judge.RunRecord;
 import raft.harness.judge.SelfChecking;
+import raft.harness.support.files.FileTools;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -130,7 +130,7 @@ public final class Witness implements AutoCloseable {
     private void saveDraft(String draft, List<Judgment> found) {
         try {
             if (!draft.isEmpty()) {
-                Files.writeString(folder.resolve(Overheard.DRAFT_FILE), draft);
+                FileTools.writeText(folder.resolve(Overheard.DRAFT_FILE), draft);
             }
         } catch (IOException e) {
             found.add(Judgment.error("the draft of names could not be saved: " + e.getMessage()));

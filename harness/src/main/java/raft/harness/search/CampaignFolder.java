@@ -484,7 +484,7 @@ public final class CampaignFolder {
 
     /** Saves a failure. */
     public void failed(Failure failure) throws IOException {
-        Files.writeString(
+        FileTools.writeText(
                 path.resolve(FAILURES),
                 JSON.writeValueAsString(FileFormat.SEARCH_LINES.stamped(failure)) + "\n",
                 StandardOpenOption.CREATE,
@@ -532,7 +532,7 @@ public final class CampaignFolder {
         if (totals.messages().orNull() != null) {
             document.put(CoverageTotals.FIELD, totals.messages());
         }
-        Files.writeString(
+        FileTools.writeText(
                 path.resolve("campaign.json"),
                 PRETTY.writeValueAsString(FileFormat.SEARCH.stamped(document)) + "\n");
         Coverage coverage = totals.coverage();
@@ -580,7 +580,7 @@ public final class CampaignFolder {
 
     /** Saves the coverage of a campaign or of one run in its folder. */
     public static void keep(Coverage coverage, Path folder) throws IOException {
-        Files.writeString(
+        FileTools.writeText(
                 folder.resolve("coverage.json"),
                 PRETTY.writeValueAsString(FileFormat.COVERAGE.stamped(coverage.document())) + "\n");
     }

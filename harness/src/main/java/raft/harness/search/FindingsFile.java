@@ -47,7 +47,7 @@ public record FindingsFile(Path search) {
         line.put("signature", finding.signature());
         line.put("count", finding.count());
         line.put("words", finding.words());
-        Files.writeString(
+        FileTools.writeText(
                 file(),
                 FileFormat.FINDING_LINES.stamped(line) + "\n",
                 StandardOpenOption.CREATE,

@@ -2,6 +2,7 @@ package raft.shell.history;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.checker.history.Encodings;
 import raft.checker.history.ExportedCsv;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryEvent.Type;
@@ -89,7 +90,7 @@ final class CsvExport {
 
     /** The empty text gets quotes, so that it differs from nil. */
     private static String cell(String text) {
-        String safe = ExportedCsv.guarded(text);
+        String safe = ExportedCsv.guarded(Encodings.encodable(text));
         return safe.isEmpty() || NEEDS_QUOTES.matcher(safe).find()
                 ? '"' + safe.replace("\"", "\"\"") + '"'
                 : safe;

@@ -10,6 +10,7 @@ import picocli.CommandLine.Parameters;
 import raft.harness.explain.report.ReportPage;
 import raft.harness.search.SearchPage;
 import raft.harness.search.nightly.SavedNight;
+import raft.harness.support.files.FileTools;
 import raft.harness.support.os.OperatingSystem;
 import raft.shell.command.DurationOption;
 
@@ -98,7 +99,7 @@ final class OpenCommand implements Callable<Integer> {
 
     private static Path write(Path target, String html) throws IOException {
         try {
-            return Files.writeString(target, html);
+            return FileTools.writeText(target, html);
         } catch (IOException e) {
             throw Histories.cannotWrite(target, e);
         }

@@ -15,6 +15,7 @@ import raft.harness.run.SessionResults;
 import raft.harness.run.SessionWaivers;
 import raft.harness.subject.Subject;
 import raft.harness.support.files.FileFormat;
+import raft.harness.support.files.FileTools;
 import raft.harness.support.files.Secrets;
 import raft.harness.support.files.ShellWords;
 import raft.harness.virtual.sim.travel.Journey;
@@ -122,7 +123,7 @@ final class SessionFolder {
     void note(String line) {
         try {
             Path script = path().resolve(SCRIPT);
-            Files.writeString(
+            FileTools.writeText(
                     script,
                     (Files.exists(script) ? "" : FileFormat.SCRIPT.comment() + "\n") + line + "\n",
                     StandardOpenOption.CREATE,

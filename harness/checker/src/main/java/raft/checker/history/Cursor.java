@@ -23,11 +23,11 @@ final class Cursor {
     private static final int DEPTH_MAX = 200;
 
     /**
-     * Marks bytes that are not UTF-8, so that {@link #requireUtf8} can refuse them. U+FFFE is not a
-     * valid character. If damaged bytes were replaced silently, two different values could look
-     * equal.
+     * Marks bytes that are not UTF-8, so that {@link #requireUtf8} can refuse them. Valid bytes
+     * yield this low surrogate only after a high one. If damaged bytes were replaced silently, two
+     * different values could look equal.
      */
-    static final char NO_UTF8 = '\ufffe';
+    static final char NO_UTF8 = Character.MAX_LOW_SURROGATE;
 
     /** Minimum size of the read buffer, and the shortest text that {@link #forget} drops. */
     private static final int CHUNK_CHARS = 1 << 14;
@@ -141,7 +141,7 @@ final class Cursor {
 
     private void requireUtf8(int from) throws HistoryFormatException {
         for (int at = from; at < length; at++) {
-            if (text[at] == NO_UTF8) {
+            if (text[at] == NO_UTF8 && (at == 0 || !Character.isHighSurrogate(text[at - 1]))) {
                 throw errorAt(at, "these bytes are not UTF-8");
             }
         }

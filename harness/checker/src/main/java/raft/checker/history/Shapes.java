@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -30,6 +31,13 @@ final class Shapes {
         }
     }
 
+    /**
+     * A text with a character that no notation of a value has. With a digit or a control character
+     * other than NUL, the text may still be a number in some encoding.
+     */
+    private static final Pattern GARBAGE =
+            Pattern.compile("(?=.*[\\x00\\p{Cs}\\ufeff\\ufffd-\\uffff])[^\\d\\x01-\\x1f]*+");
+
     private final Set<String> functions = new HashSet<>();
     private final Set<Shape> read = EnumSet.noneOf(Shape.class);
     private final Set<Shape> written = EnumSet.noneOf(Shape.class);
@@ -44,6 +52,9 @@ final class Shapes {
     private @Nullable Value wordRead;
 
     private boolean wordWritten;
+
+    /** Whether every value that was read so far is {@link #GARBAGE}. */
+    private boolean readsOnlyGarbage = true;
 
     /** Whether every write so far had a pair as its value. */
     private boolean writesPairs = true;
@@ -64,6 +75,8 @@ final class Shapes {
             Value argument = readArguments.isEmpty() ? null : readArguments.remove(event.process());
             if (event.type() == Type.OK) {
                 add(read, value);
+                readsOnlyGarbage =
+                        readsOnlyGarbage && (value instanceof Value.Nil || isGarbage(value));
                 wordRead = wordRead == null && isWord(value) ? value : wordRead;
                 readsBalances = readsBalances && functions.size() == 1 && isBalances(value);
                 // Knossos copies the result of a read into its invocation.
@@ -78,6 +91,10 @@ final class Shapes {
 
     private static boolean isWord(Value value) {
         return value instanceof Value.Text(String text) && ErrorWords.isInPlaceOfValue(text);
+    }
+
+    private static boolean isGarbage(Value value) {
+        return value instanceof Value.Text(String text) && GARBAGE.matcher(text).matches();
     }
 
     private static boolean isBalances(Value value) {
@@ -226,8 +243,11 @@ final class Shapes {
         if (model.equals("key-value") && any("append")) {
             possible.add(Shape.TEXT);
         }
-        // One odd answer among many is the store's mistake. If all are odd, the model is wrong.
-        if (!read.isEmpty() && !possible.isEmpty() && read.stream().noneMatch(possible::contains)) {
+        // One odd answer among many is the store's mistake. If all are odd, the model is wrong,
+        // unless no other model could explain them either.
+        if (!readsOnlyGarbage
+                && !possible.isEmpty()
+                && read.stream().noneMatch(possible::contains)) {
             return "the reads return %s, but %s were expected"
                     .formatted(read.iterator().next().words, possible.iterator().next().words);
         }

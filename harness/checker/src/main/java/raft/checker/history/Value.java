@@ -63,8 +63,12 @@ public sealed interface Value {
                         : text.substring(0, SHOWN_MOST) + "… (" + text.length() + " characters)");
     }
 
-    /** Writes control characters as JSON does. Otherwise a terminal would obey them. */
-    static String printable(String text) {
+    /**
+     * Writes control characters as JSON does. Otherwise a terminal would obey them. The same goes
+     * for half of a surrogate pair, which would be printed as '?'.
+     */
+    static String printable(String raw) {
+        String text = Encodings.encodable(raw);
         if (text.chars().noneMatch(Value::isControl)) {
             return text;
         }

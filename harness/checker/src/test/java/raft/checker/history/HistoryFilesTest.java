@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import raft.checker.Budget;
 import raft.checker.Checker;
@@ -558,5 +560,34 @@ class HistoryFilesTest {
         return events.stream()
                 .map(e -> e.process() + " " + e.type() + " " + e.f() + " " + e.value())
                 .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16", "UTF-16LE"})
+    void everyValidCharacterIsRead(String encoding) throws IOException {
+        String odd = "\ufffe\uffff\ufffd\ufeff" + Character.toString(Character.MAX_CODE_POINT);
+        // The long text has a surrogate pair across the end of a buffer.
+        String value = odd + "a" + Character.toString(Character.MAX_CODE_POINT).repeat(20_000);
+        List<String> forms =
+                List.of(
+                        "{\"process\":0,\"type\":\"invoke\",\"f\":\"write\",\"value\":\"%s\"}\n",
+                        "{:process 0, :type :invoke, :f :write, :value \"%s\"}\n",
+                        "{:process 10, :type :invoke, :f :write, :value \"%s\"}\n",
+                        "INFO  jepsen.util - 0\t:invoke\t:write\t\"%s\"\n",
+                        "client,op,key,value,start,end\n0,write,k,%s,1,2\n");
+        Path file = folder.resolve("odd");
+        for (String form : forms) {
+            Files.write(file, form.formatted(value).getBytes(encoding));
+
+            assertThat(HistoryFormat.read(file, w -> {}).events().getFirst().value())
+                    .as(form)
+                    .isEqualTo(Value.of(value));
+        }
+    }
+
+    @Test
+    void halfOfASurrogatePairIsPrintedAsItsEscape() {
+        assertThat(Value.printable("\udc00a\ud83d\ude00\ud800"))
+                .isEqualTo("\\udc00a\ud83d\ude00\\ud800");
     }
 }

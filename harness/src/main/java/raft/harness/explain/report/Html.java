@@ -20,10 +20,15 @@ public final class Html {
                 case '&' -> out.append("&amp;");
                 case '"' -> out.append("&quot;");
                 case '\'' -> out.append("&#39;");
-                default -> out.append(c < ' ' && c != '\n' && c != '\t' ? '\ufffd' : c);
+                default -> out.append(isAllowed(c) ? c : '\ufffd');
             }
         }
         return out.toString();
+    }
+
+    /** An XML parser refuses a whole file, such as junit.xml, that has any other character. */
+    private static boolean isAllowed(char c) {
+        return c == '\n' || c == '\t' || (c >= ' ' && c <= '\ufffd');
     }
 
     /** Returns the name of a verdict that people see on a page. */

@@ -59,7 +59,7 @@ public final class RawStoreAnswers implements Closeable {
     /** Records the answer that led to an event. */
     public void add(HistoryEvent completion, String text) throws IOException {
         if (writer == null) {
-            writer = Files.newBufferedWriter(file);
+            writer = FileTools.newWriter(file);
         }
         String operation =
                 switch (completion.type()) {

@@ -1,5 +1,6 @@
 package raft.harness.explain.report;
 
+import raft.checker.history.Encodings;
 import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.HistoryIndex;
 import raft.harness.explain.query.Unavailability;
@@ -179,7 +180,8 @@ public record Statistics(
                     .filter(i -> errors[i] > 0)
                     .boxed()
                     .sorted((a, b) -> Long.compare(errors[b], errors[a]))
-                    .forEach(i -> found.put(history.errors().get(i), errors[i]));
+                    .forEach(i ->
+                            found.put(Encodings.encodable(history.errors().get(i)), errors[i]));
             return found;
         }
     }

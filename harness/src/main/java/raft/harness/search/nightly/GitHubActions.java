@@ -1,11 +1,10 @@
 package raft.harness.search.nightly;
 
 import raft.harness.explain.report.Markdown;
+import raft.harness.support.files.FileTools;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
@@ -49,10 +48,9 @@ public final class GitHubActions {
         out.flush();
         String file = environment.getOrDefault("GITHUB_STEP_SUMMARY", "");
         if (!file.isEmpty()) {
-            Files.writeString(
+            FileTools.writeText(
                     Path.of(file),
                     markdown(summary, failures),
-                    StandardCharsets.UTF_8,
                     StandardOpenOption.CREATE,
                     StandardOpenOption.APPEND);
         }

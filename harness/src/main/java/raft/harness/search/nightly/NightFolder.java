@@ -291,10 +291,9 @@ public final class NightFolder {
     }
 
     void append(NightRun run) throws IOException {
-        Files.writeString(
+        FileTools.writeText(
                 path.resolve("progress.jsonl"),
                 JSON.writeValueAsString(FileFormat.NIGHT_LINES.stamped(run)) + "\n",
-                StandardCharsets.UTF_8,
                 StandardOpenOption.CREATE,
                 StandardOpenOption.APPEND);
     }
@@ -329,7 +328,7 @@ public final class NightFolder {
     private static void endLastLine(Path progress) throws IOException {
         byte[] bytes = Files.exists(progress) ? Files.readAllBytes(progress) : new byte[0];
         if (bytes.length > 0 && bytes[bytes.length - 1] != '\n') {
-            Files.writeString(progress, "\n", StandardOpenOption.APPEND);
+            FileTools.writeText(progress, "\n", StandardOpenOption.APPEND);
         }
     }
 

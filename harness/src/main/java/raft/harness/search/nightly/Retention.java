@@ -114,7 +114,7 @@ public final class Retention {
             Files.deleteIfExists(folder.resolve(name));
         }
         FileTools.deleteTree(folder.resolve("nodes"));
-        Files.writeString(
+        FileTools.writeText(
                 folder.resolve(SavedRun.THINNED),
                 "This run was valid. Its history and logs were removed; the command in test.json"
                         + " repeats it.\n");

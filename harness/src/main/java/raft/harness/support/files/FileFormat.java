@@ -124,7 +124,7 @@ public enum FileFormat {
 
     /** Adds a line to a file of JSON lines. */
     public void append(Path file, Object content) throws IOException {
-        Files.writeString(
+        FileTools.writeText(
                 file,
                 stamped(content) + "\n",
                 StandardOpenOption.CREATE,

@@ -1,11 +1,15 @@
 package raft.harness.support.files;
 
+import raft.checker.history.Encodings;
+
+import java.io.BufferedWriter;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -22,11 +26,40 @@ public final class FileTools {
         String writer = ProcessHandle.current().pid() + "-" + Thread.currentThread().threadId();
         Path fresh = file.resolveSibling(file.getFileName() + "." + writer + ".new");
         try {
-            Files.write(fresh, text.getBytes(StandardCharsets.UTF_8));
+            writeText(fresh, text);
             Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
         } finally {
             Files.deleteIfExists(fresh);
         }
+    }
+
+    /** Writes a text that may quote a store or a history, and so may have any character. */
+    public static Path writeText(Path file, CharSequence text, OpenOption... options)
+            throws IOException {
+        return Files.writeString(file, Encodings.encodable(text.toString()), options);
+    }
+
+    /** Opens a file for JSON that may have any character; see {@link #writeText}. */
+    public static BufferedWriter newWriter(Path file) throws IOException {
+        Writer out = Files.newBufferedWriter(file);
+        var escaping =
+                new Writer() {
+                    @Override
+                    public void write(char[] text, int from, int count) throws IOException {
+                        out.write(Encodings.encodable(new String(text, from, count)));
+                    }
+
+                    @Override
+                    public void flush() throws IOException {
+                        out.flush();
+                    }
+
+                    @Override
+                    public void close() throws IOException {
+                        out.close();
+                    }
+                };
+        return new BufferedWriter(escaping);
     }
 
     /** Deletes a file or a whole folder, if it exists. Does not follow symbolic links. */

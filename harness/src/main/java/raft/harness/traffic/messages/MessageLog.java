@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.RaftFields;
 import raft.harness.support.files.FileFormat;
+import raft.harness.support.files.FileTools;
 
 import tools.jackson.databind.json.JsonMapper;
 
@@ -28,7 +29,7 @@ public final class MessageLog implements Closeable {
 
     public MessageLog(Path folder) throws IOException {
         Files.createDirectories(folder);
-        this.out = Files.newBufferedWriter(folder.resolve(FILE));
+        this.out = FileTools.newWriter(folder.resolve(FILE));
     }
 
     /**

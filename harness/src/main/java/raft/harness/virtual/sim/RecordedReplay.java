@@ -77,7 +77,7 @@ public final class RecordedReplay implements Closeable {
     }
 
     private void save(String name, FileFormat format, Object content) throws IOException {
-        Files.writeString(folder.resolve(name), format.stamped(content).toString());
+        FileTools.writeText(folder.resolve(name), format.stamped(content).toString());
     }
 
     @Override

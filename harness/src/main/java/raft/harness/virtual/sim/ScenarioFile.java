@@ -94,7 +94,7 @@ public final class ScenarioFile {
                                 .map(fault -> PlannedFault.Line.of(fault, null))
                                 .toList(),
                         script == null ? null : script.stream().map(ScenarioFile::line).toList());
-        Files.writeString(file, JSON.writeValueAsString(document) + "\n");
+        FileTools.writeText(file, JSON.writeValueAsString(document) + "\n");
     }
 
     /** Returns whether the file looks like a scenario. It may still be damaged. */

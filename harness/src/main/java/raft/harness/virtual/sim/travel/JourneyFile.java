@@ -10,6 +10,7 @@ import raft.harness.cluster.Invocation;
 import raft.harness.faults.FaultAction;
 import raft.harness.plan.SimOptions;
 import raft.harness.support.files.FileFormat;
+import raft.harness.support.files.FileTools;
 import raft.harness.support.files.UserJson;
 import raft.harness.virtual.sim.ScenarioFile;
 import raft.harness.virtual.sim.travel.Decision.Act;
@@ -112,7 +113,7 @@ public final class JourneyFile {
                         journey.simulation(),
                         journey.decisions(),
                         journey.answers());
-        Files.writeString(file, JSON.writeValueAsString(document) + "\n");
+        FileTools.writeText(file, JSON.writeValueAsString(document) + "\n");
     }
 
     /** Returns whether the file is a journey. */
