@@ -4,7 +4,6 @@ import com.google.common.base.Splitter;
 
 import raft.harness.search.kept.KeptFindings;
 import raft.harness.search.shards.Shard;
-import raft.harness.support.files.SecretVariables;
 import raft.harness.support.files.ShellWords;
 import raft.shell.command.DurationOption;
 
@@ -63,16 +62,16 @@ final class GitHubWorkflow {
         return new JobTemplate("github.yml")
                 .withPart("namespaces", job.has("--run"))
                 .withPart("build", hasProject())
-                .withPart("secrets", !secrets().isEmpty())
-                .withPart("variables", !variables().isEmpty())
+                .withPart("secrets", !job.secrets().isEmpty())
+                .withPart("variables", !job.variables().isEmpty())
                 .withPart("nights", job.command().equals("nightly"))
                 .with("PRINTED_BY", lab(folder()) + " " + job.arguments() + own)
                 .with("NAME", job.name())
                 .with("NUMBERS", numbers.toString())
                 .with("SET_UP", setUp.stripTrailing())
                 .with("FOLDER", JsonMapper.shared().writeValueAsString(layout.folder()))
-                .with("SECRETS", lines(secrets().stream().map(GitHubWorkflow::mapping)))
-                .with("VARIABLE_CHECKS", lines(variables().stream().map(GitHubWorkflow::check)))
+                .with("SECRETS", lines(job.secrets().stream().map(GitHubWorkflow::mapping)))
+                .with("VARIABLE_CHECKS", lines(job.variables().stream().map(GitHubWorkflow::check)))
                 .with("SHARD_COMMAND", shardCommand())
                 .with("REPLAY_COMMAND", lab(folder()) + " replay " + KeptFindings.FOLDER)
                 .with("MERGE_COMMAND", lab(layout.root()) + " " + job.command())
@@ -121,18 +120,6 @@ final class GitHubWorkflow {
 
     // ---- Variables that the nodes take from the environment ----
 
-    private List<String> variables() {
-        return job.values("--env").stream().filter(one -> !one.contains("=")).distinct().toList();
-    }
-
-    private List<String> secrets() {
-        return variables().stream().filter(GitHubWorkflow::isSecret).toList();
-    }
-
-    private static boolean isSecret(String variable) {
-        return SecretVariables.isSecret(variable, "any value");
-    }
-
     /** Returns a name that GitHub allows for a secret. */
     private static String secretName(String variable) {
         String name = variable.toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9_]", "_");
@@ -146,7 +133,7 @@ final class GitHubWorkflow {
     /** Returns a line of the script. GitHub turns a missing secret into an empty value. */
     private static String check(String variable) {
         String error =
-                isSecret(variable)
+                ShardJob.isSecret(variable)
                         ? "The secret %s is missing. Add it in the repository's settings."
                                 .formatted(secretName(variable))
                         : "The variable %s is missing. Set it under env: in this workflow."
@@ -166,9 +153,9 @@ final class GitHubWorkflow {
                             + " a release for Linux x64 (.tar.gz, from docker/release), or a Git"
                             + " repository");
         }
-        for (String variable : variables()) {
+        for (String variable : job.variables()) {
             advice.add(
-                    isSecret(variable)
+                    ShardJob.isSecret(variable)
                             ? "set the repository's secret " + secretName(variable)
                             : "set "
                                     + variable

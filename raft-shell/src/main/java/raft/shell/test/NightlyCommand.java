@@ -288,6 +288,7 @@ public class NightlyCommand implements Callable<Integer>, OptionGroups, ProjectF
             if (subject.choice().leavesClusterOpen()) {
                 more.add("--cluster=sim");
             }
+            shards.variables = subject.choice().nodes().environment();
             shards.needsOwnImage = subject.needsUserFiles();
             if (seed == 0) {
                 more.add("--seed=" + ThreadLocalRandom.current().nextInt(1, 1_000_000_000));

@@ -3,9 +3,6 @@ package raft.shell.test;
 import raft.harness.support.files.SecretVariables;
 import raft.harness.support.files.ShellWords;
 
-import tools.jackson.databind.json.JsonMapper;
-
-import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -49,20 +46,17 @@ record ShardJob(String command, List<String> options, int shardCount) {
         return new ShardJob(command, all, shardCount);
     }
 
-    /**
-     * Returns the manifest of a Kubernetes job.
-     *
-     * @param inPod the arguments of {@code ./raft} in each pod
-     */
-    String forKubernetes(String image, List<String> inPod) throws IOException {
-        List<String> shown = SecretVariables.withoutValues(inPod);
-        return new JobTemplate("kubernetes.yml")
-                .with("COMMAND", command)
-                .with("OPTIONS", arguments())
-                .with("NAME", name())
-                .with("SHARDS", Integer.toString(shardCount))
-                .with("IMAGE", image)
-                .with("ARGUMENTS", JsonMapper.shared().writeValueAsString(shown))
-                .text();
+    /** Returns the variables that the nodes take from a shard's environment. */
+    List<String> variables() {
+        return values("--env").stream().filter(one -> !one.contains("=")).distinct().toList();
+    }
+
+    /** Returns those {@link #variables} that the scheduler must keep secret. */
+    List<String> secrets() {
+        return variables().stream().filter(ShardJob::isSecret).toList();
+    }
+
+    static boolean isSecret(String variable) {
+        return SecretVariables.isSecret(variable, "any value");
     }
 }

@@ -1,5 +1,7 @@
 package raft.shell.test;
 
+import com.google.common.collect.Maps;
+
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.ITypeConverter;
@@ -14,6 +16,7 @@ import raft.harness.search.shards.DockerSwarmRunner;
 import raft.harness.search.shards.Parcel;
 import raft.harness.search.shards.Shard;
 import raft.harness.search.shards.ShardFolders;
+import raft.harness.support.files.SecretVariables;
 import raft.harness.support.files.ShellWords;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
@@ -115,6 +118,9 @@ final class ShardOptions {
     /** Whether the shards need files of the user, which the lab's own image lacks. */
     boolean needsOwnImage;
 
+    /** The values of {@code --env}, by name. */
+    Map<String, String> variables = Map.of();
+
     /** Maximum number of shards that the search can be split into. */
     int shardsMax = 1000;
 
@@ -211,11 +217,17 @@ final class ShardOptions {
             int count = shards == null ? Math.min(swarm.machineCount(), shardsMax) : shards;
             Map<Shard, List<String>> arguments = new LinkedHashMap<>();
             for (Shard one : Shard.split(count)) {
-                arguments.put(one, inContainer(one.toString(), more));
+                arguments.put(
+                        one, SecretVariables.withoutValues(inContainer(one.toString(), more)));
             }
+            Map<String, String> secrets = Maps.filterKeys(variables, ShardJob::isSecret);
             if (dryRun) {
                 for (List<String> words : arguments.values()) {
-                    out().println("docker run --rm " + image() + " " + ShellWords.line(words));
+                    List<String> command = new ArrayList<>(List.of("docker", "run", "--rm"));
+                    secrets.keySet().forEach(name -> command.add("--env=" + name));
+                    command.add(image());
+                    command.addAll(words);
+                    out().println(ShellWords.line(command));
                 }
                 return ExitStatus.VALID;
             }
@@ -227,6 +239,7 @@ final class ShardOptions {
                 swarm.run(
                         image(),
                         withEngine,
+                        secrets,
                         arguments,
                         logs,
                         failFast ? ExitStatus.VIOLATION : -1,
@@ -294,22 +307,27 @@ final class ShardOptions {
             printWorkflow(job);
         } else {
             String part = "$(JOB_COMPLETION_INDEX)/" + count;
-            out().print(job.forKubernetes(image(), inContainer(part, more)));
+            var manifest = new KubernetesManifest(job, image(), inContainer(part, more));
+            out().print(manifest.text());
+            advise("Before you apply the manifest:", manifest.advice());
         }
-        out().flush();
     }
 
     private void printWorkflow(ShardJob job) throws IOException {
         String usualBudget = spec.findOption("--budget").defaultValue();
         var workflow = new GitHubWorkflow(job, usualBudget, RepositoryLayout.here());
         out().print(workflow.text());
-        out().flush();
         List<String> advice = new ArrayList<>(workflow.advice());
         if (image != null) {
             advice.add("the workflow ignores --image; name your nodes' image with --node-image");
         }
+        advise("Save the workflow in .github/workflows/ of your repository. Also:", advice);
+    }
+
+    private void advise(String heading, List<String> advice) {
+        out().flush();
         if (!advice.isEmpty()) {
-            err().println("Save the workflow in .github/workflows/ of your repository. Also:");
+            err().println(heading);
             advice.forEach(sentence -> err().println("* " + sentence));
             err().flush();
         }

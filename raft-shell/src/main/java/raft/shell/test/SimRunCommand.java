@@ -209,6 +209,7 @@ public class SimRunCommand implements Callable<Integer>, OptionGroups, InSession
                 shards.needsOwnImage = elsewhere.needsUserFiles();
                 shards.withEngine = elsewhere.needsEngine();
             }
+            shards.variables = choice.nodes().environment();
             return shards.collect(root, List.of(), parts -> merge(root, parts));
         }
         Subject subject = SubjectOptions.subject(choice);

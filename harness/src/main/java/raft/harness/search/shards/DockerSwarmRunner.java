@@ -83,13 +83,13 @@ public final class DockerSwarmRunner implements AutoCloseable {
         /** Number of earlier attempts that gave no results. */
         int lost;
 
-        Job(Shard shard, String image, boolean withEngine, List<String> arguments) {
+        Job(Shard shard, TaskSpec task) {
             this.shard = shard;
             this.service =
                     new ServiceSpec()
                             .withLabels(owner.labels())
                             .withMode(new JobMode())
-                            .withTaskTemplate(task(image, withEngine, arguments));
+                            .withTaskTemplate(task);
         }
 
         void start() {
@@ -139,6 +139,7 @@ public final class DockerSwarmRunner implements AutoCloseable {
      *
      * @param withEngine whether the shards start containers of their own, in the engine of their
      *     machine
+     * @param variables are added to the environment of each shard
      * @param arguments the arguments of {@code ./raft} for each shard
      * @param logs folder that receives the log of each shard
      * @param stopAfter if a shard ends with this exit status, the method does not wait for the
@@ -149,6 +150,7 @@ public final class DockerSwarmRunner implements AutoCloseable {
     public void run(
             String image,
             boolean withEngine,
+            Map<String, String> variables,
             Map<Shard, List<String>> arguments,
             Path logs,
             int stopAfter,
@@ -156,7 +158,8 @@ public final class DockerSwarmRunner implements AutoCloseable {
             throws IOException, InterruptedException {
         List<Job> open = new ArrayList<>();
         String last = "";
-        arguments.forEach((shard, words) -> open.add(new Job(shard, image, withEngine, words)));
+        arguments.forEach((shard, words) ->
+                open.add(new Job(shard, task(image, withEngine, variables, words))));
         try {
             open.forEach(Job::start);
             while (!open.isEmpty()) {
@@ -308,9 +311,21 @@ public final class DockerSwarmRunner implements AutoCloseable {
         }
     }
 
-    private static TaskSpec task(String image, boolean withEngine, List<String> arguments) {
+    static TaskSpec task(
+            String image,
+            boolean withEngine,
+            Map<String, String> variables,
+            List<String> arguments) {
+        List<String> environment =
+                variables.entrySet().stream()
+                        .map(one -> one.getKey() + "=" + one.getValue())
+                        .toList();
         ContainerSpec container =
-                new ContainerSpec().withImage(image).withArgs(arguments).withInit(true);
+                new ContainerSpec()
+                        .withImage(image)
+                        .withArgs(arguments)
+                        .withEnv(environment)
+                        .withInit(true);
         TaskSpec task = new TaskSpec();
         if (withEngine) {
             container.withMounts(
