@@ -76,12 +76,15 @@ jobs:
         run: docker run --rm -v "$PWD/examples/stores/dqlite:/store" debian:13 sh -c 'apt-get update -q && /store/install'
       - run: ./raft --version
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" examples/stores/try ${{ matrix.store }}
+      - name: Pack the runs
+        if: failure()
+        run: sudo tar -czf runs.tar.gz --ignore-failed-read examples/stores/*/histories
       - name: Keep the runs
         if: failure()
         uses: actions/upload-artifact@v7
         with:
           name: store-${{ matrix.store }}
-          path: examples/stores/*/histories
+          path: runs.tar.gz
           retention-days: 14
   platforms:
     runs-on: ubuntu-24.04
@@ -98,10 +101,13 @@ jobs:
           sudo apt-get update -q && sudo apt-get install -y -q mmdebstrap
           docker run --rm debian:testing cat /usr/share/keyrings/debian-archive-keyring.pgp >/tmp/debian.gpg
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" KEYRING=/tmp/debian.gpg docker/platforms
+      - name: Pack the runs
+        if: failure()
+        run: sudo tar -czf runs.tar.gz --ignore-failed-read target/platforms
       - name: Keep the runs
         if: failure()
         uses: actions/upload-artifact@v7
         with:
           name: platforms
-          path: target/platforms
+          path: runs.tar.gz
           retention-days: 14

@@ -28,11 +28,17 @@ jobs:
           status=0
           ./raft nightly --budget=4h --cluster=docker,sim --score --seed ${{ github.run_number }}000000 --shard ${{ matrix.shard }}/3 --store "$RUNNER_TEMP/shard" || status=$?
           [ "$status" -le 2 ] || exit "$status"
+      # GitHub refuses a whole folder if one name in it has a character such as a colon.
+      - name: Pack the shard's results
+        if: always()
+        run: |
+          mkdir -p "$RUNNER_TEMP/shard"
+          tar -czf "$RUNNER_TEMP/shard.tar.gz" -C "$RUNNER_TEMP/shard" .
       - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: shard-${{ matrix.shard }}
-          path: ${{ runner.temp }}/shard
+          path: ${{ runner.temp }}/shard.tar.gz
           overwrite: true
           retention-days: 7
   merge:
@@ -59,6 +65,12 @@ jobs:
         with:
           pattern: shard-*
           path: raft-shards
+      - name: Unpack the shards' results
+        run: |
+          # The download of a single shard has no folder of its own.
+          for archive in raft-shards/{,*/}shard.tar.gz; do
+            [ ! -f "$archive" ] || tar -xzf "$archive" -C "${archive%/*}"
+          done
       # Failures appear as annotations. The overall result appears in the job's summary.
       - name: Merge all shards
         run: |
@@ -69,11 +81,16 @@ jobs:
         with:
           path: raft-results/nightly/*/*.json*
           key: nightly-${{ github.run_id }}-${{ github.run_attempt }}
+      - name: Pack the merged results
+        if: always()
+        run: |
+          mkdir -p raft-results
+          tar -czf raft-results.tar.gz raft-results
       - name: Keep the HTML reports and the failed runs
         if: always()
         uses: actions/upload-artifact@v7
         with:
           name: results
-          path: raft-results
+          path: raft-results.tar.gz
           overwrite: true
           retention-days: 60

@@ -122,4 +122,22 @@ final class NightlyExamplesTest {
         assertThat(found).hasSizeGreaterThanOrEqualTo(3);
         found.forEach(NightlyExamplesTest::understands);
     }
+
+    /** GitHub refuses paths with some characters. Maven names its reports after classes. */
+    @Test
+    void workflowsUploadOnlyArchivesAndTestReports() throws IOException {
+        List<String> uploads = new ArrayList<>();
+        try (Stream<Path> files = Files.list(PROJECT.resolve(".github/workflows"))) {
+            for (Path file : files.toList()) {
+                for (JsonNode step : yaml(Files.readString(file)).findParents("uses")) {
+                    if (step.path("uses").asString().startsWith("actions/upload-artifact")) {
+                        uploads.add(step.at("/with/path").asString());
+                    }
+                }
+            }
+        }
+        assertThat(uploads)
+                .isNotEmpty()
+                .allMatch(path -> path.matches(".*(\\.tar\\.gz|/\\*-reports)"));
+    }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
@@ -30,8 +32,9 @@ final class GitHubWorkflowTest {
 
     private static JsonNode step(GitHubWorkflow workflow, String name) throws IOException {
         Object yaml = new Load(LoadSettings.builder().build()).loadFromString(workflow.text());
-        JsonNode steps = JsonMapper.shared().valueToTree(yaml).at("/jobs/shard/steps");
-        return steps.valueStream()
+        JsonNode jobs = JsonMapper.shared().valueToTree(yaml).path("jobs");
+        return jobs.valueStream()
+                .flatMap(job -> job.path("steps").valueStream())
                 .filter(step -> step.path("name").asString("").startsWith(name))
                 .findFirst()
                 .orElseThrow();
@@ -43,6 +46,7 @@ final class GitHubWorkflowTest {
         String script = step.path("run").asString().replaceAll("\\$\\{\\{ [a-z._]+ }}", "1");
         String lab = "raft() { printf '%s|' \"$@\"; return " + labStatus + "; }\n";
         var builder = new ProcessBuilder("bash", "-ec", lab + script).redirectErrorStream(true);
+        builder.directory(root.toFile());
         builder.environment().putAll(environment);
         Process bash = builder.start();
         String said = new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -123,5 +127,19 @@ final class GitHubWorkflowTest {
         assertThat(workflow.text())
                 .contains(" ../tools/lab/raft search --seed", " tools/lab/raft search --merge")
                 .doesNotContain("RAFT_LAB_URL");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft-shards", "raft-shards/shard-1"})
+    void aFileWithAnyNameReachesTheMergeInAnArchive(String download) throws Exception {
+        Files.createFile(Files.createDirectories(root.resolve("shard/nightly")).resolve("a:1"));
+        Map<String, String> runner = Map.of("RUNNER_TEMP", root.toString());
+
+        assertThat(run(step(workflow(), "Pack the shard"), 0, runner).status()).isZero();
+        Path folder = Files.createDirectories(root.resolve(download));
+        Files.move(root.resolve("shard.tar.gz"), folder.resolve("shard.tar.gz"));
+        assertThat(run(step(workflow(), "Unpack"), 0, runner).status()).isZero();
+
+        assertThat(folder.resolve("nightly/a:1")).exists();
     }
 }

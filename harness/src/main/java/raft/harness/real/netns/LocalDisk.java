@@ -7,6 +7,7 @@ import raft.harness.real.host.Shell;
 import raft.harness.real.host.Tool;
 import raft.harness.real.netns.Layer.Use;
 import raft.harness.support.files.ShellWords;
+import raft.harness.support.files.UploadablePath;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -180,17 +181,18 @@ chmod -R a+rX $RAFT_SCRATCH/{tools,hosts} && chmod a+rx $RAFT_SCRATCH\
     void keepFiles(Path folder) {
         try {
             Map<Path, Path> copies = new HashMap<>();
-            findWritten(DATA, folder.resolve("data"), copies);
+            findWritten(DATA, Path.of("data"), copies);
             for (LayerMounts.Mounted one : mounts.all()) {
                 if (one.layer().use() == Use.STATE) {
-                    findWritten(one.changes(), folder.resolve(keptName(one.layer())), copies);
+                    findWritten(one.changes(), keptName(one.layer()), copies);
                 }
             }
             if (copies.keySet().stream().mapToLong(file -> file.toFile().length()).sum()
                     <= KEPT_BYTES_MAX) {
                 for (Map.Entry<Path, Path> copy : copies.entrySet()) {
-                    Files.createDirectories(copy.getValue().getParent());
-                    Files.copy(copy.getKey(), copy.getValue());
+                    Path kept = folder.resolve(UploadablePath.of(copy.getValue()));
+                    Files.createDirectories(kept.getParent());
+                    Files.copy(copy.getKey(), kept);
                 }
             }
         } catch (IOException | UncheckedIOException e) { // The copy only helps with debugging.

@@ -46,11 +46,17 @@ jobs:
           status=0
           @SHARD_COMMAND@ --store "$RUNNER_TEMP/shard" || status=$?
           [ "$status" -le 2 ] || exit "$status"
+      # GitHub refuses a whole folder if one name in it has a character such as a colon.
+      - name: Pack the shard's results
+        if: always()
+        run: |
+          mkdir -p "$RUNNER_TEMP/shard"
+          tar -czf "$RUNNER_TEMP/shard.tar.gz" -C "$RUNNER_TEMP/shard" .
       - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: shard-${{ matrix.shard }}
-          path: ${{ runner.temp }}/shard
+          path: ${{ runner.temp }}/shard.tar.gz
           overwrite: true
           retention-days: 7
 @if build
@@ -88,6 +94,12 @@ jobs:
         with:
           pattern: shard-*
           path: raft-shards
+      - name: Unpack the shards' results
+        run: |
+          # The download of a single shard has no folder of its own.
+          for archive in raft-shards/{,*/}shard.tar.gz; do
+            [ ! -f "$archive" ] || tar -xzf "$archive" -C "${archive%/*}"
+          done
 @if nights
       # Failures appear as annotations. The overall result appears in the job's summary.
 @end
@@ -102,11 +114,16 @@ jobs:
           path: raft-results/nightly/*/*.json*
           key: @NAME@-${{ github.run_id }}-${{ github.run_attempt }}
 @end
+      - name: Pack the merged results
+        if: always()
+        run: |
+          mkdir -p raft-results
+          tar -czf raft-results.tar.gz raft-results
       - name: Keep the HTML reports and the failed runs
         if: always()
         uses: actions/upload-artifact@v7
         with:
           name: results
-          path: raft-results
+          path: raft-results.tar.gz
           overwrite: true
           retention-days: 60
