@@ -29,6 +29,7 @@ import raft.shell.live.Session;
 import raft.shell.live.UsageException;
 import raft.shell.machine.CleanCommand;
 import raft.shell.machine.DoctorCommand;
+import raft.shell.machine.Leftovers;
 import raft.shell.subject.InitCommand;
 import raft.shell.subject.ProjectFile;
 import raft.shell.test.FindingsCommand;
@@ -156,6 +157,7 @@ public final class Main implements Runnable {
                         "close-session");
         Runtime.getRuntime().addShutdownHook(closing);
         OwnProcess.endWithStarter();
+        Leftovers.remove();
         int status = call.execute(out, err);
         session.close();
         out.flush();

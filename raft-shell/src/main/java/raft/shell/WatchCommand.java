@@ -10,6 +10,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
+import raft.checker.history.TemporaryFiles;
 import raft.harness.explain.report.RunList;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.real.docker.engine.RunningCluster;
@@ -104,7 +105,7 @@ final class WatchCommand implements Callable<Integer>, InSession {
         String cluster = what == null ? onlyCluster() : runningCluster(what);
         // Use a temporary session, so that 'attach' and 'load' do not replace the shell's cluster
         // or change which run 'latest' means.
-        Path folder = Files.createTempDirectory("raft-watch");
+        Path folder = TemporaryFiles.folder("raft-watch");
         try (Session own = Session.temporary(folder)) {
             own.setColour(session.isColour());
             own.setColumns(session.columns());

@@ -2,6 +2,7 @@ package raft.harness.search;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.checker.history.TemporaryFiles;
 import raft.harness.plan.Scenario;
 import raft.harness.run.PlantedBug;
 import raft.harness.virtual.sim.NodeCode;
@@ -90,7 +91,7 @@ public final class SelfCheck {
 
     private static List<Seen> inOtherJvm(Scenario scenario, NodeCode.@Nullable Plant plant)
             throws IOException, InterruptedException {
-        Path folder = Files.createTempDirectory("raft-self-check");
+        Path folder = TemporaryFiles.folder("raft-self-check");
         Path file = folder.resolve("scenario.json");
         Path output = folder.resolve("digests");
         Path bug = folder.resolve("bug.json");

@@ -1,5 +1,7 @@
 package raft.shell.history;
 
+import raft.checker.history.TemporaryFiles;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +16,7 @@ public record StandardInput(Path file) implements AutoCloseable {
     }
 
     public static StandardInput copy() throws IOException {
-        var input = new StandardInput(Files.createTempFile(PREFIX, ""));
+        var input = new StandardInput(TemporaryFiles.file(PREFIX, ""));
         try (var out = Files.newOutputStream(input.file)) {
             System.in.transferTo(out);
         } catch (IOException e) {

@@ -2,6 +2,7 @@ package raft.shell.live;
 
 import com.google.common.html.HtmlEscapers;
 
+import raft.checker.history.TemporaryFiles;
 import raft.harness.explain.report.ReportPage;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.ShortPath;
@@ -36,7 +37,7 @@ public final class InterimReport {
         if (!run.equals(up.folder())) {
             return ReportPage.write(run);
         }
-        Path root = Files.createTempDirectory("raft-report");
+        Path root = TemporaryFiles.folder("raft-report");
         try {
             // The page is named after the last two parts of its folder.
             Path copy = root.resolve(run.subpath(run.getNameCount() - 2, run.getNameCount()));

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
+import raft.checker.history.TemporaryFiles;
 import raft.harness.search.SavedFailure;
 import raft.harness.search.replay.DebugReplay;
 import raft.harness.search.replay.ReplayOptions;
@@ -21,7 +22,6 @@ import raft.shell.live.UsageException;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -64,7 +64,7 @@ final class DebugOptions {
     /** Returns the exit status. The run has no verdict, so it is not kept. */
     int run(Subject subject, SavedFailure source, ReplayOptions options, CommandLine command)
             throws IOException, InterruptedException {
-        Path root = Files.createTempDirectory("raftlab-debug");
+        Path root = TemporaryFiles.folder("raftlab-debug");
         Thread removal = new Thread(() -> remove(root), "remove-run");
         Runtime.getRuntime().addShutdownHook(removal);
         try (var console = new SearchConsole(command, () -> false, OutputForm.TEXT)) {

@@ -125,7 +125,7 @@ public final class HistoryIndex implements AutoCloseable {
     }
 
     private static HistoryIndex openCopy(HistoryFile source) throws IOException {
-        Path copy = Files.createTempFile("raft-history-", ".jsonl");
+        Path copy = TemporaryFiles.file("raft-history-", ".jsonl");
         try {
             List<String> warnings = new ArrayList<>();
             source.copyTo(copy, UnaryOperator.identity(), warnings::add);

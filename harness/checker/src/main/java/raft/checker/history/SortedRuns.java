@@ -32,7 +32,7 @@ final class SortedRuns implements Closeable {
     private final List<Path> files = new ArrayList<>();
 
     SortedRuns() throws IOException {
-        folder = Files.createTempDirectory("raft-sort-");
+        folder = TemporaryFiles.folder("raft-sort-");
         long fit = Runtime.getRuntime().maxMemory() / SHARE / EVENT_BYTES;
         longest = (int) Math.max(SHORTEST, Math.min(LONGEST, fit));
     }

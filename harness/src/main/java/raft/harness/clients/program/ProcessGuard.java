@@ -2,6 +2,7 @@ package raft.harness.clients.program;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.checker.history.TemporaryFiles;
 import raft.harness.support.os.OperatingSystem;
 
 import java.io.IOException;
@@ -64,15 +65,16 @@ public final class ProcessGuard {
 
     /** Creates a folder that is deleted at the latest when the lab ends. */
     public Path temporaryFolder() throws IOException {
-        return Files.createTempDirectory(folders(), folderName());
+        return TemporaryFiles.folder(place(), folderName());
     }
 
     private String folderName() {
-        return "raftlab-" + prefix + "-";
+        return prefix + "-";
     }
 
-    private static Path folders() {
-        return Files.isWritable(MEMORY) ? MEMORY : Path.of(System.getProperty("java.io.tmpdir"));
+    /** Returns the place of the temporary folders. */
+    public static Path place() {
+        return Files.isWritable(MEMORY) ? MEMORY : TemporaryFiles.system();
     }
 
     /**
@@ -102,7 +104,7 @@ public final class ProcessGuard {
                             watchdogScript(),
                             "guard",
                             prefix,
-                            folders() + "/" + folderName());
+                            TemporaryFiles.ofProcess(place()) + "/" + folderName());
             watchdog =
                     new ProcessBuilder(system.inOwnSession(script))
                             .redirectOutput(ProcessBuilder.Redirect.DISCARD)

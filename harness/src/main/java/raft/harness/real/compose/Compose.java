@@ -1,5 +1,7 @@
 package raft.harness.real.compose;
 
+import raft.checker.history.TemporaryFiles;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -117,7 +119,7 @@ final class Compose {
     String run(Map<String, String> environment, List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>(name);
         command.addAll(arguments);
-        Path errors = Files.createTempFile("compose", ".err");
+        Path errors = TemporaryFiles.file("compose", ".err");
         try {
             ProcessBuilder builder =
                     new ProcessBuilder(command)

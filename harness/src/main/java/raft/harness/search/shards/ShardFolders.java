@@ -1,5 +1,6 @@
 package raft.harness.search.shards;
 
+import raft.checker.history.TemporaryFiles;
 import raft.harness.support.files.FileTools;
 
 import tools.jackson.databind.JsonNode;
@@ -30,7 +31,7 @@ public final class ShardFolders implements AutoCloseable {
      */
     public ShardFolders(List<Path> parts) throws IOException {
         this.parts = parts;
-        this.unpacked = Files.createTempDirectory("raft-shards");
+        this.unpacked = TemporaryFiles.folder("raft-shards");
     }
 
     /**

@@ -1,6 +1,7 @@
 package raft.harness.support.files;
 
 import raft.checker.history.Encodings;
+import raft.checker.history.TemporaryFiles;
 
 import java.io.BufferedWriter;
 import java.io.File;
@@ -100,14 +101,14 @@ public final class FileTools {
      * users may read it, because under sudo the programs run as another user.
      */
     public static Path temporaryFolder(String prefix) throws IOException {
-        return temporaryFolder(Path.of(System.getProperty("java.io.tmpdir")), prefix);
+        return temporaryFolder(TemporaryFiles.system(), prefix);
     }
 
     /** As {@link #temporaryFolder(String)}, inside another folder. */
     public static Path temporaryFolder(Path parent, String prefix) throws IOException {
         Path folder =
                 Files.setPosixFilePermissions(
-                        Files.createTempDirectory(parent, prefix),
+                        TemporaryFiles.folder(parent, prefix),
                         PosixFilePermissions.fromString("rwxr-xr-x"));
         Runtime.getRuntime().addShutdownHook(new Thread(() -> deleteQuietly(folder)));
         return folder;
@@ -117,7 +118,7 @@ public final class FileTools {
         try {
             deleteTree(folder);
         } catch (IOException e) {
-            // The system cleans its folder of temporary files.
+            // The next run removes it.
         }
     }
 

@@ -1,5 +1,6 @@
 package raft.harness.virtual.debug;
 
+import raft.checker.history.TemporaryFiles;
 import raft.harness.virtual.scheduled.Debugger.Stop;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -57,8 +58,8 @@ record NativeDebuggers(Terminal terminal, Path scripts, List<String> folders) {
                             + " has no symbols; build it with 'go build', without -s and -w in"
                             + " -ldflags, and debug it again");
         }
-        Path script = Files.createTempFile("raftlab-", ".star");
-        Path commands = Files.createTempFile("raftlab-", ".dlv");
+        Path script = TemporaryFiles.file("raftlab-", ".star");
+        Path commands = TemporaryFiles.file("raftlab-", ".dlv");
         script.toFile().deleteOnExit();
         commands.toFile().deleteOnExit();
         Files.writeString(

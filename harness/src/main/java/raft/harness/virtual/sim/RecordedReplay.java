@@ -3,6 +3,7 @@ package raft.harness.virtual.sim;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryWriter;
+import raft.checker.history.TemporaryFiles;
 import raft.harness.clients.program.ProgramFiles;
 import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.explain.report.FaultFile;
@@ -16,7 +17,6 @@ import raft.harness.support.files.FileTools;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +32,7 @@ public final class RecordedReplay implements Closeable {
 
     public RecordedReplay(NodeCode original) throws IOException {
         this.original = original;
-        this.folder = Files.createTempDirectory("raft-why");
+        this.folder = TemporaryFiles.folder("raft-why");
     }
 
     /** Returns the code for exactly one run. */

@@ -10,6 +10,7 @@ import com.github.dockerjava.api.model.SwarmInfo;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.checker.history.TemporaryFiles;
 import raft.harness.support.files.FileTools;
 
 import java.io.IOException;
@@ -38,8 +39,8 @@ import java.util.stream.Stream;
  */
 public final class Cleaner {
     /**
-     * Temporary files and folders of image builds. The pattern excludes logs such as
-     * "bootstrap.log".
+     * Temporary files and folders of image builds in releases up to 0.4.0. The pattern excludes
+     * logs such as "bootstrap.log".
      */
     private static final Pattern HALF_MADE = Pattern.compile("(context|bootstrap|link)\\.(?!log$)");
 
@@ -237,6 +238,8 @@ public final class Cleaner {
             try (Stream<Path> list = Files.list(cache)) {
                 inside =
                         list.filter(path -> !KEPT.contains(path.getFileName().toString()))
+                                // Each command has removed those of dead labs when it began.
+                                .filter(path -> !TemporaryFiles.isManaged(path))
                                 .sorted()
                                 .toList();
             }

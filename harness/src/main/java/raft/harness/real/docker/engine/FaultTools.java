@@ -4,6 +4,7 @@ import com.google.common.collect.Iterables;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.checker.history.TemporaryFiles;
 import raft.harness.real.host.Shell;
 import raft.harness.real.host.Tool;
 import raft.harness.support.files.FileTools;
@@ -71,8 +72,7 @@ public final class FaultTools {
 
     private static void build(Path project, Path folder, Consumer<String> progress)
             throws IOException {
-        Path fresh =
-                Files.createTempDirectory(Files.createDirectories(folder.getParent()), "link.");
+        Path fresh = TemporaryFiles.folder(Files.createDirectories(folder.getParent()), "link.");
         try {
             if (!compile(project, fresh)) {
                 copyFromImage(fresh, progress);

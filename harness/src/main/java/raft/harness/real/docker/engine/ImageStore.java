@@ -10,6 +10,8 @@ import com.github.dockerjava.api.model.BuildResponseItem;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
+import raft.checker.history.TemporaryFiles;
+
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -123,7 +125,7 @@ record ImageStore(Engine engine, Path project, Path cache, Consumer<String> prog
 
     /** Builds an image from the Dockerfile in a folder. */
     void build(Path context, Map<String, String> arguments, String tag) throws IOException {
-        Path archive = Files.createTempFile(cache, "context.", ".tar");
+        Path archive = TemporaryFiles.file(cache, "context.", ".tar");
         Output output = new Output();
         try (output) {
             packed(context, archive);

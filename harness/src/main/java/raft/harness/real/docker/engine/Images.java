@@ -2,6 +2,7 @@ package raft.harness.real.docker.engine;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.checker.history.TemporaryFiles;
 import raft.harness.support.files.FileTools;
 import raft.harness.support.os.User;
 import raft.harness.system.ImageSource;
@@ -245,7 +246,7 @@ public final class Images {
             ImageSource.Folder source, List<Path> files, Map<String, String> base, String image)
             throws IOException {
         progress.accept("building the image " + source.tag());
-        Path context = Files.createTempDirectory(cache, "context.");
+        Path context = TemporaryFiles.folder(cache, "context.");
         try {
             if (Files.isExecutable(source.folder().resolve(PREPARE))) {
                 prepare(source, context);
@@ -291,7 +292,7 @@ public final class Images {
         try (var _ = store.lock(tag)) {
             if (!store.has(tag)) {
                 progress.accept("building the image of " + nodeJar.getFileName());
-                Path context = Files.createTempDirectory(cache, "context.");
+                Path context = TemporaryFiles.folder(cache, "context.");
                 try {
                     Files.write(context.resolve("raft-node.jar"), jar);
                     Files.writeString(context.resolve("Dockerfile"), dockerfile);
@@ -369,7 +370,7 @@ public final class Images {
     }
 
     private void fromDebian(String netDockerfile, Bases made) throws IOException {
-        Path context = Files.createTempDirectory(cache, "context.");
+        Path context = TemporaryFiles.folder(cache, "context.");
         try {
             Files.writeString(context.resolve("Dockerfile"), netDockerfile);
             for (Path file : FaultSources.of(store.project())) {
@@ -388,7 +389,7 @@ public final class Images {
     private void bootstrap(Bases made) throws IOException {
         progress.accept(
                 "building a base image from this machine's Debian packages (once, about 30 s)");
-        Path work = Files.createTempDirectory(cache, "bootstrap.");
+        Path work = TemporaryFiles.folder(cache, "bootstrap.");
         try {
             runBootstrap(work);
             importImage(work, "net.tar", made.net());

@@ -6,6 +6,7 @@ import com.github.dockerjava.api.model.ContainerConfig;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
+import raft.checker.history.TemporaryFiles;
 import raft.harness.support.files.FileTools;
 
 import java.io.IOException;
@@ -102,7 +103,7 @@ final class NodeJava {
     void buildFromAny(List<Source> sources, String base, RuntimeImage runtime, String tag)
             throws IOException {
         for (Source source : sources) {
-            Path context = Files.createTempDirectory(store.cache(), "context.");
+            Path context = TemporaryFiles.folder(store.cache(), "context.");
             try {
                 put(source, runtime, Files.createDirectory(context.resolve("opt")));
                 Files.writeString(

@@ -1,5 +1,6 @@
 package raft.harness.real.docker.engine;
 
+import raft.checker.history.TemporaryFiles;
 import raft.client.Credentials;
 
 import java.io.IOException;
@@ -61,7 +62,7 @@ public final class RunAuthority implements AutoCloseable {
      * @throws IOException if keytool is missing or fails
      */
     public static RunAuthority make() throws IOException {
-        Path folder = Files.createTempDirectory("raftlab-tls-");
+        Path folder = TemporaryFiles.folder("raftlab-tls-");
         try {
             return new RunAuthority(folder);
         } catch (IOException e) {

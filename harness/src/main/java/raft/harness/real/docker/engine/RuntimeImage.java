@@ -1,5 +1,6 @@
 package raft.harness.real.docker.engine;
 
+import raft.checker.history.TemporaryFiles;
 import raft.harness.support.files.FileTools;
 
 import java.io.IOException;
@@ -72,7 +73,7 @@ enum RuntimeImage {
         progress.accept("preparing a Java runtime for the nodes (once)");
         try {
             Files.createDirectories(cache);
-            Path work = Files.createTempDirectory(cache, "link.");
+            Path work = TemporaryFiles.folder(cache, "link.");
             try {
                 if (runsOnFullJdk()) {
                     link(work);

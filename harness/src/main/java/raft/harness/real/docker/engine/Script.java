@@ -1,5 +1,7 @@
 package raft.harness.real.docker.engine;
 
+import raft.checker.history.TemporaryFiles;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -37,7 +39,7 @@ final class Script {
         builder.environment().put("JAVA_HOME", RuntimeImage.JAVA_HOME.toString());
         builder.environment().putAll(environment);
         // Use a file, because reading from a pipe has no timeout.
-        Path output = Files.createTempFile(log.getParent(), "output.", ".txt");
+        Path output = TemporaryFiles.file(log.getParent(), "output.", ".txt");
         try {
             Process process = builder.redirectOutput(output.toFile()).start();
             try {

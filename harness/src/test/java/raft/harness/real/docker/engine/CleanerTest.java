@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import raft.checker.history.TemporaryFiles;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,5 +25,14 @@ final class CleanerTest {
         Cleaner.removeCache(cache, true);
 
         assertThat(cache.toFile().list()).containsExactlyInAnyOrder("jdk", "maven", "lock");
+    }
+
+    @Test
+    void temporaryFilesOfARunningLabStayInTheCache(@TempDir Path cache) throws IOException {
+        Path context = TemporaryFiles.folder(cache, "context.");
+
+        Cleaner.removeCache(cache, true);
+
+        assertThat(context).exists();
     }
 }
