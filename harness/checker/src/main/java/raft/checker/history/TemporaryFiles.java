@@ -206,7 +206,11 @@ public final class TemporaryFiles {
             }
             try (DirectoryStream<Path> entries = Files.newDirectoryStream(path)) {
                 for (Path entry : entries) {
-                    remove(entry, device);
+                    try {
+                        remove(entry, device);
+                    } catch (IOException e) {
+                        // The other entries must still go. Deleting this folder fails below.
+                    }
                 }
             }
         }
