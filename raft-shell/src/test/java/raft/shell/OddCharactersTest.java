@@ -91,13 +91,23 @@ final class OddCharactersTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"\ufffe", "\uffff", "\ufffd", "a\ufeffb", "\\ud800", "\\u0000"})
+    @ValueSource(strings = {"\ufffe", "\uffff", "a\ufeffb"})
     void aReadOfGarbageIsAViolation(String text) throws IOException {
         assertStatus(ExitStatus.VIOLATION, "check", readAfterWriteOfOne(text));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"1", "MQ==", "\ufeff1", "1\\u0000", "\\u0000\\u0001"})
+    @ValueSource(
+            strings = {
+                "1",
+                "MQ==",
+                "\ufeff1",
+                "1\\u0000",
+                "\\u0000\\u0001",
+                "\\u0000A",
+                "\ufffd",
+                "\\udcc8"
+            })
     void aNumberInAnotherNotationAccusesNoStore(String text) throws IOException {
         assertStatus(ExitStatus.USAGE, "check", readAfterWriteOfOne(text));
     }

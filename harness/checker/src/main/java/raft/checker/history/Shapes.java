@@ -32,11 +32,11 @@ final class Shapes {
     }
 
     /**
-     * A text with a character that no notation of a value has. With a digit or a control character
-     * other than NUL, the text may still be a number in some encoding.
+     * A text with a character that no notation of a value has. With a digit, a control character or
+     * the mark of undecodable bytes, the text may still be a number in some encoding.
      */
     private static final Pattern GARBAGE =
-            Pattern.compile("(?=.*[\\x00\\p{Cs}\\ufeff\\ufffd-\\uffff])[^\\d\\x01-\\x1f]*+");
+            Pattern.compile("(?=.*[\\ufeff\\ufffe\\uffff])[^\\d\\x00-\\x1f\\p{Cs}\\ufffd]*+");
 
     private final Set<String> functions = new HashSet<>();
     private final Set<Shape> read = EnumSet.noneOf(Shape.class);
