@@ -126,12 +126,13 @@ final class Following {
         boolean diskFull = state.space.isDiskFull();
         durability.sendAfterHardState(
                 from, new Message.HeartbeatReply(state.term(), heartbeat.round(), diskFull));
-        if (heartbeat.commit() > log.lastIndex() && !state.repair.isRunning()) {
+        boolean lacksEntries = heartbeat.commit() > log.lastIndex();
+        if (lacksEntries && state.repair.mayHaveLostEntriesIn(state.term())) {
             // The term of the committed entry is unknown, but every later leader's log is at least
             // this up-to-date.
-            state.repair.begin(new LogEnd(log.lastTerm(), heartbeat.commit()));
+            state.repair.claimed(new LogEnd(log.lastTerm(), heartbeat.commit()));
         }
-        if (!state.repair.isRunning()) {
+        if (!lacksEntries && !state.repair.followsMark()) {
             if (matchesLeaderUpTo(heartbeat.commit())) {
                 state.commitUpTo(heartbeat.commit());
             }

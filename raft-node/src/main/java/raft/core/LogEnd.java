@@ -24,6 +24,10 @@ public record LogEnd(long term, long index) implements Comparable<LogEnd> {
         return compareTo(other) >= 0 ? this : other;
     }
 
+    LogEnd min(LogEnd other) {
+        return compareTo(other) <= 0 ? this : other;
+    }
+
     @Override
     public String toString() {
         return "index " + index + ", term " + term;

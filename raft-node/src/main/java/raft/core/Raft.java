@@ -244,6 +244,7 @@ public final class Raft {
             case Message.Heartbeat heartbeat -> {
                 following.heartbeat(from, heartbeat);
                 reads.askAgainIfOverdue(from);
+                reads.checkClaimedLoss(from);
             }
             case Message.HeartbeatReply reply -> replication.heartbeatReply(from, reply);
             case Message.InstallSnapshot piece -> compaction.installSnapshot(from, piece);
@@ -471,8 +472,8 @@ public final class Raft {
 
     /**
      * If this node lost entries that it had acknowledged, returns where its log ended before the
-     * loss. Returns null if nothing is missing. While entries are missing, the node starts no
-     * election and does not count towards commits.
+     * loss, according to the mark or to the leader. Returns null if nothing is missing. While
+     * entries are missing, the node starts no election.
      */
     public @Nullable LogEnd repairTarget() {
         return state.repair.target();

@@ -121,7 +121,7 @@ final class Reads {
     void askForReads(Role.Follower follower) {
         NodeId leader = follower.leader;
         if (leader != null && follower.reads.mayAsk()) {
-            long token = SplitMix.mix(config.seed() ^ SplitMix.mix(--tokensDrawn));
+            long token = newToken();
             follower.reads.asked(token, state.nowNanos(), state.commitIndex());
             durability.sendAfterHardState(
                     leader, new Message.ReadIndexRequest(state.term(), token));
@@ -141,9 +141,28 @@ final class Reads {
         }
     }
 
+    /**
+     * Asks for a read index to check the leader's claim that this node has lost entries (see {@link
+     * Repair}). Called on every heartbeat. Each request causes a heartbeat, so requests are paced.
+     */
+    void checkClaimedLoss(NodeId leader) {
+        if (state.repair.isRequestDue(state.nowNanos())) {
+            long nextNanos = state.nowNanos() + config.heartbeatNanos();
+            long token = state.repair.requested(this::newToken, nextNanos);
+            durability.sendAfterHardState(
+                    leader, new Message.ReadIndexRequest(state.term(), token));
+        }
+    }
+
+    private long newToken() {
+        return SplitMix.mix(config.seed() ^ SplitMix.mix(--tokensDrawn));
+    }
+
     void readIndexReply(NodeId from, Message.ReadIndexReply reply) {
         if (state.role() instanceof Role.Follower follower && from.equals(follower.leader)) {
             follower.reads.confirmed(reply.token(), reply.readIndex());
+            // The entry at a read index is always of the leader's term.
+            state.repair.answered(reply.token(), new LogEnd(reply.term(), reply.readIndex()));
         }
     }
 

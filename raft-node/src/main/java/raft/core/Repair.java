@@ -2,6 +2,8 @@ package raft.core;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.function.LongSupplier;
+
 /**
  * Tracks the repair of a node that has lost acknowledged entries.
  *
@@ -20,11 +22,26 @@ import org.jspecify.annotations.Nullable;
  * (§5.4.1). If the log ends in the same term as before, it holds the same entries again, by log
  * matching (§5.3). If the log ends in a later term, it matches the log of that term's leader. That
  * leader holds every entry committed in earlier terms (§5.4), because the loss has changed no vote.
+ *
+ * <p>The mark can miss a loss, for example of entries that replaced those of a later term (Figure
+ * 8). A heartbeat then <em>claims</em> that entries beyond the end of the log are committed. The
+ * claim restricts elections as the mark does. But it may be false, and then no log ever reaches it.
+ * So the node asks the leader for a read index, and lowers the target to the answer. That never
+ * weakens a true claim: the leader answers after it has made the claim, and its commit index never
+ * falls. No other message can refute a claim, because any other may be a delayed one.
  */
 final class Repair {
     private final boolean knowsLoss;
     private final long termAtStart;
     private @Nullable LogEnd target;
+
+    /** Whether the target comes from a heartbeat instead of the mark. */
+    private boolean isClaimed;
+
+    /** Token of the request for a read index; null if none was sent since the last claim. */
+    private @Nullable Long token;
+
+    private long nextRequestNanos = Long.MIN_VALUE;
 
     Repair(Recovered recovered) {
         this.knowsLoss = recovered.knowsLoss() || !recovered.lostEntries();
@@ -38,11 +55,51 @@ final class Repair {
     }
 
     /**
-     * Begins a repair of a loss that only the leader has revealed. The mark misses entries that
-     * replaced those of a later term (Figure 8).
+     * Notes a heartbeat's claim that this node has lost committed entries up to {@code missing}.
+     * While the mark shows a loss, claims are ignored.
      */
-    void begin(LogEnd missing) {
-        target = missing;
+    void claimed(LogEnd missing) {
+        if (!followsMark()) {
+            target = target == null ? missing : target.max(missing);
+            isClaimed = true;
+            // The leader may have answered an earlier request before it made this claim.
+            token = null;
+        }
+    }
+
+    /** Returns whether it is time to ask the leader for a read index that checks its claim. */
+    boolean isRequestDue(long nowNanos) {
+        return isRunning() && isClaimed && nowNanos >= nextRequestNanos;
+    }
+
+    /**
+     * Notes that a request is sent, and returns its token. A repeated request keeps its token, so
+     * that a slow answer still counts.
+     *
+     * @param nextNanos earliest time for the next request
+     */
+    long requested(LongSupplier newToken, long nextNanos) {
+        nextRequestNanos = nextNanos;
+        if (token == null) {
+            token = newToken.getAsLong();
+        }
+        return token;
+    }
+
+    /** Lowers a claimed target to the leader's last committed entry. */
+    void answered(long answeredToken, LogEnd committed) {
+        if (target != null && token != null && token == answeredToken) {
+            target = target.min(committed);
+        }
+    }
+
+    /**
+     * Returns whether the node is repairing a loss that its mark shows. Only then must it
+     * acknowledge nothing. During a claim it does acknowledge what it holds, because the leader may
+     * need a commit before it can answer with a read index.
+     */
+    boolean followsMark() {
+        return isRunning() && !isClaimed;
     }
 
     boolean isRunning() {

@@ -215,12 +215,12 @@ final class State {
 
     /**
      * Acknowledges to the leader that the logs agree up to {@code index}, once these entries are
-     * durable. During a {@link Repair}, tells the leader instead that entries are missing.
+     * durable. If the mark shows a loss, tells the leader instead that entries are missing.
      */
     void acknowledge(NodeId leader, long index) {
         durability.sendAfterLog(
                 leader,
-                repair.isRunning()
+                repair.followsMark()
                         ? repairNeeded(Math.max(index, log.baseIndex()))
                         : new Message.AppendAccepted(term(), index));
     }

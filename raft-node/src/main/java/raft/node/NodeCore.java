@@ -271,7 +271,13 @@ public final class NodeCore {
                             + target
                             + "; the node cannot lead until a leader resends the entries");
         } else if (target == null && repairTarget != null) {
-            log.info("repaired: the log reaches " + repairTarget + " again; this node votes again");
+            boolean isReached =
+                    new LogEnd(raft.lastTerm(), raft.lastIndex()).compareTo(repairTarget) >= 0;
+            String reason =
+                    isReached
+                            ? "the log reaches " + repairTarget + " again"
+                            : "the leader has not committed " + repairTarget + " after all";
+            log.info("repaired: " + reason + "; this node votes again");
         }
         repairTarget = target;
     }
