@@ -19,7 +19,7 @@
  *   network/        the calls on sockets: sockets.c, streams.c, datagrams.c, names.c, options.c, settings.c, controls.c, tables.c
  *   threads/        processes     programs.c, threads.c, exec.c, namespaces.c, and interrupts.c for signals
  *                   waiting       waits.c, futexes.c, polls.c, tokens.c, and transfers.c for reads and writes
- *                   time, chance  clocks.c, timers.c, posix_timers.c, countdowns.c, entropy.c, processors.c
+ *                   time, chance  clocks.c, calibrations.c, timers.c, posix_timers.c, countdowns.c, entropy.c, processors.c
  *                   faults        holds.c, breakpoints.c
  *                   tools         injection.c, watchdog.c, stub.c, and x86_64.c or arm64.c for the processor
  *   disk/rules/     pagecache.c, mappings.c and entries.c keep what is unsynced in files.c; writeback.c makes it durable, and power.c

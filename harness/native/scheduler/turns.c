@@ -54,6 +54,12 @@ static bool is_poll(long number) {
 
 /* Returns whether the thread runs on. */
 static bool serve_call(struct thread *thread) {
+  if (calibrations_is_request(thread)) {
+    calibrations_search(thread);
+    may_end_others = false;
+    resume(thread, 0);
+    return true;
+  }
   if (++thread->call_count > CALLS_PER_TURN || ++stop_count > STOPS_PER_TURN || thread->poll_count >= POLLS_PER_TURN) {
     waits_pause_busy(thread);
     return false;
@@ -140,11 +146,11 @@ void turns_run(struct thread *thread) {
   now += TURN_TIME;
   thread->process->processor_time += TURN_TIME;
   thread->due = now;
+  clocks_begin_turn(thread->process, waits_is_spinning(thread));
   stop_count = 0;
   thread->call_count = 0;
   thread->poll_count = 0;
   watchdog_watch(thread);
-  clocks_begin_turn(thread->process);
   bool runs = true;
   if (thread->stop == OUTSIDE_CALL) {
     resume(thread, 0);

@@ -77,6 +77,7 @@ bool machine_emulate_counter(struct thread *thread) {
   if (operation != MRS_CNTFRQ && operation != MRS_CNTVCT && operation != MRS_CNTVCTSS) {
     return false;
   }
+  calibrations_see_reading(thread);
   uint64_t value = operation == MRS_CNTFRQ ? SECOND : read_page(thread->process->page, false);
   /* The last number stands for the register that is always zero. */
   if (target < COUNT_OF(registers->regs)) {

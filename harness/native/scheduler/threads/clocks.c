@@ -68,7 +68,11 @@ void clocks_set(struct host *host, int64_t jump, int rate_percent) {
   }
 }
 
-void clocks_begin_turn(struct process *process) {
+/*
+ * A loop may wait until two readings in a row are far apart, which only a pause between turns achieves. With an even number of readings
+ * in each turn, that pause might never fall between those two. So a thread that spins gets a spare reading.
+ */
+void clocks_begin_turn(struct process *process, bool is_spinning) {
   struct shared_page *page = process->page;
   const struct clock *clock = clock_of(process->program->host);
   if (page) {
@@ -77,6 +81,8 @@ void clocks_begin_turn(struct process *process) {
     page->wall = clock->wall_floor + page->wall_offset;
     page->read_count = 0;
     page->wall_read_count = 0;
+    page->has_spare_reading = is_spinning;
+    page->loop = (struct reading_loop){0};
   }
 }
 
@@ -93,9 +99,18 @@ void clocks_end_turn(struct process *process) {
   }
 }
 
+static bool is_reading(long call) {
+  return call == SYS_clock_gettime || call == SYS_gettimeofday || call == SYS_time || call == SYS_getrusage || call == SYS_times;
+}
+
 /* All work on files between two readings takes the time of one call. So another import or a longer PATH changes no run. */
-void clocks_see_call(const struct thread *thread, bool is_on_files) {
+void clocks_see_call(struct thread *thread, bool is_on_files) {
   struct shared_page *page = thread->process->page;
+  if (is_reading(call_of(thread))) {
+    calibrations_see_reading(thread);
+  } else {
+    page->loop = (struct reading_loop){0};
+  }
   if (is_on_files) {
     page->file_time = CALL_TIME;
   } else {
@@ -105,8 +120,7 @@ void clocks_see_call(const struct thread *thread, bool is_on_files) {
 
 /* What the wall clock shows, without the time of a reading. */
 int64_t clocks_peek_wall(const struct thread *thread) {
-  const struct shared_page *page = thread->process->page;
-  return MAX(page->wall, page->monotonic + page->wall_offset);
+  return peek_page(thread->process->page, true);
 }
 
 /* For programs that ask the kernel, and not the stub. */

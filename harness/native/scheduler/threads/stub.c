@@ -9,8 +9,15 @@
 
 static inline __attribute__((always_inline, no_sanitize_undefined)) uint64_t read_clock(bool is_wall) {
   volatile struct shared_page *page = stub_find_page();
+  if (page->read_count >= READS_PER_TURN && page->has_spare_reading) {
+    page->has_spare_reading = false;
+    return peek_page(page, is_wall);
+  }
   if (page->read_count >= READS_PER_TURN) {
     stub_call_kernel(SYS_sched_yield, 0, NULL);
+  }
+  if (count_reading(&page->loop, (uintptr_t)__builtin_frame_address(0))) {
+    stub_call_kernel(SYS_clock_gettime, SEARCH_CLOCK, NULL);
   }
   return read_page(page, is_wall);
 }

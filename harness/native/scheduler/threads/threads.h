@@ -77,6 +77,14 @@ struct program {
   struct stat log_status;
 };
 
+/* Readings of a clock with no other call between them, each with the same stack pointer as the last but one (calibrations.c). */
+struct reading_loop {
+  uint64_t stack_pointers[2];
+  uint32_t length;
+  uint32_t next_search;
+  bool is_searched;
+};
+
 /* The memory that a process shares with the scheduler. */
 struct shared_page {
   /* The last readings. They go on within a turn, while the virtual time stands still. */
@@ -88,6 +96,9 @@ struct shared_page {
   /* In this turn. */
   uint32_t read_count;
   uint32_t wall_read_count;
+  /* Whether this turn has one more reading than usual, which takes no time. */
+  bool has_spare_reading;
+  struct reading_loop loop;
   int process_count;
   /* The page's address in the processes. */
   uint64_t address;
@@ -268,6 +279,27 @@ void breakpoints_see_load(struct thread *thread);
 const struct catch *breakpoints_take(const struct thread *thread);
 long breakpoints_hold(struct thread *thread);
 
+/* calibrations.c. The stub asks for a search by reading a clock that Linux lacks. */
+#define SEARCH_CLOCK 0x5ea4c4
+#define FIRST_SEARCH 4
+void calibrations_search(struct thread *thread);
+void calibrations_see_reading(struct thread *thread);
+bool calibrations_is_request(const struct thread *thread);
+
+/* Returns whether calibrations_search must run before this reading. */
+static inline __attribute__((always_inline, no_sanitize_undefined)) bool count_reading(volatile struct reading_loop *loop, uint64_t stack) {
+  if (stack != loop->stack_pointers[1]) {
+    loop->length = 0;
+    loop->next_search = FIRST_SEARCH;
+    loop->is_searched = false;
+  } else {
+    loop->length++;
+  }
+  loop->stack_pointers[1] = loop->stack_pointers[0];
+  loop->stack_pointers[0] = stack;
+  return loop->length == loop->next_search;
+}
+
 /* clocks.c */
 struct clock *clock_of(const struct host *host);
 int64_t clocks_read(const struct host *host, bool is_wall);
@@ -275,9 +307,9 @@ int64_t clocks_due(const struct host *host, struct deadline deadline);
 struct deadline clocks_after(const struct thread *thread, int64_t span);
 int64_t clocks_left(const struct host *host, struct deadline deadline);
 void clocks_set(struct host *host, int64_t jump, int rate_percent);
-void clocks_begin_turn(struct process *process);
+void clocks_begin_turn(struct process *process, bool is_spinning);
 void clocks_end_turn(struct process *process);
-void clocks_see_call(const struct thread *thread, bool is_on_files);
+void clocks_see_call(struct thread *thread, bool is_on_files);
 int64_t clocks_peek_wall(const struct thread *thread);
 handler clocks_gettime, clocks_gettimeofday, clocks_time, clocks_getrusage, clocks_times;
 
@@ -303,6 +335,11 @@ static inline __attribute__((always_inline, no_sanitize_undefined)) int64_t read
   page->wall_read_count++;
   page->wall = MAX(page->wall + MICROSECOND, page->monotonic + page->wall_offset);
   return page->wall;
+}
+
+/* Returns what a clock shows, without the time of a reading. */
+static inline __attribute__((always_inline, no_sanitize_undefined)) int64_t peek_page(volatile struct shared_page *page, bool is_wall) {
+  return is_wall ? MAX(page->wall, page->monotonic + page->wall_offset) : page->monotonic;
 }
 
 /* countdowns.c */
@@ -469,6 +506,7 @@ void waits_stir(const struct host *host);
 bool waits_is_any_host_stirred(void);
 void waits_wake_watchers(void);
 void waits_pause_busy(struct thread *thread);
+bool waits_is_spinning(const struct thread *thread);
 handler waits_sleep, waits_yield;
 
 /* watchdog.c */

@@ -191,6 +191,11 @@ void waits_pause_busy(struct thread *thread) {
   thread->process->processor_time += thread->due - now;
 }
 
+/* Returns whether the thread has been busy for long, and its last turn had no calls but the two yields at its start and end. */
+bool waits_is_spinning(const struct thread *thread) {
+  return thread->busy_turns == BUSY_TICKS_MAX && thread->call_count <= 2;
+}
+
 long waits_yield(struct thread *thread) {
   if (thread->wait.is_repeat) {
     return 0;

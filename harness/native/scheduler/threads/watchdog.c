@@ -33,7 +33,7 @@ static void examine(int seconds) {
   proc_read(running, "comm", name, sizeof name);
   name[strcspn(name, "\n")] = '\0';
   if (user_ticks + kernel_ticks - first_ticks >= SPIN_SECONDS_MAX * sysconf(_SC_CLK_TCK)) {
-    fail("a thread of %s (%s) spins: it ran for %d s without a wait or a look at the clock", running_host, name, SPIN_SECONDS_MAX);
+    fail("a thread of %s (%s) spins: it computed for %d s without a wait", running_host, name, SPIN_SECONDS_MAX);
   }
   if (sleep_seconds >= SLEEP_SECONDS_MAX && state == 'Z') {
     fail("a process of %s was killed from outside, perhaps for lack of memory", running_host);

@@ -73,6 +73,7 @@ bool machine_emulate_counter(struct thread *thread) {
   } else {
     return false;
   }
+  calibrations_see_reading(thread);
   uint64_t cycles = read_page(thread->process->page, false);
   registers->rax = (uint32_t)cycles;
   registers->rdx = cycles >> 32;

@@ -115,6 +115,14 @@ class Clocks(unittest.TestCase):
         sum(range(100000))
         self.assertGreater(time.time(), began)
 
+    def test_a_loop_can_wait_until_two_readings_are_far_apart(self):
+        for parity in range(2):
+            time.sleep(SHORT)
+            for _ in range(parity):
+                time.monotonic()
+            while abs(time.monotonic_ns() - time.monotonic_ns()) < 2000:
+                pass
+
     def test_all_ways_to_read_the_date_agree(self):
         buffer = ctypes.create_string_buffer(16)
         seconds = [call(number, 0) for number in old(TIME)]

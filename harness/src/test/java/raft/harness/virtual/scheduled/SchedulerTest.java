@@ -125,6 +125,28 @@ final class SchedulerTest {
                 .isNotEqualTo(scheduled(2, "./a.out"));
     }
 
+    @Test
+    @NeedsPrograms("gcc")
+    void onlyWorkThatGrowsTakesTime() throws Exception {
+        Path source = ProjectFolder.find().resolve("harness/native/test/scheduler/calibration.c");
+        assertThat(run("gcc", "-O2", source.toString()).status).isZero();
+        String loops =
+                """
+                set -e
+                for clock in monotonic wall processor call counter; do
+                  ./a.out $clock 2 1001
+                  ./a.out $clock 10 1000000
+                done
+                """;
+        // On arm64, only Linux 6.12 and later let the scheduler control the counter.
+        boolean hasCounter = System.getProperty("os.arch").equals("amd64");
+        String script = hasCounter ? loops : loops.replace(" counter", "");
+        Ran first = scheduled(1, "sh", "-c", script);
+        assertThat(first.status).as(first.output).isZero();
+        assertThat(scheduled(1, "sh", "-c", script)).isEqualTo(first);
+        assertThat(scheduled(1, "./a.out", "monotonic", "1", "0").output).isEqualTo("100\n");
+    }
+
     /** Java's JMX throws if a program has a control group without its mount. */
     @Test
     void aProgramSeesOneProcessorAndNoControlGroup() throws Exception {
