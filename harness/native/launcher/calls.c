@@ -23,6 +23,10 @@
 #define FUTEX_OPERATION(operation) EQUALS(1, FUTEX_CMD_MASK, operation)
 
 static const struct call calls[] = {
+  /* Readings of the wall clock that the vDSO lacks */
+  {SYS_adjtimex,          CLOCKS, .on_start = ntp_read},
+  {SYS_clock_adjtime,     CLOCKS, ntp_read,                .conditions = {EQUALS(0, ~0U, CLOCK_REALTIME)}},
+
   /* Waits and timers with an absolute deadline */
   {SYS_futex,             CLOCKS, deadlines_futex,         .conditions = {FUTEX_OPERATION(FUTEX_WAIT_BITSET), IS_SET(3)}},
   {SYS_futex,             CLOCKS, deadlines_futex,         .conditions = {FUTEX_OPERATION(FUTEX_WAIT_REQUEUE_PI), IS_SET(3)}},

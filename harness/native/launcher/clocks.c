@@ -56,9 +56,13 @@ bool clocks_are_true(void) {
   return !skew.gain_after && (!skew.gain_before || true_time(CLOCK_MONOTONIC) > skew.bends[SCALE_MONOTONIC].time);
 }
 
+/* Returns what a clock with a scale shows at this true time. */
+int64_t clocks_to_wrong(int clock, int64_t time) {
+  return time + skew_offset(&skew, clocks_scale(clock), time);
+}
+
 static int64_t distance_from_now(int clock, int64_t wrong_time) {
-  int64_t now = true_time(clock);
-  return llabs(wrong_time - now - skew_offset(&skew, clocks_scale(clock), now));
+  return llabs(wrong_time - clocks_to_wrong(clock, true_time(clock)));
 }
 
 /* Returns the clock from which a deadline most likely comes. The wall clock is decades away from the others. */
@@ -183,8 +187,7 @@ static bool is_any_out_of_reach(void) {
 }
 
 int64_t clocks_monotonic(void) {
-  int64_t now = true_time(CLOCK_MONOTONIC);
-  return now + skew_offset(&skew, SCALE_MONOTONIC, now);
+  return clocks_to_wrong(CLOCK_MONOTONIC, true_time(CLOCK_MONOTONIC));
 }
 
 static int64_t lag_behind(int lab_speed, struct bend since) {

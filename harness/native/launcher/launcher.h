@@ -128,6 +128,8 @@ struct thread {
   struct ring *registered_rings;
   /* The first argument of a running timer_create, which its result overwrites on arm64. */
   int clock_of_new_timer;
+  /* The same for adjtimex. */
+  uint64_t address_of_timex;
 };
 
 /* calls.c */
@@ -172,6 +174,7 @@ int64_t true_time(int clock);
 enum scale clocks_scale(int clock);
 bool clocks_are_true(void);
 int clocks_nearest(int64_t wrong_time);
+int64_t clocks_to_wrong(int clock, int64_t time);
 int64_t clocks_to_true(int clock, int64_t wrong_time);
 void clocks_adopt(struct process *process, uint64_t stub_data);
 void clocks_set_speed(int wanted_speed, struct bend since);
@@ -245,6 +248,9 @@ void haste_sleep(struct thread *thread);
 
 /* main.c */
 extern pid_t program_id;
+
+/* ntp.c */
+void ntp_read(struct thread *thread);
 
 /* retiming.c */
 bool retiming_is_repetition(const struct thread *thread);

@@ -9,7 +9,7 @@
  * it and all its descendants. If tracing is not allowed, the program runs untouched, and FOLDER/problem says why.
  *
  *   start reading   calls.c lists the system calls at which the kernel stops, and tracer.c handles each stop
- *   wrong clocks    clocks.c decides the skew, and vdso.c puts stub.c into each process
+ *   wrong clocks    clocks.c decides the skew, and vdso.c puts stub.c into each process; ntp.c covers adjtimex
  *   their timeouts  deadlines.c, rings.c for io_uring, and haste.c and retiming.c for fast clocks
  *   disks           syncs.c, files.c
  *   no side effects waits.c, with sleeps.c

@@ -82,9 +82,16 @@ static void name_if_lacking(const struct socket *socket, const struct setting *s
   }
 }
 
+static bool asks_for_timestamps(const struct option *option) {
+  return option->level == SOL_SOCKET && (option->name == SO_TIMESTAMP || option->name == SO_TIMESTAMPNS);
+}
+
 long options_set(struct thread *thread) {
   struct socket *socket = sockets_find(thread);
   struct option wanted = {.level = argument(thread, 1), .name = argument(thread, 2), .value.time = {0}};
+  if (!socket && asks_for_timestamps(&wanted)) {
+    notice(host_of(thread), "asks for timestamps on a socket that is neither TCP nor UDP; they show the true time");
+  }
   if (!socket || is_missing(socket, &wanted)) {
     return socket ? -ENOPROTOOPT : PASS;
   }

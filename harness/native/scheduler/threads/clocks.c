@@ -3,11 +3,14 @@
 
 #include <sys/resource.h>
 #include <sys/times.h>
+#include <sys/timex.h>
 
 /* What the monotonic clocks show at the start. */
 #define MONOTONIC_ORIGIN (1000 * SECOND)
 #define TIMES_UNIT (10 * MILLISECOND)
 #define CALL_TIME MICROSECOND
+/* The greatest error of a clock's frequency that Linux reports, in its unit: 500 ppm. */
+#define FREQUENCY_TOLERANCE (500L << 16)
 /* Within a turn, a host's clocks run ahead. If they get further than this, the virtual time follows. */
 #define LEAD_MAX (5 * TICK)
 
@@ -100,7 +103,18 @@ void clocks_end_turn(struct process *process) {
 }
 
 static bool is_reading(long call) {
-  return call == SYS_clock_gettime || call == SYS_gettimeofday || call == SYS_time || call == SYS_getrusage || call == SYS_times;
+  switch (call) {
+  case SYS_clock_gettime:
+  case SYS_gettimeofday:
+  case SYS_time:
+  case SYS_adjtimex:
+  case SYS_clock_adjtime:
+  case SYS_getrusage:
+  case SYS_times:
+    return true;
+  default:
+    return false;
+  }
 }
 
 /* All work on files between two readings takes the time of one call. So another import or a longer PATH changes no run. */
@@ -150,6 +164,29 @@ long clocks_time(struct thread *thread) {
   time_t seconds = read_by_call(thread, CLOCK_REALTIME) / SECOND;
   STORE(thread, argument(thread, 0), seconds);
   return seconds;
+}
+
+/* adjtimex and clock_adjtime. No program may adjust its clock. Programs rely on the bound of the error, so it includes any fault. */
+long clocks_adjtimex(struct thread *thread) {
+  bool names_clock = call_of(thread) == SYS_clock_adjtime;
+  uint64_t address = argument(thread, names_clock ? 1 : 0);
+  struct timex state;
+  if (!LOAD(thread, address, state)) {
+    return -EFAULT;
+  }
+  int clock = names_clock ? (int)argument(thread, 0) : CLOCK_REALTIME;
+  if (clock != CLOCK_REALTIME) {
+    return clock > CLOCK_TAI ? -EINVAL : -EOPNOTSUPP;
+  }
+  if (state.modes != 0 && state.modes != ADJ_OFFSET_SS_READ) {
+    return -EPERM;
+  }
+  int64_t shown = read_by_call(thread, CLOCK_REALTIME);
+  long error = (labs(shown - start_date - now) + MILLISECOND) / MICROSECOND;
+  state = (struct timex){.modes = state.modes, .time = to_timeval(shown), .maxerror = error, .esterror = error, .precision = 1};
+  state.tolerance = FREQUENCY_TOLERANCE;
+  state.tick = TIMES_UNIT / MICROSECOND;
+  return STORE(thread, address, state) ? TIME_OK : -EFAULT;
 }
 
 long clocks_getrusage(struct thread *thread) {

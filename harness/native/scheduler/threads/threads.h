@@ -311,7 +311,7 @@ void clocks_begin_turn(struct process *process, bool is_spinning);
 void clocks_end_turn(struct process *process);
 void clocks_see_call(struct thread *thread, bool is_on_files);
 int64_t clocks_peek_wall(const struct thread *thread);
-handler clocks_gettime, clocks_gettimeofday, clocks_time, clocks_getrusage, clocks_times;
+handler clocks_gettime, clocks_gettimeofday, clocks_time, clocks_adjtimex, clocks_getrusage, clocks_times;
 
 static inline __attribute__((always_inline)) bool is_wall_clock(int clock) {
   return clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE || clock == CLOCK_REALTIME_ALARM || clock == CLOCK_TAI;

@@ -23,6 +23,7 @@ AT_FDCWD = -100
 HAS_OLD_CALLS = os.uname().machine == "x86_64"
 STAT, LSTAT, UTIME, TIME, UTIMES = 4, 6, 132, 201, 235
 FSTAT, GETTIMEOFDAY, CLOCK_GETTIME, GETCPU = (5, 96, 228, 309) if HAS_OLD_CALLS else (80, 169, 113, 168)
+ADJTIMEX, CLOCK_ADJTIME = (159, 305) if HAS_OLD_CALLS else (171, 266)
 IO_SETUP, IO_GETEVENTS, IO_SUBMIT = (206, 208, 209) if HAS_OLD_CALLS else (0, 4, 2)
 
 
@@ -129,6 +130,10 @@ class Clocks(unittest.TestCase):
         for arguments in ((GETTIMEOFDAY, buffer, 0), (CLOCK_GETTIME, time.CLOCK_REALTIME, buffer)):
             call(*arguments)
             seconds.append(struct.unpack("2q", buffer)[0])
+        state = ctypes.create_string_buffer(256)
+        for arguments in ((ADJTIMEX, state), (CLOCK_ADJTIME, time.CLOCK_REALTIME, state)):
+            self.assertGreaterEqual(call(*arguments), 0)
+            seconds.append(struct.unpack_from("q", state, 72)[0])
         for one in seconds:
             self.assertAlmostEqual(one, time.time(), delta=LONG)
 

@@ -28,7 +28,11 @@ import java.util.stream.Stream;
 final class LauncherTest {
     private static final String PROGRAM =
 """
-import os, sys, threading, time
+import ctypes, os, sys, threading, time
+def ntp():
+    answer = (ctypes.c_long * 16)()
+    ctypes.CDLL(None).ntp_gettime(answer)
+    return answer[0]
 file = open(sys.argv[1], "w")
 for line in sys.stdin:
     began = time.monotonic()
@@ -38,7 +42,8 @@ for line in sys.stdin:
         error = 0
     except OSError as e:
         error = e.errno
-    print(round(time.time() * 1000) if line == "wall\\n" else 0, round(began * 1000), round(time.monotonic() * 1000), error, flush=True)
+    wall = time.time() if line == "wall\\n" else ntp() if line == "ntp\\n" else 0
+    print(round(wall * 1000), round(began * 1000), round(time.monotonic() * 1000), error, flush=True)
 """;
     private static final List<String> N1 = List.of("n1");
 
@@ -112,6 +117,14 @@ for line in sys.stdin:
         assertOffset(-3_595_000);
         assertThat(change(1, back, false, "wall")).isEqualTo(Status.INSTALLED);
         assertOffset(5_000);
+    }
+
+    @Test
+    void ntpGettimeShowsAJump() throws IOException {
+        assertThat(inject(new FaultAction.ClockJump(N1, 3_600_000))).isEqualTo(Status.INSTALLED);
+        long before = System.currentTimeMillis();
+        assertThat(ask("ntp").wallMillis - 3_600_000)
+                .isBetween(before - 1000, System.currentTimeMillis());
     }
 
     @Test

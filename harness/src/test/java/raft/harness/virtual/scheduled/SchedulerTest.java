@@ -168,6 +168,13 @@ final class SchedulerTest {
     }
 
     @Test
+    void namesTimestampsThatShowTheTrueTime() throws Exception {
+        String program =
+                "import socket; socket.socketpair()[0].setsockopt(socket.SOL_SOCKET, 29, 1)";
+        assertThat(scheduled(1, "python3", "-c", program).output).endsWith("the true time\n");
+    }
+
+    @Test
     void namesAnUnsupportedCall() throws Exception {
         assertThat(
                         scheduled(
