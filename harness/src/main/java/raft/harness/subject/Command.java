@@ -363,7 +363,7 @@ final class Command implements Subject {
         if (!isLocal) {
             Images.ensure(new ImageSource.Named(image(progress)), progress);
         } else if (isScheduled) {
-            var _ = FaultTools.find(progress);
+            var _ = FaultTools.findWithScheduler(progress);
         }
     }
 
@@ -463,11 +463,9 @@ final class Command implements Subject {
             throws IOException {
         Hosts opened = places;
         try {
-            Tool<Path> tools = FaultTools.find(setup.progress());
-            if (tools.value() == null || !Files.exists(tools.get().resolve("scheduler"))) {
-                throw new IOException(
-                        "--virtual-time needs a small program, which the lab builds once; install"
-                                + " gcc with the headers of Linux 5.6 or later, or use a release");
+            Tool<Path> tools = FaultTools.findWithScheduler(setup.progress());
+            if (tools.value() == null) {
+                throw new IOException(tools.whyNot());
             }
             places.addClientHost();
             places.create(
