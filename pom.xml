@@ -185,8 +185,13 @@
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables><test.size>${test.size}</test.size></systemPropertyVariables>
             <argLine>@{test.agent} ${test.compiler} ${test.jvm} -XX:+EnableDynamicAgentLoading</argLine>
-            <!-- With this variable, ./raft refuses to start. So no test can use the jar of an earlier build. -->
-            <environmentVariables><RAFT_NOT_PACKAGED>1</RAFT_NOT_PACKAGED><RAFT_DATE>${test.date}</RAFT_DATE></environmentVariables>
+            <environmentVariables>
+              <!-- With this variable, ./raft refuses to start. So no test can use the jar of an earlier build. -->
+              <RAFT_NOT_PACKAGED>1</RAFT_NOT_PACKAGED>
+              <RAFT_DATE>${test.date}</RAFT_DATE>
+              <!-- Otherwise the tests' planted failures would become errors on the page of a run in GitHub. -->
+              <GITHUB_ACTIONS>false</GITHUB_ACTIONS>
+            </environmentVariables>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.packaged}</excludedGroups>
           </configuration>
@@ -206,6 +211,7 @@
               <!-- The tests call ./raft. It must not start a second build while this one runs. -->
               <RAFT_NO_BUILD>1</RAFT_NO_BUILD>
               <RAFT_DATE>${test.date}</RAFT_DATE>
+              <GITHUB_ACTIONS>false</GITHUB_ACTIONS>
             </environmentVariables>
             <groups>(${test.groups}) &amp; (${test.packaged})</groups>
             <includes><include>**/*Test.java</include></includes>

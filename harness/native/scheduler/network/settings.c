@@ -14,10 +14,10 @@
 
 #define RANGE(first, last) .least = first, .most = last
 #define ANY_NUMBER RANGE(INT_MIN, INT_MAX)
-#define LACKING(level, name, ...) \
-  { level, name, __VA_ARGS__, .lacking = #name }
 
 /* clang-format off */
+#define LACKING(level, name, ...) {level, name, __VA_ARGS__, .lacking = #name}
+
 static const struct setting settings[] = {
   /* These work as in Linux */
   {SOL_SOCKET,   SO_REUSEADDR,            .kind = FLAG},
