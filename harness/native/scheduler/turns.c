@@ -146,7 +146,7 @@ void turns_run(struct thread *thread) {
   now += TURN_TIME;
   thread->process->processor_time += TURN_TIME;
   thread->due = now;
-  clocks_begin_turn(thread->process, waits_is_spinning(thread));
+  clocks_begin_turn(thread);
   stop_count = 0;
   thread->call_count = 0;
   thread->poll_count = 0;

@@ -18,6 +18,12 @@
 /* After this many readings without growth, the search pauses until the loop has run twice as long. */
 #define PATIENCE 4
 
+#define FINALIZER_NAME ".NET Finalizer\n"
+/* The longest span that the finalizer wants to measure. */
+#define FINALIZER_SPAN (4 * MICROSECOND)
+/* A thread gets its name in one of its first turns. */
+#define NAME_LOOKS_MAX 4
+
 struct word {
   int32_t value;
   int factor;
@@ -28,6 +34,19 @@ struct word {
 /* For the even and the odd readings. */
 static struct word words[2][WORD_COUNT];
 static int readings_without_growth;
+
+/*
+ * Returns what each reading of this thread takes in addition. The finalizer of .NET measures the processor's pause instruction, and
+ * extrapolates from each round. Its fourth round would compute for a minute, so a search would come too late.
+ */
+int64_t calibrations_slowness(struct thread *thread) {
+  if (thread->name_looks < NAME_LOOKS_MAX) {
+    char name[NAME_SIZE];
+    thread->name_looks++;
+    thread->is_dotnet_finalizer = strcmp(proc_read(thread->id, "comm", name, sizeof name), FINALIZER_NAME) == 0;
+  }
+  return thread->is_dotnet_finalizer ? FINALIZER_SPAN : 0;
+}
 
 /* The stack may end within STACK_BYTES. */
 static void load_values(const struct thread *thread, int32_t values[WORD_COUNT]) {

@@ -99,7 +99,7 @@ void threads_see_exec(struct thread *thread) {
   posix_timers_forget(thread->process);
   exec_release(thread->process);
   exec_prepare(thread);
-  clocks_begin_turn(thread->process, false);
+  clocks_begin_turn(thread);
 }
 
 static void forget_process(struct process *process, int status) {

@@ -98,6 +98,8 @@ struct shared_page {
   uint32_t wall_read_count;
   /* Whether this turn has one more reading than usual, which takes no time. */
   bool has_spare_reading;
+  /* What each reading of this turn takes in addition. */
+  int64_t slowness;
   struct reading_loop loop;
   int process_count;
   /* The page's address in the processes. */
@@ -179,6 +181,9 @@ struct thread {
   int call_count;
   /* Polls in this turn since the last call that moved data. */
   int poll_count;
+  /* How often calibrations.c has read its name, and what it has found. */
+  int name_looks;
+  bool is_dotnet_finalizer;
   struct wait wait;
   struct user_regs_struct registers;
 };
@@ -282,6 +287,7 @@ long breakpoints_hold(struct thread *thread);
 /* calibrations.c. The stub asks for a search by reading a clock that Linux lacks. */
 #define SEARCH_CLOCK 0x5ea4c4
 #define FIRST_SEARCH 4
+int64_t calibrations_slowness(struct thread *thread);
 void calibrations_search(struct thread *thread);
 void calibrations_see_reading(struct thread *thread);
 bool calibrations_is_request(const struct thread *thread);
@@ -307,7 +313,7 @@ int64_t clocks_due(const struct host *host, struct deadline deadline);
 struct deadline clocks_after(const struct thread *thread, int64_t span);
 int64_t clocks_left(const struct host *host, struct deadline deadline);
 void clocks_set(struct host *host, int64_t jump, int rate_percent);
-void clocks_begin_turn(struct process *process, bool is_spinning);
+void clocks_begin_turn(struct thread *thread);
 void clocks_end_turn(struct process *process);
 void clocks_see_call(struct thread *thread, bool is_on_files);
 int64_t clocks_peek_wall(const struct thread *thread);
@@ -327,7 +333,7 @@ static inline __attribute__((always_inline)) bool is_processor_clock(int clock) 
  */
 static inline __attribute__((always_inline, no_sanitize_undefined)) int64_t read_page(volatile struct shared_page *page, bool is_wall) {
   page->read_count++;
-  page->monotonic += 1 + page->file_time;
+  page->monotonic += 1 + page->file_time + page->slowness;
   page->file_time = 0;
   if (!is_wall) {
     return page->monotonic;

@@ -147,6 +147,24 @@ final class SchedulerTest {
         assertThat(scheduled(1, "./a.out", "monotonic", "1", "0").output).isEqualTo("100\n");
     }
 
+    @Test
+    void theFinalizerOfDotNetSeesItsMeasurementTakeTime() throws Exception {
+        String program =
+                """
+                import ctypes, threading, time
+                def measure(name):
+                    ctypes.CDLL(None).prctl(15, name)
+                    time.sleep(1)
+                    began = time.monotonic_ns()
+                    print(time.monotonic_ns() - began)
+                for name in (b".NET Finalizer", b"other"):
+                    thread = threading.Thread(target=measure, args=[name])
+                    thread.start()
+                    thread.join()
+                """;
+        assertThat(scheduled(1, "python3", "-c", program).output).isEqualTo("4001\n1\n");
+    }
+
     /** Java's JMX throws if a program has a control group without its mount. */
     @Test
     void aProgramSeesOneProcessorAndNoControlGroup() throws Exception {
