@@ -85,6 +85,12 @@ static int32_t find_repetitions(const struct thread *thread, struct word known[W
   return repetitions;
 }
 
+static void note_failure(struct shared_page *page) {
+  uint64_t stack = page->loop.stack_pointers[0];
+  struct loop_site *site = &page->sites[stack % LOOP_SITE_COUNT];
+  *site = (struct loop_site){stack, site->stack_pointer == stack ? site->failures + 1 : 1};
+}
+
 /* Takes a thread for which count_reading has just returned true. */
 void calibrations_search(struct thread *thread) {
   struct shared_page *page = thread->process->page;
@@ -100,11 +106,14 @@ void calibrations_search(struct thread *thread) {
   thread->process->processor_time += work_time;
   loop->is_searched = readings_without_growth < PATIENCE;
   loop->next_search = loop->is_searched ? loop->length + 1 : 2 * loop->length;
+  if (!loop->is_searched) {
+    note_failure(page);
+  }
 }
 
 /* Takes a reading that stops the thread anyway. */
 void calibrations_see_reading(struct thread *thread) {
-  if (count_reading(&thread->process->page->loop, machine_stack(thread))) {
+  if (count_reading(thread->process->page, machine_stack(thread))) {
     calibrations_search(thread);
   }
 }

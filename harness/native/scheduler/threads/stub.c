@@ -16,7 +16,7 @@ static inline __attribute__((always_inline, no_sanitize_undefined)) uint64_t rea
   if (page->read_count >= READS_PER_TURN) {
     stub_call_kernel(SYS_sched_yield, 0, NULL);
   }
-  if (count_reading(&page->loop, (uintptr_t)__builtin_frame_address(0))) {
+  if (count_reading(page, (uintptr_t)__builtin_frame_address(0))) {
     stub_call_kernel(SYS_clock_gettime, SEARCH_CLOCK, NULL);
   }
   return read_page(page, is_wall);

@@ -85,6 +85,14 @@ struct reading_loop {
   bool is_searched;
 };
 
+/* How often a search has found nothing in the loops at this stack pointer. */
+struct loop_site {
+  uint64_t stack_pointer;
+  int failures;
+};
+
+#define LOOP_SITE_COUNT 61
+
 /* The memory that a process shares with the scheduler. */
 struct shared_page {
   /* The last readings. They go on within a turn, while the virtual time stands still. */
@@ -101,6 +109,8 @@ struct shared_page {
   /* What each reading of this turn takes in addition. */
   int64_t slowness;
   struct reading_loop loop;
+  /* A hash table, in which a site replaces any other. */
+  struct loop_site sites[LOOP_SITE_COUNT];
   int process_count;
   /* The page's address in the processes. */
   uint64_t address;
@@ -287,13 +297,16 @@ long breakpoints_hold(struct thread *thread);
 /* calibrations.c. The stub asks for a search by reading a clock that Linux lacks. */
 #define SEARCH_CLOCK 0x5ea4c4
 #define FIRST_SEARCH 4
+/* A search costs as much as a thousand readings, so it gives up on a site. */
+#define SITE_FAILURES_MAX 16
 int64_t calibrations_slowness(struct thread *thread);
 void calibrations_search(struct thread *thread);
 void calibrations_see_reading(struct thread *thread);
 bool calibrations_is_request(const struct thread *thread);
 
 /* Returns whether calibrations_search must run before this reading. */
-static inline __attribute__((always_inline, no_sanitize_undefined)) bool count_reading(volatile struct reading_loop *loop, uint64_t stack) {
+static inline __attribute__((always_inline, no_sanitize_undefined)) bool count_reading(volatile struct shared_page *page, uint64_t stack) {
+  volatile struct reading_loop *loop = &page->loop;
   if (stack != loop->stack_pointers[1]) {
     loop->length = 0;
     loop->next_search = FIRST_SEARCH;
@@ -303,7 +316,8 @@ static inline __attribute__((always_inline, no_sanitize_undefined)) bool count_r
   }
   loop->stack_pointers[1] = loop->stack_pointers[0];
   loop->stack_pointers[0] = stack;
-  return loop->length == loop->next_search;
+  volatile struct loop_site *site = &page->sites[stack % LOOP_SITE_COUNT];
+  return loop->length == loop->next_search && (site->stack_pointer != stack || site->failures < SITE_FAILURES_MAX);
 }
 
 /* clocks.c */
