@@ -82,6 +82,7 @@ static bool serve_call(struct thread *thread) {
     thread->poll_count++;
   } else if (result > 0) {
     thread->poll_count = 0;
+    thread->process->data_time = now;
   }
   const struct catch *caught = breakpoints_take(thread);
   if (caught) {

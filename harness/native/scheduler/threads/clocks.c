@@ -73,7 +73,7 @@ void clocks_set(struct host *host, int64_t jump, int rate_percent) {
 
 /*
  * A loop may wait until two readings in a row are far apart, which only a pause between turns achieves. With an even number of readings
- * in each turn, that pause might never fall between those two. So a thread that spins gets a spare reading.
+ * in each turn, that pause might never fall between those two. So a thread that is stuck gets a spare reading.
  */
 void clocks_begin_turn(struct thread *thread) {
   struct process *process = thread->process;
@@ -85,7 +85,7 @@ void clocks_begin_turn(struct thread *thread) {
     page->wall = clock->wall_floor + page->wall_offset;
     page->read_count = 0;
     page->wall_read_count = 0;
-    page->has_spare_reading = waits_is_spinning(thread);
+    page->has_spare_reading = waits_is_stuck(thread);
     page->slowness = calibrations_slowness(thread);
     page->loop = (struct reading_loop){0};
   }

@@ -134,6 +134,8 @@ struct process {
   int64_t processor_time;
   /* On its host's monotonic clock. */
   int64_t start_time;
+  /* When one of its calls last moved data, in virtual time. */
+  int64_t data_time;
   struct timer *alarm;
 };
 
@@ -188,6 +190,8 @@ struct thread {
   bool is_held;
   /* How many turns in a row it has ended without waiting for anything. */
   int busy_turns;
+  /* When it last waited, or did more in a turn than read clocks. */
+  int64_t spin_start;
   int call_count;
   /* Polls in this turn since the last call that moved data. */
   int poll_count;
@@ -526,7 +530,7 @@ void waits_stir(const struct host *host);
 bool waits_is_any_host_stirred(void);
 void waits_wake_watchers(void);
 void waits_pause_busy(struct thread *thread);
-bool waits_is_spinning(const struct thread *thread);
+bool waits_is_stuck(struct thread *thread);
 handler waits_sleep, waits_yield;
 
 /* watchdog.c */

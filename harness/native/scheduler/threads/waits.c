@@ -10,6 +10,7 @@
 #define NAP_GRID (10 * TICK)
 /* A busy thread pauses one tick longer each time, up to this many. That makes a busy wait cheap. */
 #define BUSY_TICKS_MAX 20
+#define STUCK_TIME SECOND
 
 /* Whether one of a host's descriptors may have become ready. */
 static bool is_stirred[HOSTS_MAX];
@@ -191,9 +192,13 @@ void waits_pause_busy(struct thread *thread) {
   thread->process->processor_time += thread->due - now;
 }
 
-/* Returns whether the thread has been busy for long, and its last turn had no calls but the two yields at its start and end. */
-bool waits_is_spinning(const struct thread *thread) {
-  return thread->busy_turns == BUSY_TICKS_MAX && thread->call_count <= 2;
+/* Takes a thread whose turn begins. Returns whether it has only read clocks for long, while its process has moved no data. */
+bool waits_is_stuck(struct thread *thread) {
+  /* A turn of a spin has two calls: the yields at its start and end. */
+  if (thread->busy_turns == 0 || thread->call_count > 2) {
+    thread->spin_start = now;
+  }
+  return now - MAX(thread->spin_start, thread->process->data_time) > STUCK_TIME;
 }
 
 long waits_yield(struct thread *thread) {
