@@ -39,7 +39,7 @@ final class Script {
         builder.environment().put("JAVA_HOME", RuntimeImage.JAVA_HOME.toString());
         builder.environment().putAll(environment);
         // Use a file, because reading from a pipe has no timeout.
-        Path output = TemporaryFiles.file(log.getParent(), "output.", ".txt");
+        Path output = TemporaryFiles.file(log.resolveSibling(""), "output.", ".txt");
         try {
             Process process = builder.redirectOutput(output.toFile()).start();
             try {
