@@ -13,15 +13,6 @@ import java.nio.file.Path;
 
 /** Tests what the lab says if a compiler fails. A script takes the compiler's place. */
 final class FaultToolsTest {
-    private static final String COMPILER =
-            """
-            [ "$1" != -dumpmachine ] || exec echo x86_64-linux-gnu
-            case "$*" in *" -") source=$(cat) ;; esac
-            case " $* $source" in %s) echo "%s" >&2; echo "compilation terminated." >&2; exit 1 ;; esac
-            while [ "$1" != -o ]; do shift; done
-            : >"$2"
-            """;
-
     @TempDir private Path folder;
 
     @BeforeEach
@@ -65,7 +56,17 @@ final class FaultToolsTest {
 
     /** Returns a compiler that fails if its arguments or its input match a pattern of the shell. */
     private String failing(String pattern, String error) throws IOException {
-        return "sh " + Files.writeString(folder.resolve("cc"), COMPILER.formatted(pattern, error));
+        return "sh "
+                + Files.writeString(
+                        folder.resolve("cc"),
+                        """
+                        [ "$1" != -dumpmachine ] || exec echo x86_64-linux-gnu
+                        case "$*" in *" -") source=$(cat) ;; esac
+                        case " $* $source" in %s) echo "%s" >&2; echo "compilation terminated." >&2; exit 1 ;; esac
+                        while [ "$1" != -o ]; do shift; done
+                        : >"$2"
+                        """
+                                .formatted(pattern, error));
     }
 
     private String problem(String compiler, String program) throws IOException {
