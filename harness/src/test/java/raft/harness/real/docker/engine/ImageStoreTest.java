@@ -13,11 +13,6 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 final class ImageStoreTest {
-    private static final String BASE =
-            """
-            {"Id": "sha256:%s", "RootFS": {"Layers": ["sha256:%s"]}, "Config": {"Cmd": ["bash"]}}
-            """;
-
     @TempDir private Path folder;
     private final List<String> queries = new CopyOnWriteArrayList<>();
 
@@ -32,7 +27,12 @@ final class ImageStoreTest {
     }
 
     private String tagOn(FakeEngine fake, String id, String layer) throws IOException {
-        fake.answer("/images/base/json", 200, BASE.formatted(id, layer));
+        String base =
+                """
+                {"Id": "sha256:%s", "RootFS": {"Layers": ["sha256:%s"]}, "Config": {"Cmd": ["bash"]}}
+                """
+                        .formatted(id, layer);
+        fake.answer("/images/base/json", 200, base);
         try (Engine engine = fake.connect(Map.of())) {
             return new ImageStore(engine, folder, folder, _ -> {})
                     .tagOn("base", "python", "recipe");
