@@ -42,11 +42,13 @@ final class PythonFitTest {
                 .startsWith("4 uses typing.Later, which Python 3.");
         assertThat(
                         check(
-                                "import http.client as web\n"
-                                        + "try:\n"
-                                        + "  web.later()\n"
-                                        + "except OSError:\n"
-                                        + "  pass\n"))
+"""
+import http.client as web
+try:
+    web.later()
+except OSError:
+    pass
+"""))
                 .startsWith("4 uses http.client.later");
     }
 
