@@ -86,8 +86,9 @@ final class OddCharactersTest {
                 {"process":0,"type":"ok","f":"write","value":1}
                 {"process":0,"type":"invoke","f":"read"}
                 {"process":0,"type":"ok","f":"read","value":"%s"}
-                """;
-        return Files.writeString(folder.resolve("one.jsonl"), history.formatted(text)).toString();
+                """
+                        .formatted(text);
+        return Files.writeString(folder.resolve("one.jsonl"), history).toString();
     }
 
     @ParameterizedTest
