@@ -136,8 +136,7 @@ final class ShellCommand extends Verb {
                         .dumb(true)
                         .jni(false)
                         // Otherwise JLine asks the terminal whether it supports grapheme clusters,
-                        // and
-                        // discards what the user has typed while it waits for the answer.
+                        // and discards what the user has typed while it waits for the answer.
                         .graphemeCluster(false)
                         .build();
         return SizedTerminal.of(terminal);

@@ -67,9 +67,7 @@ final class ComposedNodes implements ImageNodes {
         if (specs == null) {
             var drafted = new ComposedSystem(services, subject.user(), Map.of());
             // On a Mac, an engine may see only the home folder.
-            drafted.draftsIn(
-                    FileTools.temporaryFolder(
-                            Files.createDirectories(ProjectFolder.cache()), "compose."));
+            drafted.draftsIn(FileTools.temporaryFolder(ProjectFolder.cache(), "compose."));
             Images.ensure(drafted.image(), progress);
             try (var _ = new SlowStep("preparing the images of the services", progress)) {
                 specs = ContainerDrafts.specs(drafted, RunParameters.newRunId(), progress);

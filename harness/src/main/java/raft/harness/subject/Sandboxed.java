@@ -25,7 +25,6 @@ import raft.harness.virtual.scheduled.ScheduledCluster;
 import raft.harness.virtual.scheduled.ScheduledHosts;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashSet;
@@ -76,8 +75,7 @@ final class Sandboxed implements Subject {
                                 program,
                                 kits,
                                 engine.architecture(),
-                                FileTools.temporaryFolder(
-                                        Files.createDirectories(ProjectFolder.cache()), "client."));
+                                FileTools.temporaryFolder(ProjectFolder.cache(), "client."));
                     }
                 };
         return SandboxClient.of(

@@ -105,8 +105,7 @@ public final class MitBuild {
         // On a Mac, an engine may see only the home folder.
         this.scratch =
                 isForContainers
-                        ? FileTools.temporaryFolder(
-                                Files.createDirectories(ProjectFolder.cache()), "mit.")
+                        ? FileTools.temporaryFolder(ProjectFolder.cache(), "mit.")
                         : FileTools.temporaryFolder("raft-mit");
     }
 

@@ -81,7 +81,7 @@ public final class FaultTools {
 
     private static void build(Path project, Path folder, String program, Consumer<String> progress)
             throws IOException {
-        Path fresh = TemporaryFiles.folder(Files.createDirectories(folder.getParent()), "link.");
+        Path fresh = TemporaryFiles.folder(ProjectFolder.cache(), "link.");
         try {
             compileOrCopy(project, fresh, program, progress);
             if (Files.isDirectory(folder)) {
