@@ -1,5 +1,7 @@
 package raft.harness.faults;
 
+import raft.harness.faults.Parameter.Unit;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -20,6 +22,8 @@ record FaultTargets(List<String> order, int voterCount, String leader) {
     static final Parameter JUMP =
             Parameter.of(
                     "offsetMillis",
+                    "Size of the jump. A negative value turns the clock back.",
+                    Unit.MILLISECONDS,
                     -86_400_000L,
                     86_400_000L,
                     // Jumps in both directions, from 11 ms to 288 s on a logarithmic scale.
@@ -35,16 +39,114 @@ record FaultTargets(List<String> order, int voterCount, String leader) {
                     288_000,
                     -288_000);
     static final Parameter STROBE =
-            Parameter.of("offsetMillis", -86_400_000L, 86_400_000L, 5_000, 500, -2_000, 60_000);
-    static final Parameter LOSS = Parameter.of("percent", 1, 100, 20, 5, 40);
-    static final Parameter RATE = Parameter.of("kbitPerSecond", 8, 1_000_000, 256, 64, 1_024);
-    static final Parameter DELAY = Parameter.of("delayMillis", 1, 60_000, 50, 10, 200);
-    static final Parameter SHARE = Parameter.of("percent", 1, 100, 20, 5, 50);
-    static final Parameter SYNC = Parameter.of("syncMillis", 1, 60_000, 100, 20, 400);
-    static final Parameter SELECTION = Parameter.of("selection", 0, 1_000_000, 0, 1);
-    static final Parameter CATCH = Parameter.of("catchMillis", 1, 60_000, 150, 20, 20, 60, 250);
+            Parameter.of(
+                    "offsetMillis",
+                    "Size of the jump, which is made and undone in turns. A negative value"
+                            + " turns the clock back.",
+                    Unit.MILLISECONDS,
+                    -86_400_000L,
+                    86_400_000L,
+                    5_000,
+                    500,
+                    -2_000,
+                    60_000);
+    static final Parameter LOSS =
+            Parameter.of(
+                    "percent",
+                    "Share of the packets that are lost.",
+                    Unit.PERCENT,
+                    1,
+                    100,
+                    20,
+                    5,
+                    40);
+    static final Parameter RATE =
+            Parameter.of(
+                    "kbitPerSecond",
+                    "Bandwidth of each affected link.",
+                    Unit.KILOBITS_PER_SECOND,
+                    8,
+                    1_000_000,
+                    256,
+                    64,
+                    1_024);
+    static final Parameter DELAY =
+            Parameter.of(
+                    "delayMillis",
+                    "Average delay. Each packet's delay differs from it by up to half.",
+                    Unit.MILLISECONDS,
+                    1,
+                    60_000,
+                    50,
+                    10,
+                    200);
+    static final Parameter DUPLICATED =
+            Parameter.of(
+                    "percent",
+                    "Share of the packets that arrive twice.",
+                    Unit.PERCENT,
+                    1,
+                    100,
+                    20,
+                    5,
+                    50);
+    static final Parameter REORDERED =
+            Parameter.of(
+                    "percent",
+                    "Share of the packets that are delayed.",
+                    Unit.PERCENT,
+                    1,
+                    100,
+                    20,
+                    5,
+                    50);
+    static final Parameter SYNC =
+            Parameter.of(
+                    "syncMillis",
+                    "Extra time that each sync takes.",
+                    Unit.MILLISECONDS,
+                    1,
+                    60_000,
+                    100,
+                    20,
+                    400);
+    static final Parameter SELECTION =
+            Parameter.of(
+                    "selection",
+                    "0 holds all messages back, and 1 drops them all. A larger number is a"
+                            + " seed, which decides for each sender and type of message whether the"
+                            + " messages pass, are held back, are dropped, or arrive again when the"
+                            + " fault ends.",
+                    Unit.NONE,
+                    0,
+                    1_000_000,
+                    0,
+                    1);
+    static final Parameter CATCH =
+            Parameter.of(
+                    "catchMillis",
+                    "Messages are held back if they are sent within this time after the"
+                            + " fault starts.",
+                    Unit.MILLISECONDS,
+                    1,
+                    60_000,
+                    150,
+                    20,
+                    20,
+                    60,
+                    250);
 
-    static final Parameter CPU = Parameter.of("percent", 1, 100, 20, 5, 50);
+    static final Parameter CPU =
+            Parameter.of(
+                    "percent",
+                    "Share of one core that a node may use. If a Compose service's own"
+                            + " limit is not above that, the node gets this share of its limit.",
+                    Unit.PERCENT,
+                    1,
+                    100,
+                    20,
+                    5,
+                    50);
 
     private static final long STROBE_PERIOD_MILLIS = 2_000;
 

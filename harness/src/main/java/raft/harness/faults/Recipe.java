@@ -20,50 +20,65 @@ import java.util.stream.Stream;
 // List.of returns a list that cannot change.
 @SuppressWarnings("ImmutableEnumChecker")
 public enum Recipe {
-    /**
-     * A node that was cut off returns and may become the leader. It must then send the missing
-     * entries to a node that was cut off even longer.
-     */
     PARTITION_STALE_LEADER(
+            "Follower A is cut off. Follower B is cut off, returns and catches up. Then the leader"
+                + " is cut off, and A returns. If B becomes the leader, it must send A all entries"
+                + " that A missed.",
             Family.PARTITION,
             staleLeader(FaultKind.PARTITION_ONE, FaultKind.PARTITION_LEADER_ALONE)),
-    /** As {@link #PARTITION_STALE_LEADER}, but the nodes are killed. */
-    KILL_STALE_LEADER(Family.KILL, staleLeader(FaultKind.KILL_ONE, FaultKind.KILL_LEADER)),
-    /** The leader is killed. As soon as another one is elected, all nodes are killed. */
+    KILL_STALE_LEADER(
+            "Like `partition-stale-leader`, but the nodes are killed instead of cut off.",
+            Family.KILL,
+            staleLeader(FaultKind.KILL_ONE, FaultKind.KILL_LEADER)),
     KILL_AFTER_ELECTION(
+            "The leader is killed. As soon as another leader is elected, all nodes are"
+                    + " killed.",
             Family.KILL,
             step(FaultKind.KILL_LEADER, "time", 0, "time", 60),
             step(FaultKind.KILL_ALL, "leader-elected", 0, "time", 15)),
-    /** All nodes lose power right after a client learned that its write succeeded. */
     KILL_POWER_AFTER_WRITE(
-            Family.KILL, step(FaultKind.DISK_LOST_WRITES_ALL, "write-acknowledged", 0, "time", 15)),
-    /** As {@link #PARTITION_STALE_LEADER}, but the nodes are frozen. */
-    PAUSE_STALE_LEADER(Family.PAUSE, staleLeader(FaultKind.PAUSE_ONE, FaultKind.PAUSE_LEADER)),
-    /**
-     * The leader is frozen until another one is elected. By then, the frozen leader's lease has
-     * expired.
-     */
-    PAUSE_PAST_LEASE(Family.PAUSE, step(FaultKind.PAUSE_LEADER, "time", 0, "leader-elected", 50)),
+            "All nodes lose power right after a client learns that its write succeeded."
+                    + " With other nodes than the lab's own, the family `kill` may not include"
+                    + " this preset, so name it.",
+            Family.KILL,
+            step(FaultKind.DISK_LOST_WRITES_ALL, "write-acknowledged", 0, "time", 15)),
+    PAUSE_STALE_LEADER(
+            "Like `partition-stale-leader`, but the nodes are frozen instead of cut off.",
+            Family.PAUSE,
+            staleLeader(FaultKind.PAUSE_ONE, FaultKind.PAUSE_LEADER)),
+    PAUSE_PAST_LEASE(
+            "The leader is frozen until another leader is elected. When the old leader"
+                    + " resumes, it must not use its expired lease to answer reads.",
+            Family.PAUSE,
+            step(FaultKind.PAUSE_LEADER, "time", 0, "leader-elected", 50)),
 
-    /**
-     * The leader is cut off and collects entries that it cannot commit. As soon as its successor
-     * has committed a write, the successor is cut off and the old leader is reconnected. In the
-     * next election, the old leader has the longest log, but must lose. This happens three times.
-     */
-    PARTITION_LEADER_CHASE(Family.PARTITION, chase()),
+    PARTITION_LEADER_CHASE(
+            "The leader is cut off until its successor commits a write. Then the successor is cut"
+                + " off instead. The old leader's log is the longest, but outdated, so it must lose"
+                + " the next election. This happens three times.",
+            Family.PARTITION,
+            chase()),
 
-    /**
-     * Messages arrive twice, while a minority without the leader is cut off and holds elections.
-     */
     PACKETS_DUPLICATE_VOTES(
+            "A minority of followers is cut off and holds elections, while messages arrive"
+                    + " twice. A candidate that counts a vote twice wrongly becomes a leader.",
             Family.PACKETS,
             step(FaultKind.PACKETS_DUPLICATE, "time", 0, "time", 100),
             step(FaultKind.PARTITION_MINORITY, Target.NOT_LEADER, "time", 0, "time", 100)),
+    CLOCK_PAST_LEASE(
+            "The leader is cut off, and then its wall clock jumps back, which prolongs a"
+                    + " lease that relies on that clock. This happens three times.",
+            Family.CLOCK,
+            pastLease());
+
     /**
-     * The leader is cut off, and then its wall clock jumps back, which prolongs a lease on that
-     * clock. This happens three times.
+     * Minimum length of a run that gets the extra recipes of {@link FaultChoice#forPrograms} and
+     * {@link FaultChoice#againstLeases}. Their faults need time for elections.
      */
-    CLOCK_PAST_LEASE(Family.CLOCK, pastLease());
+    public static final long EXTRA_MILLIS_MIN = 30_000;
+
+    /** Minimum size of a cluster that gets the extra recipes. */
+    public static final int EXTRA_NODES_MIN = 3;
 
     /** Longer than most elections, and shorter than a stall. */
     private static final long JUMP_MILLIS = -10_000;
@@ -83,10 +98,12 @@ public enum Recipe {
             Trigger until,
             int endPercent) {}
 
+    private final String description;
     private final Family family;
     private final List<Step> steps;
 
-    Recipe(Family family, Step... steps) {
+    Recipe(String description, Family family, Step... steps) {
+        this.description = description;
         this.family = family;
         this.steps = List.of(steps);
     }
@@ -170,6 +187,11 @@ public enum Recipe {
     /** Returns whether the name of its family alone asks for this recipe. */
     public boolean isUsual() {
         return !isForPrograms() && this != CLOCK_PAST_LEASE;
+    }
+
+    /** What this recipe does, in Markdown, for docs/reference/faults.md. */
+    public String description() {
+        return description;
     }
 
     /** The family of faults that this recipe belongs to. */

@@ -34,12 +34,6 @@ record Planner(
      */
     record Drawn(FaultPlan plan, FaultChoice choice) {}
 
-    /**
-     * Minimum length of a run that gets the extra faults of {@link FaultChoice#forPrograms} and
-     * {@link FaultChoice#againstLeases}. Those faults need time for elections.
-     */
-    private static final long RECIPES_MILLIS_MIN = 30_000;
-
     /** Returns the failed gate if the cluster supports none of the requested faults, else null. */
     @Nullable Gate noFaultIsPossible() {
         boolean drawsPlan = settings.plan() == null;
@@ -152,7 +146,8 @@ record Planner(
 
     /** These recipes go only into the plan, so the gates do not require them. */
     private FaultChoice withRecipes(FaultChoice choice, Set<FaultKind> impossible) {
-        if (settings.members().size() < 3 || settings.time().toMillis() < RECIPES_MILLIS_MIN) {
+        if (settings.members().size() < Recipe.EXTRA_NODES_MIN
+                || settings.time().toMillis() < Recipe.EXTRA_MILLIS_MIN) {
             return choice;
         }
         FaultChoice more = policy.has(Trait.ADDS_RECIPES) ? choice.forPrograms() : choice;
