@@ -11,12 +11,15 @@ public final class GoldenFile {
     private GoldenFile() {}
 
     public static void assertSame(Path golden, String seen) throws IOException {
+        assertSame(golden, seen, "-Draft.golden.rewrite=true");
+    }
+
+    /** The message of a failure tells the reader to use {@code remedy}. */
+    static void assertSame(Path golden, String seen, String remedy) throws IOException {
         if (Boolean.getBoolean("raft.golden.rewrite")) {
             Files.createDirectories(golden.getParent());
             Files.writeString(golden, seen);
         }
-        assertThat(seen)
-                .as("-Draft.golden.rewrite=true updates %s", golden)
-                .isEqualTo(Files.readString(golden));
+        assertThat(seen).as("%s updates %s", remedy, golden).isEqualTo(Files.readString(golden));
     }
 }
