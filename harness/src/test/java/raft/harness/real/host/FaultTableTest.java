@@ -64,12 +64,12 @@ final class FaultTableTest {
     }
 
     @Test
-    void simulation() throws IOException {
-        assertColumn("our node, simulated", _ -> SimulatedFaults.impossible());
+    void simulator() throws IOException {
+        assertColumn("own node, simulator", _ -> SimulatedFaults.impossible());
     }
 
     @ParameterizedTest
-    @CsvSource({"'`--bin`, virtual time', raft.py", "'`--bin`, real time', store.py"})
+    @CsvSource({"'`--bin`, simulator', raft.py", "'`--bin`, real time', store.py"})
     @NeedsPrograms("python3")
     void programs(String column, String example) throws Exception {
         String whyNoTools = FaultTools.find(_ -> {}).whyNot();
@@ -97,22 +97,22 @@ final class FaultTableTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "our node, Docker",
-                "`--run`",
+                "own node, real time",
+                "`--run`, real time",
                 "`--run`, virtual time",
-                "`--image`",
-                "`--compose`",
-                "`--system`"
+                "`--image`, real time",
+                "`--compose`, real time",
+                "`--system`, real time"
             })
     void realNodes(String column) throws IOException {
         assertColumn(column, met -> FaultKind.impossible(obstacles(column, met)::to));
     }
 
     private Obstacles obstacles(String column, Set<String> met) throws IOException {
-        boolean ours = column.startsWith("our node");
+        boolean ours = column.startsWith("own node");
         boolean run = column.startsWith("`--run`");
         boolean isScheduled = column.endsWith("virtual time");
-        boolean compose = column.equals("`--compose`");
+        boolean compose = column.equals("`--compose`, real time");
         boolean files = !compose || met.contains("volume");
         Instruments instruments =
                 new Instruments(
@@ -142,7 +142,8 @@ final class FaultTableTest {
                                     "instruments",
                                     instruments)));
         }
-        boolean administers = ours || column.equals("`--image`") || met.contains("admin");
+        boolean administers =
+                ours || column.equals("`--image`, real time") || met.contains("admin");
         Operator operator =
                 fake(
                         Operator.class,
@@ -152,12 +153,14 @@ final class FaultTableTest {
                                 "transfersLeadership",
                                 administers,
                                 "maintains",
-                                !ours && !column.equals("`--image`") && met.contains("maintain"),
+                                !ours
+                                        && !column.equals("`--image`, real time")
+                                        && met.contains("maintain"),
                                 "rejoinsEmpty",
                                 met.contains("rejoin")));
         return new Obstacles(
                 isScheduled ? scheduled(hosts) : fake(Hosts.class, Map.of("all", hosts)),
-                ours || column.equals("`--image`")
+                ours || column.equals("`--image`, real time")
                         ? ProtocolSystem.ofImage("node")
                         : fake(SystemUnderTest.class, Map.of("cannot", Map.of(), "name", "store")),
                 () -> operator,
@@ -214,7 +217,7 @@ final class FaultTableTest {
     private static Map<FaultKind, String> cells(String column) throws IOException {
         List<List<String>> rows =
                 Files.readAllLines(ProjectFolder.find().resolve("docs/faults.md")).stream()
-                        .dropWhile(line -> !line.startsWith("| faults | our node"))
+                        .dropWhile(line -> !line.startsWith("| faults | own node"))
                         .takeWhile(line -> line.startsWith("|"))
                         .filter(line -> !line.startsWith("|-"))
                         .map(line ->
