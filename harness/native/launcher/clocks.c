@@ -282,7 +282,7 @@ void clocks_give_up(const char *reason) {
 }
 
 void clocks_give_up_for_reach(void) {
-  clocks_give_up("the launcher cannot open the memory of one of its processes");
+  clocks_give_up("the ptrace shim cannot open the memory of one of its processes");
 }
 
 /* A lost increment can make a counter go back a little, and it may wrap around. */

@@ -14,7 +14,7 @@ struct memory_edit {
 
 static void give_up_unless_killed(struct thread *thread) {
   if (machine_load(thread->id, &thread->registers)) {
-    clocks_give_up("the launcher cannot write to the memory of one of its processes");
+    clocks_give_up("the ptrace shim cannot write to the memory of one of its processes");
   }
 }
 

@@ -38,7 +38,7 @@ struct registration {
 };
 
 static void give_up_for_unknown_use(void) {
-  clocks_give_up("it uses io_uring in a way that hides its timeouts from the launcher");
+  clocks_give_up("it uses io_uring in a way that hides its timeouts from the ptrace shim");
 }
 
 static struct ring *find_ring(const struct process *process, int descriptor) {
@@ -100,7 +100,7 @@ static void finish_setup(struct thread *thread) {
     return;
   }
   if (parameters->flags & IORING_SETUP_SQPOLL) {
-    clocks_give_up("it lets the kernel poll an io_uring (SQPOLL), which hides its timeouts from the launcher");
+    clocks_give_up("it lets the kernel poll an io_uring (SQPOLL), which hides its timeouts from the ptrace shim");
   } else if (parameters->flags & ~SETUP_KNOWN_FLAGS) {
     give_up_for_unknown_use();
   }

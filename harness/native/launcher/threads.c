@@ -15,7 +15,7 @@ static int64_t next_alarm_time = NEVER;
 void *allocate(size_t size) {
   void *memory = calloc(1, size);
   if (!memory) {
-    control_complain("the launcher has run out of memory");
+    control_complain("the ptrace shim has run out of memory");
     _exit(1);
   }
   return memory;

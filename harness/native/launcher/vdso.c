@@ -56,7 +56,7 @@ static bool connect_stub(const struct process *process, const struct layout *lay
 const char *vdso_install_stub(const struct process *process, const struct layout *layout) {
   const Elf64_Ehdr *header = symbols_read_vdso(process->memory, layout);
   if (!header) {
-    return "the program is not a 64-bit program of this processor";
+    return "the program is not a 64-bit program for this architecture";
   }
   const Elf64_Phdr *loaded_part = (const void *)((const char *)header + header->e_phoff);
   if (loaded_part->p_filesz > offset_in_vdso(layout, (uintptr_t)__start_stub)) {

@@ -140,7 +140,7 @@ bool machine_recover_call(pid_t thread, struct user_regs_struct *registers) {
 }
 
 #else
-#error "the launcher supports only x86-64 and arm64"
+#error "the ptrace shim supports only x86-64 and arm64"
 #endif
 
 uint64_t machine_argument(const struct user_regs_struct *registers, int index) {

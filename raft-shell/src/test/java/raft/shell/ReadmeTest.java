@@ -112,6 +112,6 @@ final class ReadmeTest extends InAClone {
 
     @Test
     void doctorSaysThatDockerIsMissing() throws Exception {
-        assertThat(run(DOCTOR, 255)).contains("no Docker engine", "to fix: ");
+        assertThat(run(DOCTOR, 255)).contains("no Docker daemon", "to fix: ");
     }
 }

@@ -81,7 +81,7 @@ final class UsersMachinesTest {
     void engineScriptSeesARunningEngineAndOtherwiseNamesDockerDesktop() throws Exception {
         FakeMac.program(home.resolve("mac/docker"), "echo 28.5.2");
         assertThat(run(script("docker/engine"), "up").output())
-                .endsWith("engine 28.5.2 already answers");
+                .endsWith("Docker daemon 28.5.2 already answers");
 
         FakeMac.program(home.resolve("mac/docker"), "[ \"$1\" = context ] && echo colima");
         assertThat(run(script("docker/engine"), "up").output())
@@ -144,7 +144,7 @@ final class UsersMachinesTest {
 
         assertThat(firstCommand(List.of()))
                 .contains(
-                        "run the lab on the engine's machine",
+                        "run the lab on the daemon's machine",
                         "simulated nodes (Docker cannot be used)");
     }
 

@@ -23,7 +23,7 @@ final class DoctorCommandTest {
     private static final Finding SPARE =
             new Finding("sch_netem", State.MISSING, false, "no delay", "modprobe sch_netem");
     private static final Finding UNSEEN =
-            new Finding("iptables", State.UNKNOWN, true, "no engine to ask", "");
+            new Finding("iptables", State.UNKNOWN, true, "no Docker daemon to ask", "");
 
     @TempDir private Path folder;
 

@@ -125,9 +125,9 @@ public final class Doctor {
             // The settings name no socket. The next finding says why.
         }
         add("engine", State.MISSING, true, failure.problem(), remedy);
-        add("images", State.UNKNOWN, false, "no engine to ask", "");
-        add("node-java", State.UNKNOWN, false, "no engine to ask", "");
-        unknown("no engine to ask");
+        add("images", State.UNKNOWN, false, "no Docker daemon to ask", "");
+        add("node-java", State.UNKNOWN, false, "no Docker daemon to ask", "");
+        unknown("no Docker daemon to ask");
     }
 
     /** Reports the checks that need a container as unknown. */
@@ -184,7 +184,7 @@ public final class Doctor {
                     "engine-use",
                     State.MISSING,
                     true,
-                    "the engine is running, but a check failed: " + Engine.rootMessage(e),
+                    "the Docker daemon is running, but a check failed: " + Engine.rootMessage(e),
                     "docker/engine down; docker/engine up");
         }
     }
@@ -251,7 +251,7 @@ public final class Doctor {
                 "cores",
                 cores != null && cores >= 2 ? State.OK : State.MISSING,
                 false,
-                cores + " processors",
+                cores + " cores",
                 cores != null && cores >= 2 ? "" : "./raft test --nodes 3 --rate 50");
     }
 
@@ -442,7 +442,7 @@ public final class Doctor {
                 "libdisk",
                 false,
                 "timeout -s KILL 5 env" + " LD_PRELOAD=/opt/faults/lib/libdisk.so" + " date",
-                "disk faults of our own node",
+                "disk faults of the lab's own node",
                 "./raft clean --images; the next run rebuilds the image with libdisk");
     }
 
@@ -468,8 +468,8 @@ public final class Doctor {
                         + (problem.isEmpty() ? "works in a container" : problem),
                 problem.isEmpty()
                         ? ""
-                        : "modprobe loop, and use an engine that runs as root; otherwise this fault"
-                                + " is skipped");
+                        : "modprobe loop, and use a Docker daemon that runs as root; otherwise this"
+                                + " fault is skipped");
     }
 
     /** Tries to create a network with both IPv4 and IPv6. */

@@ -224,6 +224,6 @@ final class PodHost implements NodeHost, NodeControl {
 
     /** Leaves out the cause, whose message is the engine's raw answer. */
     private static IllegalStateException failure(RuntimeException cause) {
-        return new IllegalStateException("the Docker engine failed: " + Engine.rootMessage(cause));
+        return new IllegalStateException("the Docker daemon failed: " + Engine.rootMessage(cause));
     }
 }

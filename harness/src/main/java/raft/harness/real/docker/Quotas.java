@@ -127,9 +127,7 @@ final class Quotas implements Limits {
         boolean right = seen == quota && (kernel.isEmpty() || kernel.getAsLong() == quota);
         return found(
                 right ? Status.INSTALLED : Status.INDETERMINATE,
-                (quota < 0
-                                ? "may use all processors"
-                                : "may use " + limit.percent() + " % of a processor")
+                (quota < 0 ? "may use all CPUs" : "may use " + limit.percent() + " % of a CPU")
                         + "; Docker reports a CPU quota of "
                         + seen
                         + (kernel.isEmpty() ? "" : ", the kernel reports " + kernel.getAsLong()));
@@ -176,7 +174,7 @@ final class Quotas implements Limits {
         HostConfig host = inspect().getHostConfig();
         if (host == null) {
             throw new IllegalStateException(
-                    "the engine reports no limits for " + pod.nodeContainer());
+                    "the Docker daemon reports no limits for " + pod.nodeContainer());
         }
         return host;
     }
@@ -195,7 +193,7 @@ final class Quotas implements Limits {
         MemoryStatsConfig memory = engine.statistics(pod.nodeContainer()).getMemoryStats();
         Long reported = memory == null ? null : memory.getUsage();
         if (reported == null || reported == 0) {
-            throw new IOException("the engine does not report its memory use");
+            throw new IOException("the Docker daemon does not report its memory use");
         }
         return reported;
     }

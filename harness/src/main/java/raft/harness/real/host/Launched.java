@@ -55,7 +55,7 @@ final class Launched {
         } catch (IOException | RuntimeException e) {
             return Findings.of(
                     Status.INDETERMINATE,
-                    "the launcher of " + host.node() + " failed: " + Failures.rootMessage(e));
+                    "the ptrace shim of " + host.node() + " failed: " + Failures.rootMessage(e));
         }
     }
 

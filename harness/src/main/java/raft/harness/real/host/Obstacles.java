@@ -112,7 +112,8 @@ final class Obstacles {
             case FaultAction.LogDamage _ -> tools.files().whyNot();
             case FaultAction.LostWrites lost ->
                     lost.keptPercent() > 0
-                            ? "the lab can tear a write only in our own node; use disk-file-cut"
+                            ? "the lab can tear a write only in the lab's own node; use"
+                                    + " disk-file-cut"
                             : tools.power().whyNot();
         };
     }

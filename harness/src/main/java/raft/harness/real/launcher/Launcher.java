@@ -178,7 +178,7 @@ public final class Launcher {
             return why.isEmpty()
                     ? Stream.empty()
                     : Stream.of(
-                            "lost its wrong clocks during the run, because "
+                            "lost its clock skew during the run, because "
                                     + why
                                     + "; its waits may have been late, so leave clock faults out");
         } catch (IOException e) { // The node's host is gone, which the run reports.
@@ -216,7 +216,7 @@ public final class Launcher {
             case FaultAction.HeldThreads held -> holds.put(fault, held.holdMillis());
             case FaultAction.DiskErrors _ -> failures.add(fault);
             case FaultAction.FailedSync _ -> failure = fault;
-            default -> throw new IllegalArgumentException("the launcher cannot " + action);
+            default -> throw new IllegalArgumentException("the ptrace shim cannot " + action);
         }
     }
 

@@ -237,8 +237,8 @@ public final class LocalHosts implements Hosts {
                             + (readOnly.size() == 1
                                     ? ""
                                     : " and " + (readOnly.size() - 1) + " more")
-                            + ", because the kernel allows no layer there, and the lab copies only"
-                            + " small files");
+                            + ", because the kernel allows no overlay there, and the lab copies"
+                            + " only small files");
         }
         workers.execute(this::watchDisks);
     }

@@ -114,7 +114,7 @@ public final class DockerSwarmRunner implements AutoCloseable {
         if (info == null || !Boolean.TRUE.equals(info.getControlAvailable())) {
             engine.close();
             throw new EngineException(
-                    "this Docker engine does not manage a Swarm: run 'docker swarm init' and let"
+                    "this Docker daemon does not manage a Swarm: run 'docker swarm init' and let"
                             + " the other machines join, or set DOCKER_HOST to a manager");
         }
         return new DockerSwarmRunner(engine);

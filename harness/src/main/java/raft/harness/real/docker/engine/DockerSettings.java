@@ -87,13 +87,13 @@ public record DockerSettings(Map<String, String> environment) {
                     source
                             + " names "
                             + host
-                            + ", but the lab cannot use an engine through "
+                            + ", but the lab cannot use a Docker daemon through "
                             + (tcp ? "TLS" : "SSH"),
-                    "run the lab on the engine's machine, or "
+                    "run the lab on the daemon's machine, or "
                             + (context.isEmpty()
                                     ? "unset DOCKER_HOST"
                                     : "run 'docker context use default'")
-                            + " to use an engine on this one",
+                            + " to use a daemon on this one",
                     null);
         }
         if (!tcp && !"unix".equals(uri.getScheme())) {
@@ -110,7 +110,7 @@ public record DockerSettings(Map<String, String> environment) {
 
     private static EngineException noAddress(String source, String host) {
         return new EngineException(
-                source + " names " + host + ", which is not the address of an engine",
+                source + " names " + host + ", which is not the address of a Docker daemon",
                 "write unix:///PATH or tcp://HOST:PORT",
                 null);
     }

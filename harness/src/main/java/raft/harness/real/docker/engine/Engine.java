@@ -103,7 +103,7 @@ public final class Engine implements AutoCloseable {
             min = oldest == null || oldest.isBlank() ? max : ApiVersion.parse(oldest);
         } catch (IllegalArgumentException e) {
             throw new EngineException(
-                    "the server is not a Docker engine: its API versions are "
+                    "the server is not a Docker daemon: its API versions are "
                             + oldest
                             + " to "
                             + newest,
@@ -111,14 +111,14 @@ public final class Engine implements AutoCloseable {
         }
         if (max.compareTo(ApiVersion.OLDEST_USABLE) < 0) {
             throw new EngineException(
-                    "the Docker engine "
+                    "the Docker daemon "
                             + engineVersion
                             + " is too old (API "
                             + max
                             + ", but the lab needs "
                             + ApiVersion.OLDEST_USABLE
                             + ")",
-                    "install engine 20.10 or later",
+                    "install Docker 20.10 or later",
                     null);
         }
         return ApiVersion.PREFERRED.clampedTo(min, max);
@@ -232,7 +232,7 @@ public final class Engine implements AutoCloseable {
             commands.statsCmd(container).exec(samples);
             return first.orTimeout(STATISTICS_SECONDS, TimeUnit.SECONDS).join();
         } catch (CompletionException e) {
-            throw new EngineException("the engine sent no statistics: " + rootMessage(e), e);
+            throw new EngineException("the Docker daemon sent no statistics: " + rootMessage(e), e);
         }
     }
 
@@ -240,7 +240,7 @@ public final class Engine implements AutoCloseable {
     public String lossOfContainers() {
         return answers()
                 ? "the lab lost its connection to a container, so the run says nothing about the"
-                        + " nodes; make sure that nothing restarts the Docker engine or removes its"
+                        + " nodes; make sure that nothing restarts the Docker daemon or removes its"
                         + " containers, and run this again"
                 : String.valueOf(lost(null).getMessage());
     }
@@ -275,7 +275,7 @@ public final class Engine implements AutoCloseable {
                     new EngineException(String.valueOf(failure.getMessage()), failure);
             default ->
                     new EngineException(
-                            "the Docker engine failed: " + rootMessage(failure), failure);
+                            "the Docker daemon failed: " + rootMessage(failure), failure);
         };
     }
 
@@ -290,8 +290,8 @@ public final class Engine implements AutoCloseable {
 
     private EngineException lost(@Nullable Exception cause) {
         return new EngineException(
-                "the connection to the Docker engine at " + host + " was lost",
-                "start the engine, and run this again",
+                "the connection to the Docker daemon at " + host + " was lost",
+                "start the daemon, and run this again",
                 cause);
     }
 

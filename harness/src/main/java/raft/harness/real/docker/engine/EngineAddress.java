@@ -36,7 +36,7 @@ public record EngineAddress(URI uri, String context) {
         if (socket != null && isForbidden(socket)) {
             return new EngineException("no permission on " + socket, access(socket), failure);
         }
-        String problem = "no Docker engine answers at " + (socket == null ? uri : socket);
+        String problem = "no Docker daemon answers at " + (socket == null ? uri : socket);
         if (socket == null || isTimeout(failure)) {
             problem +=
                     " ("
@@ -48,13 +48,13 @@ public record EngineAddress(URI uri, String context) {
         if (!context.isEmpty()) {
             return new EngineException(
                     problem,
-                    "start the engine of the Docker context '"
+                    "start the daemon of the Docker context '"
                             + context
                             + "', or choose another with 'docker context use'",
                     failure);
         }
         if (socket == null || !USUAL_SOCKETS.contains(socket.toString())) {
-            return new EngineException(problem, "start that engine, or check DOCKER_HOST", failure);
+            return new EngineException(problem, "start that daemon, or check DOCKER_HOST", failure);
         }
         return new EngineException.NotRunning(
                 problem,
@@ -88,7 +88,7 @@ public record EngineAddress(URI uri, String context) {
             }
             return "run the lab as " + file.owner().getName() + ", who owns this socket";
         } catch (IOException e) {
-            return "run the lab as the user who runs that engine";
+            return "run the lab as the user who runs that daemon";
         }
     }
 

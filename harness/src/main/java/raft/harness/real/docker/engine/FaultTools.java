@@ -151,7 +151,7 @@ public final class FaultTools {
     private static void copyFromImage(Path into, Consumer<String> progress) throws IOException {
         try (Engine engine = Engine.connect()) {
             if (!engine.runsProgramsOfThisMachine()) {
-                throw new IOException("the engine has another kind of processor");
+                throw new IOException("the Docker daemon's machine has another architecture");
             }
             Errands errands =
                     new Errands(

@@ -72,7 +72,8 @@ final class Fittings implements AutoCloseable {
         String processor = processor(image);
         if (!processor.equals(processor(netImage))) {
             whyNoLauncher.put(
-                    node, "the image of " + node + " is for another processor (" + processor + ")");
+                    node,
+                    "the image of " + node + " is for another architecture (" + processor + ")");
             return List.of();
         }
         whyNoLauncher.put(node, "");

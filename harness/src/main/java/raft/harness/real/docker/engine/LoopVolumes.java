@@ -69,8 +69,8 @@ public final class LoopVolumes implements AutoCloseable {
                     .exec();
         } catch (IOException | RuntimeException e) {
             problem =
-                    "a power loss needs loop devices, which this engine does not give to containers"
-                            + " ("
+                    "a power loss needs loop devices, which this Docker daemon does not give to"
+                            + " containers ("
                             + Engine.rootMessage(e)
                             + ")";
         }

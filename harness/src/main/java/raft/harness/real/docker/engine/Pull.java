@@ -147,7 +147,7 @@ final class Pull extends ResultCallback.Adapter<PullResponseItem> {
                             ? "check the name; if the image is private, run " + login
                             : "no login was sent, because " + helperProblem;
         } else if (words.matches(".*(no match(ing manifest| for platform)|no image found).*")) {
-            remedy = "choose or build an image for the engine's processor";
+            remedy = "choose or build an image for the Docker daemon's architecture";
         } else {
             problem = "there is no image " + image + " here, and it cannot be pulled";
             boolean unknown =

@@ -59,7 +59,7 @@ final class RelayContainer implements AutoCloseable {
         if (!shell.check("cat /sys/class/net/eth0/mtu", COMMAND_MILLIS)
                 .strip()
                 .equals(PACKET_BYTES)) {
-            return "the engine's networks split large packets";
+            return "the Docker daemon's networks split large packets";
         }
         return shell.run(
                                 "XTABLES_LOCKFILE=/dev/shm/lock iptables -A INPUT -m mac"
@@ -68,7 +68,7 @@ final class RelayContainer implements AutoCloseable {
                                 COMMAND_MILLIS)
                         .ok()
                 ? ""
-                : "the engine's kernel lacks the module xt_mac";
+                : "the Docker daemon's kernel lacks the module xt_mac";
     }
 
     /** Starts the program. No node may run yet. */

@@ -75,7 +75,7 @@ record Route(boolean isDirect, Map<Integer, InetSocketAddress> ports) {
                         .get(ExposedPort.tcp(port));
         if (bindings == null || bindings.length == 0) {
             throw new EngineException(
-                    "the engine did not publish port " + port + " of " + container);
+                    "the Docker daemon did not publish port " + port + " of " + container);
         }
         return new InetSocketAddress(
                 publishingHost(engine), Integer.parseInt(bindings[0].getHostPortSpec()));

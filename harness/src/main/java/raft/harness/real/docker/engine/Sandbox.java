@@ -149,7 +149,7 @@ public final class Sandbox implements AutoCloseable {
                         .filter(Files::exists)
                         .toList()) {
             if (socket.toRealPath().startsWith(real)) {
-                return "a mount of " + source + " would lead to the Docker engine";
+                return "a mount of " + source + " would lead to the Docker daemon";
             }
         }
         return Files.isDirectory(real) || Files.isRegularFile(real)
@@ -241,7 +241,7 @@ public final class Sandbox implements AutoCloseable {
                                 + " (with Colima: after 'colima ssh'), or "
                         : "";
         return new IOException(
-                "virtual time does not work here, because the engine's machine allows no user namespaces (%s); %suse --no-virtual-time"
+                "virtual time does not work here, because the Docker daemon's machine allows no user namespaces (%s); %suse --no-virtual-time"
                         .formatted(trial.output().strip().lines().findFirst().orElse(""), remedy));
     }
 

@@ -85,7 +85,7 @@ public final class UnpackedImages {
         String key = ImageIdentity.layersDigest(facts).substring(0, 24);
         if (!engine.architecture().equals(facts.getArch())) {
             throw new EngineException(
-                    "the image %s is for %s, and virtual time runs only programs for %s; use an image for that processor, or --no-virtual-time"
+                    "the image %s is for %s, and virtual time runs only programs for %s; use an image for that architecture, or --no-virtual-time"
                             .formatted(name, facts.getArch(), engine.architecture()));
         }
         String tools = Images.tools(engine, progress);

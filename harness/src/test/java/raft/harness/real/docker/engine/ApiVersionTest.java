@@ -31,8 +31,8 @@ final class ApiVersionTest {
         assertThatExceptionOfType(EngineException.class)
                 .isThrownBy(() -> Engine.agree("19.03.15", "1.40", "1.12"))
                 .withMessage(
-                        "the Docker engine 19.03.15 is too old (API 1.40, but the lab needs 1.41):"
-                                + " install engine 20.10 or later");
+                        "the Docker daemon 19.03.15 is too old (API 1.40, but the lab needs 1.41):"
+                                + " install Docker 20.10 or later");
     }
 
     @ParameterizedTest
@@ -40,7 +40,7 @@ final class ApiVersionTest {
     void serverWithAnInvalidVersionIsNotAnEngine(String newest) {
         assertThatExceptionOfType(EngineException.class)
                 .isThrownBy(() -> Engine.agree("1", newest, "1.12"))
-                .withMessageStartingWith("the server is not a Docker engine");
+                .withMessageStartingWith("the server is not a Docker daemon");
     }
 
     @Test

@@ -72,7 +72,7 @@ final class DockerSettingsTest {
         assertThat(findings.subList(0, 2))
                 .allMatch(finding ->
                         finding.remedy()
-                                .startsWith("start the engine of the Docker context 'colima'"));
+                                .startsWith("start the daemon of the Docker context 'colima'"));
     }
 
     @ParameterizedTest
@@ -80,10 +80,10 @@ final class DockerSettingsTest {
             delimiter = '|',
             textBlock =
                     """
-                    DOCKER_HOST    | ssh://me@localhost       | through SSH: run the lab on the engine's machine
+                    DOCKER_HOST    | ssh://me@localhost       | through SSH: run the lab on the daemon's machine
                     DOCKER_HOST    | npipe:////./pipe/docker  | write unix:///PATH or tcp://HOST:PORT
                     DOCKER_HOST    | /var/run/docker.sock     | write unix:///PATH or tcp://HOST:PORT
-                    DOCKER_HOST    | unix:///nowhere/sock     | start that engine, or check DOCKER_HOST
+                    DOCKER_HOST    | unix:///nowhere/sock     | start that daemon, or check DOCKER_HOST
                     DOCKER_CONTEXT | gone                     | the Docker context 'gone' does not exist
                     """)
     void unusableEngineGetsItsOwnAdvice(String variable, String value, String advice) {

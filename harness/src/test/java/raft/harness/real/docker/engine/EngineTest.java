@@ -33,7 +33,7 @@ final class EngineTest {
                         assertThatThrownBy(() -> connect(host))
                                 .isInstanceOf(EngineException.class)
                                 .hasMessageContaining("19.03.5")
-                                .hasMessageContaining("install engine 20.10 or later"));
+                                .hasMessageContaining("install Docker 20.10 or later"));
     }
 
     @Test

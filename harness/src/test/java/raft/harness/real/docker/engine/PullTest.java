@@ -81,7 +81,7 @@ final class PullTest {
                     401 | unauthorized: authentication required                 | run 'docker login localhost:5000'
                     200 | toomanyrequests: You have reached your pull limit     | wait a while
                     500 | unexpected status from HEAD: 429 Too Many Requests    | wait a while
-                    200 | no matching manifest for linux/arm64/v8               | for the engine's processor
+                    200 | no matching manifest for linux/arm64/v8               | the Docker daemon's architecture
                     404 | manifest for localhost:5000/raft:latest not found     | check its name and tag
                     500 | dial tcp 127.0.0.1:5000: connect: connection refused  | check the network
                     """)
