@@ -60,7 +60,7 @@ final class OtherSubjectsTest {
     @Test
     void programInVirtualTimeSpendsItsNightOnSeeds() {
         assertThat(night("--nodes 3 --workload register --bin " + RAFT).out())
-                .containsPattern("register with all faults, on 3 nodes, \\d+ seeds")
+                .containsPattern("Register workload, all faults, 3 nodes of --bin, \\d+ seeds")
                 .contains("0 new failures");
     }
 

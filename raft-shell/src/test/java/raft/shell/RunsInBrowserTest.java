@@ -150,10 +150,12 @@ final class RunsInBrowserTest {
     void pageOfANightlyRunLinksToItsTests() throws IOException {
         browser.open("http://localhost:" + nights.port() + "/");
         browser.find("nav a[href='/nightly/index.html']").click();
-        browser.until("document.title === 'Nights' && document.documentElement.dataset.ready");
+        browser.until(
+                "document.title === 'Nightly runs' && document.documentElement.dataset.ready");
         browser.find("table a").click();
         browser.until(
-                "document.title.startsWith('Night 2') && document.documentElement.dataset.ready");
+                "document.title.startsWith('Nightly run 2') &&"
+                        + " document.documentElement.dataset.ready");
         assertThat(browser.text("h1")).isEqualTo("1 new failure, 0 known");
         assertThat(browser.text("body")).contains("Combinations tested 2 of 2");
         assertThat(browser.text("#failures"))

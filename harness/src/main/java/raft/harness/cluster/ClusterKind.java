@@ -42,6 +42,28 @@ public enum ClusterKind {
         return label;
     }
 
+    /** Names its nodes for people, for example "containers". */
+    public String nodeWords() {
+        return nodeWords(false);
+    }
+
+    private String nodeWords(boolean isOne) {
+        String nodes = isOne ? "node" : "nodes";
+        return switch (this) {
+            case DOCKER -> isOne ? "container" : "containers";
+            case SIM -> "simulated " + nodes;
+            case LOCAL -> "local " + nodes;
+            case SCHEDULED -> nodes + " in virtual time";
+            case BIN -> nodes + " of --bin";
+            case IMPORT, UNKNOWN -> nodes;
+        };
+    }
+
+    /** Returns for example "5 containers". */
+    public String nodeWords(int count) {
+        return count + " " + nodeWords(count == 1);
+    }
+
     public boolean isInContainers() {
         return this == DOCKER;
     }

@@ -1,5 +1,6 @@
 package raft.harness.explain.report;
 
+import raft.harness.cluster.ClusterKind;
 import raft.harness.faults.FaultKind;
 import raft.harness.judge.FaultTotals;
 
@@ -19,7 +20,7 @@ public final class ProvenFaultTotalsSection {
                         "<section id=\"proven\"><h2>Proven faults</h2><table"
                                 + " class=\"stack\"><thead><tr><th>family</th>");
         for (String cluster : byCluster.keySet()) {
-            html.append("<th class=\"num\">faults, ").append(Html.text(cluster));
+            html.append("<th class=\"num\">faults, ").append(Html.text(words(cluster)));
             html.append("</th><th class=\"num\">active for</th>");
         }
         html.append("</tr></thead><tbody>");
@@ -37,11 +38,18 @@ public final class ProvenFaultTotalsSection {
                 .toString();
     }
 
+    /** A key is the label of a kind of cluster, which " in virtual time" may follow. */
+    private static String words(String key) {
+        String label = key.split(" ", 2)[0];
+        ClusterKind kind = ClusterKind.ofLabel(label);
+        return kind == ClusterKind.UNKNOWN ? key : kind.nodeWords() + key.substring(label.length());
+    }
+
     private static String cells(String cluster, FaultTotals totals, FaultKind.Family family) {
         FaultTotals.Total total = totals.byFamily().get(family.label());
         return "<td class=\"num\" data-l=\"%s\">%s</td><td class=\"num\" data-l=\"active for\">%s</td>"
                 .formatted(
-                        Html.text(cluster),
+                        Html.text(words(cluster)),
                         total == null
                                 ? "<b>none</b>"
                                 : String.format(Locale.ROOT, "%,d", total.count()),

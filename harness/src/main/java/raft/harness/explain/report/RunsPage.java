@@ -46,14 +46,14 @@ public final class RunsPage {
             table(body);
             matrix(body, runs);
             body.append("<section id=\"trends\"><h2>Trends</h2><p class=\"small muted\">Finished");
-            body.append(" runs without a planted bug, by the kind of cluster.</p>");
+            body.append(" runs without a mutant, by the kind of cluster.</p>");
             body.append("<div id=\"plots\"></div></section>");
         }
         return HtmlPageFrame.of(
                 "Runs",
                 "<a href=\"#runs\">Runs</a><a href=\"#matrix\">Verdicts</a>"
                         + "<a href=\"#trends\">Trends</a>"
-                        + (nights ? "<a href=\"/nightly/index.html\">Nights</a>" : ""),
+                        + (nights ? "<a href=\"/nightly/index.html\">Nightly runs</a>" : ""),
                 body.toString(),
                 Map.of(
                         "runs",
@@ -68,7 +68,7 @@ public final class RunsPage {
     private static void table(StringBuilder body) {
         body.append("<section id=\"runs\"><h2>Newest first</h2><div class=\"tools\">");
         body.append("<div class=\"grow\"><input type=\"search\" id=\"filter\"");
-        body.append(" placeholder=\"Search: violation, docker, kill, seed, planted bug …\"");
+        body.append(" placeholder=\"Search: violation, docker, kill, seed, mutant …\"");
         body.append(" aria-label=\"Search runs\" autocomplete=\"off\"></div>");
         body.append("<select id=\"verdict\" aria-label=\"Verdict\"><option value=\"\">every");
         body.append(" verdict</option></select>");
@@ -99,7 +99,9 @@ public final class RunsPage {
         for (RunSummary run : runs) {
             if (run.plantedBug() == null && !run.workload().isEmpty() && !run.isSearch()) {
                 String column =
-                        run.cluster() + (run.nodes() > 0 ? ", " + run.nodes() + " nodes" : "");
+                        run.nodes() > 0
+                                ? ClusterKind.ofLabel(run.cluster()).nodeWords(run.nodes())
+                                : run.cluster();
                 columns.add(column);
                 rows.computeIfAbsent(
                                 run.workload() + " · " + run.faultWords(), r -> new TreeMap<>())
@@ -109,7 +111,7 @@ public final class RunsPage {
         }
         body.append("<section id=\"matrix\"><h2>Verdicts</h2><p class=\"small muted\">Each cell");
         body.append(" shows valid runs / all runs, and links to its newest violation, if any.");
-        body.append(" Runs with a planted bug are left out.</p>");
+        body.append(" Runs with a mutant are left out.</p>");
         body.append("<div class=\"scroll\"><table class=\"matrix\">");
         body.append("<thead><tr><th>workload · faults</th>");
         columns.forEach(c -> body.append("<th>").append(Html.text(c)).append("</th>"));

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.ClusterKind;
 import raft.harness.judge.FaultTotals;
 import raft.harness.search.SearchResult;
 import raft.harness.search.WarmSearchResults;
@@ -37,7 +38,14 @@ public record TimeModesUsed(
                         : clusters.statistics().virtualFaults());
     }
 
-    public String words() {
+    /**
+     * @param cluster where the search ran. Nodes without sockets run in the simulator, which files
+     *     also record as {@code virtual}
+     */
+    public String words(ClusterKind cluster) {
+        if (virtual && !real && !cluster.hasPorts()) {
+            return "the simulator";
+        }
         if (!real) {
             return virtual ? "virtual time" : "it ended before its first fault schedule";
         }

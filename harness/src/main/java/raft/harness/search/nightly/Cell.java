@@ -19,26 +19,28 @@ public record Cell(String workload, String faults, String cluster, int nodes) {
         return workload + ", " + faults + ", " + cluster + ", " + nodes + " nodes";
     }
 
-    /** Names it for people, as in "register with all faults, on 5 containers". */
+    /** Names it for people, as in "Register workload, all faults, 5 containers". */
     public String words() {
         String shown =
                 switch (faults) {
-                    case "all" -> "all faults";
                     case "none" -> "no faults";
-                    default -> faults.replace("+", " and ");
+                    case "storm" -> "random fault schedule";
+                    default ->
+                            faults.replace("+", " and ")
+                                    + (faults.endsWith(" faults") ? "" : " faults");
                 };
-        return "%s with %s, on %s".formatted(workload, shown, clusterWords());
+        String words = "%s workload, %s, %s".formatted(workload, shown, clusterWords());
+        return Character.toUpperCase(words.charAt(0)) + words.substring(1);
+    }
+
+    /** Names a canary that runs on its cluster, as in "Canary, 5 containers". */
+    String canaryWords() {
+        return "Canary, " + clusterWords();
     }
 
     /** Returns for example "5 containers". */
     String clusterWords() {
-        String place =
-                switch (ClusterKind.ofLabel(cluster)) {
-                    case DOCKER -> "container";
-                    case SIM -> "simulated node";
-                    default -> "node";
-                };
-        return nodes + " " + place + (nodes == 1 ? "" : "s");
+        return ClusterKind.ofLabel(cluster).nodeWords(nodes);
     }
 
     boolean isSimulated() {

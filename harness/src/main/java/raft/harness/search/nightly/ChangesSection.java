@@ -31,7 +31,9 @@ final class ChangesSection {
                         + row("Gaps", summary.gaps().stream());
         return rows.isEmpty()
                 ? ""
-                : "<section id=\"changes\"><h2>Since the last night</h2>" + rows + "</section>";
+                : "<section id=\"changes\"><h2>Since the last nightly run</h2>"
+                        + rows
+                        + "</section>";
     }
 
     private static Stream<String> titles(List<NightRun> runs, Predicate<NightRun> fits) {

@@ -45,9 +45,9 @@ final class CoverageSection {
                         .collect(Collectors.joining(", "));
         return """
         <section id="situations"><h2>Coverage goals</h2>\
-        <p>This night reached %d of %d. With the earlier nights, %d were reached.</p>\
+        <p>This nightly run reached %d of %d. With the earlier ones, %d were reached.</p>\
         <table class="stack"><thead><tr><th>situation, rarest first</th>\
-        <th class="num">this night</th><th class="num">earlier nights</th></tr></thead>\
+        <th class="num">this run</th><th class="num">earlier runs</th></tr></thead>\
         <tbody>%s</tbody></table><p class="legend">%s</p></section>
         """
                 .formatted(
@@ -66,8 +66,8 @@ final class CoverageSection {
         return "<tr><td>"
                 + Html.text(goal.words())
                 + "</td>"
-                + cell("this night", goal, now)
-                + cell("earlier nights", goal, before)
+                + cell("this run", goal, now)
+                + cell("earlier runs", goal, before)
                 + "</tr>";
     }
 

@@ -28,7 +28,7 @@ public record FailureSighting(String night, ProgramVersion program) {
 
     public String words() {
         return program.words().isEmpty()
-                ? "night " + night
-                : program.words() + " (night " + night + ")";
+                ? "nightly run " + night
+                : program.words() + " (nightly run " + night + ")";
     }
 }

@@ -457,7 +457,7 @@ public final class Night {
         if (options.scoreMillis() <= 0 || observer.stopRequested()) {
             return;
         }
-        starts("score of planted bugs in the simulation", options.scoreMillis() / 1e3);
+        starts("score of mutants in the simulator", options.scoreMillis() / 1e3);
         try {
             Finished ended =
                     launcher.launch(
@@ -491,12 +491,12 @@ public final class Night {
                         };
             } else {
                 results.problems.add(
-                        "The score of planted bugs is missing: 'sim score' ended with status "
+                        "The score of mutants is missing: 'sim score' ended with status "
                                 + ended.exitStatus()
                                 + ".");
             }
         } catch (IOException e) {
-            results.problems.add("The score of planted bugs is missing: " + e.getMessage());
+            results.problems.add("The score of mutants is missing: " + e.getMessage());
         }
     }
 

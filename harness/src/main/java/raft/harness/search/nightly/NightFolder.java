@@ -148,14 +148,15 @@ public final class NightFolder {
 
     private JsonNode document(String name, FileFormat format) throws IOException {
         Path file = path.resolve(name);
-        return format.known(UserJson.read(file, "a file of a night").tree(), file);
+        return format.known(UserJson.read(file, "a file of a nightly run").tree(), file);
     }
 
     private <T> T convert(JsonNode document, String name, Class<T> type) throws IOException {
         try {
             return JSON.treeToValue(document, type);
         } catch (JacksonException e) {
-            throw new IOException(path.resolve(name) + " is damaged; leave this night out", e);
+            throw new IOException(
+                    path.resolve(name) + " is damaged; leave this nightly run out", e);
         }
     }
 

@@ -93,7 +93,7 @@ public final class NightMerge {
         results.score = score;
         results.acceptances.addAll(acceptances);
         if (whole.scoreMillis() > 0 && score[1] == 0) {
-            results.problems.add("The score of planted bugs is missing: no shard has measured it.");
+            results.problems.add("The score of mutants is missing: no shard has measured it.");
         }
         return results.saveEnded(true);
     }

@@ -2,6 +2,7 @@ package raft.harness.search.nightly;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.ClusterKind;
 import raft.harness.explain.report.Durations;
 import raft.harness.explain.report.Html;
 import raft.harness.explain.report.HtmlPageFrame;
@@ -124,14 +125,14 @@ public final class NightPage {
         if (!summary.testedWords().isEmpty()) {
             body.append("</b></li><li>Tested <b>").append(Html.text(summary.testedWords()));
         }
-        body.append("</b></li><li>Night <b>").append(Html.text(summary.night()));
+        body.append("</b></li><li>Nightly run <b>").append(Html.text(summary.night()));
         body.append("</b></li></ul></div><div style=\"flex:0 0 auto\">");
         body.append(Html.verdict(summary.verdict(), false)).append("</div></div>");
         if (now != null) {
             notice(
                     String.format(
                             "%s (started at %s UTC). Reload this page to see more. If this"
-                                    + " test started long ago, the night was interrupted.",
+                                    + " test started long ago, the nightly run was interrupted.",
                             now, now.since().toString().substring(11, 16)));
         }
         summary.problems().forEach(this::notice);
@@ -157,13 +158,13 @@ public final class NightPage {
         body.append(CoverageSection.of(summary, nights));
         cards();
         if (nights.size() > 1) {
-            body.append("<section id=\"trends\"><h2>Compared with earlier nights</h2>");
+            body.append("<section id=\"trends\"><h2>Compared with earlier nightly runs</h2>");
             body.append("<div id=\"plots\"></div></section>");
         }
         everything();
         return HtmlPageFrame.of(
-                "Night " + summary.night(),
-                "<a href=\"../index.html\" data-parent=\"nightly\">← All nights</a><a"
+                "Nightly run " + summary.night(),
+                "<a href=\"../index.html\" data-parent=\"nightly\">← All nightly runs</a><a"
                         + " href=\"#matrix\">Matrix</a><a href=\"#all\">All tests</a>",
                 body.toString(),
                 Map.of("trends", trends(nights)));
@@ -186,9 +187,11 @@ public final class NightPage {
 
     private static String list(List<NightSummary> nights) {
         StringBuilder body =
-                new StringBuilder("<div class=\"head\"><div><h1>Nights</h1></div></div>");
+                new StringBuilder("<div class=\"head\"><div><h1>Nightly runs</h1></div></div>");
         body.append("<section><h2>Newest first</h2><div class=\"scroll\"><table class=\"stack\">");
-        body.append("<thead><tr><th>night</th><th>verdict</th><th>result</th></tr></thead><tbody>");
+        body.append(
+                "<thead><tr><th>nightly"
+                        + " run</th><th>verdict</th><th>result</th></tr></thead><tbody>");
         for (NightSummary night : nights.reversed()) {
             body.append("<tr><td><a href=\"").append(Html.text(night.night()));
             body.append("/index.html\">").append(Html.text(night.night())).append("</a></td><td>");
@@ -197,7 +200,8 @@ public final class NightPage {
         }
         body.append("</tbody></table></div></section><section id=\"trends\"><h2>Trends</h2>");
         body.append("<div id=\"plots\"></div></section>");
-        return HtmlPageFrame.of("Nights", "", body.toString(), Map.of("trends", trends(nights)));
+        return HtmlPageFrame.of(
+                "Nightly runs", "", body.toString(), Map.of("trends", trends(nights)));
     }
 
     private void failures() {
@@ -209,7 +213,7 @@ public final class NightPage {
         findings(failures, false);
         if (summary.knownFailures() > 0) {
             body.append("<details><summary>").append(summary.knownFailures());
-            body.append(" known from earlier nights</summary>");
+            body.append(" known from earlier nightly runs</summary>");
             findings(failures, true);
             body.append("</details>");
         }
@@ -253,7 +257,7 @@ public final class NightPage {
         if (summary.earlierFindings().isEmpty()) {
             return;
         }
-        body.append("<section id=\"earlier\"><h2>Not seen in this night</h2><ul>");
+        body.append("<section id=\"earlier\"><h2>Not seen in this nightly run</h2><ul>");
         for (FailureSighting.Span span : summary.earlierFindings()) {
             body.append("<li><b>")
                     .append(Html.text(span.finding()))
@@ -430,12 +434,10 @@ public final class NightPage {
         card(String.format(Locale.ROOT, "%,d", summary.operations()), "operations");
         card(Durations.rounded(summary.wallSeconds()), "spent on tests");
         if (!summary.canary().equals("none")) {
-            card(summary.canary(), "canaries: planted bugs that must be found");
+            card(summary.canary(), "canaries: mutants (deliberate bugs) that must be found");
         }
         if (summary.scoreOf() > 0) {
-            card(
-                    summary.score() + " of " + summary.scoreOf(),
-                    "planted bugs caught in the simulation");
+            card(summary.score() + " of " + summary.scoreOf(), "mutants caught in the simulator");
         }
         card(
                 String.format(Locale.ROOT, "%.1f %%", 100 * summary.flakeRate()),
@@ -458,13 +460,16 @@ public final class NightPage {
         for (NightRun run : runs) {
             String href = page(run);
             String name =
-                    Html.text(run.isCanary() ? run.cell() + ", " + run.plantedBug() : run.label());
+                    Html.text(run.label() + (run.isCanary() ? ", mutant " + run.plantedBug() : ""));
             body.append("<tr><td>");
             body.append(href.isEmpty() ? name : "<a href=\"" + href + "\">" + name + "</a>");
             body.append(run.repetition() > 0 ? ", repeated" : "");
             if (run.searchedTime() != null) {
                 body.append("<div class=\"small muted\">Search: ")
-                        .append(Html.text(run.searchedTime().words()))
+                        .append(
+                                Html.text(
+                                        run.searchedTime()
+                                                .words(ClusterKind.ofLabel(run.cluster()))))
                         .append("</div>");
             }
             body.append("</td><td>").append(verdict(run));
@@ -534,6 +539,6 @@ public final class NightPage {
                 new HtmlPageFrame.Chart(
                         "Longest time without a success (median, in s)", times, unavailable),
                 new HtmlPageFrame.Chart(
-                        "Planted bugs caught (%) and flaky tests (%)", times, detection));
+                        "Mutants caught (%) and flaky tests (%)", times, detection));
     }
 }

@@ -179,7 +179,7 @@ final class NightResults {
                             .orElseThrow();
             all.add(
                     String.format(
-                            "The planted bug %s was not found, so do not trust the verdict 'valid'"
+                            "The mutant %s was not found, so do not trust the verdict 'valid'"
                                     + " on the cluster '%s'. To see why: %s",
                             canary.bug(), canary.cluster(), last.explain()));
         }

@@ -270,7 +270,8 @@ public record NightRun(
                 signature != null && familyCount > FAMILIES_NAMED_MAX
                         ? familyCount + " families of faults"
                         : faults;
-        return isCanary() ? cell : new Cell(workload, shown, cluster, nodes).words();
+        Cell saved = new Cell(workload, shown, cluster, nodes);
+        return isCanary() ? saved.canaryWords() : saved.words();
     }
 
     /** Returns the failure that this test found, or null. For a canary, it is always null. */
@@ -296,7 +297,7 @@ public record NightRun(
     /** Returns one sentence that says why the test did not pass. */
     public String why() {
         if (isCanary() && !verdict.equals(Outcome.ERROR.label())) {
-            return "The planted bug " + plantedBug + " was not found.";
+            return "The mutant " + plantedBug + " was not found.";
         }
         if (diagnosis != null) {
             return diagnosis.words();

@@ -240,7 +240,7 @@ public record NightSummary(
                 newFailures,
                 newFailures == 1 ? "" : "s",
                 knownFailures,
-                cameBack == 0 ? "" : "; " + cameBack + " came back after a valid night",
+                cameBack == 0 ? "" : "; " + cameBack + " came back after a valid nightly run",
                 accepted.isEmpty() ? "" : "; " + accepted.size() + " accepted",
                 testedWords().isEmpty() ? "" : "; " + testedWords());
     }
@@ -319,7 +319,7 @@ public record NightSummary(
     /** Returns what the user should do to get a better result, or "". */
     public String advice() {
         if (!finished) {
-            return "To continue this night, run the same command again within 12 hours.";
+            return "To continue this nightly run, run the same command again within 12 hours.";
         }
         if (!missing.isEmpty()) {
             return ShardFolders.words(missing);
@@ -337,7 +337,7 @@ public record NightSummary(
         if (tested == combinations || tested == 0) {
             return "";
         }
-        return "%s; the next night begins with them. Testing all of them takes about %s; see --budget."
+        return "%s; the next nightly run begins with them. Testing all of them takes about %s; see --budget."
                 .formatted(
                         isSmallPart(tested, combinations)
                                 ? "Most combinations are untested"
@@ -348,8 +348,8 @@ public record NightSummary(
     /** Says why the night is neither valid nor has a violation. */
     String whyUndecided() {
         if (!finished) {
-            return "The night has not ended: it is still running, was killed, or could not write"
-                    + " its files.";
+            return "The nightly run has not ended: it is still running, was killed, or could not"
+                    + " write its files.";
         }
         List<String> reasons = new ArrayList<>(problems);
         if (counts.containsKey(Outcome.ERROR.label())) {

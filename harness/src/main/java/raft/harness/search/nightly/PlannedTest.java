@@ -38,7 +38,7 @@ record PlannedTest(
         ProgramVersion program) {
 
     String words() {
-        return plantedBug == null ? cell.words() : name;
+        return plantedBug == null ? cell.words() : cell.canaryWords();
     }
 
     /**

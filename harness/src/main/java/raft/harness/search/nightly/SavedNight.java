@@ -98,12 +98,11 @@ public final class SavedNight {
     /** Says why a night without {@link #findings} has nothing to explain. */
     public String whyNoFinding() throws IOException {
         NightSummary summary = folder.summary();
-        return "the night "
+        return "the nightly run "
                 + summary.night()
                 + switch (verdict()) {
                     case VALID -> " is valid, so there is nothing to explain";
-                    case VIOLATION ->
-                            " has a violation, but lacks its run; copy the night's whole folder";
+                    case VIOLATION -> " has a violation, but lacks its run; copy its whole folder";
                     case ERROR, UNKNOWN, INSUFFICIENT_EVIDENCE ->
                             " has found no violation, but is not valid";
                 };

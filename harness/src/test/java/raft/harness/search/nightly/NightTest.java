@@ -149,7 +149,7 @@ final class NightTest {
                 .contains("--faults kill")
                 .doesNotContain("running (takes about");
         assertThat(running.getFirst())
-                .isEqualTo("60 min left; running (takes about 5 s): canary, sim");
+                .isEqualTo("60 min left; running (takes about 5 s): Canary, 5 simulated nodes");
         assertThat(root.resolve("nightly/index.html")).exists();
         assertThat(NightPage.summaries(root)).containsExactly(summary);
     }
@@ -239,12 +239,12 @@ final class NightTest {
                 .hasSize(2)
                 .anyMatch(line ->
                         line.matches(
-                                "::error title=New failure%3A register with kill%2C on 3"
+                                "::error title=New failure%3A Register workload%2C kill faults%2C 3"
                                         + " simulated nodes::the test printed .*%0Acat"
                                         + " .*\\.log"));
         assertThat(Files.readString(file))
                 .startsWith("### 4 of 4 combinations tested")
-                .contains("**New failure: register with kill, on 3 simulated nodes**");
+                .contains("**New failure: Register workload, kill faults, 3 simulated nodes**");
     }
 
     @Test
@@ -567,6 +567,6 @@ final class NightTest {
                 .containsOnlyOnce("New: a crash")
                 .contains(
                         "In 4 of 4 tests",
-                        "This night reached 1 of 26. With the earlier nights, 2");
+                        "This nightly run reached 1 of 26. With the earlier ones, 2");
     }
 }

@@ -123,7 +123,10 @@ final class NightTrustTest {
         assertThat(summary.exitStatus()).isEqualTo(2);
         assertThat(folder.resolve("junit.xml"))
                 .content()
-                .contains("errors=\"1\"", "3 of 6 tests were inconclusive", "Still undecided: set");
+                .contains(
+                        "errors=\"1\"",
+                        "3 of 6 tests were inconclusive",
+                        "Still undecided: Set workload");
     }
 
     @Test
@@ -156,7 +159,7 @@ final class NightTrustTest {
                                 Thread.sleep(2);
                                 return new Night.Finished(VALID, 0);
                             });
-            assertThat(summary.advice()).contains("the next night begins with them");
+            assertThat(summary.advice()).contains("the next nightly run begins with them");
             ended.forEach(run -> tested.add(run.cell()));
         }
 
@@ -267,7 +270,7 @@ final class NightTrustTest {
 
         assertThat(folder.resolve("index.html"))
                 .content()
-                .contains("Report of seed 77: retries with kill, on 3 simulated nodes");
+                .contains("Report of seed 77: Retries workload, kill faults, 3 simulated nodes");
     }
 
     @Test
@@ -298,7 +301,8 @@ final class NightTrustTest {
         night(1, (_, _, _) -> new Night.Finished(VALID, 0));
         assertThat(folder.resolve("index.html"))
                 .content()
-                .containsSubsequence("Since the last night", "No longer seen", "a crash: here");
+                .containsSubsequence(
+                        "Since the last nightly run", "No longer seen", "a crash: here");
 
         NightSummary summary = night(1, (_, _, _) -> crash("here"));
 
@@ -306,7 +310,7 @@ final class NightTrustTest {
         assertThat(summary.line()).contains("1 new failure, 0 known; 1 came back");
         assertThat(folder.resolve("index.html"))
                 .content()
-                .containsSubsequence("Since the last night", "Came back", "<h2>Failures");
+                .containsSubsequence("Since the last nightly run", "Came back", "<h2>Failures");
     }
 
     @Test

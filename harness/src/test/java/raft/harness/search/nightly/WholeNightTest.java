@@ -184,7 +184,7 @@ final class WholeNightTest {
 
         assertThat(folder.resolve("index.html"))
                 .content()
-                .contains("Search: virtual time", "Search: real time, because it is slow");
+                .contains("Search: the simulator", "Search: real time, because it is slow");
     }
 
     @Test
