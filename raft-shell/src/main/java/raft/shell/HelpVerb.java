@@ -40,7 +40,7 @@ final class HelpVerb implements Callable<Integer> {
              acquire release     lock                 branch, save     bookmark; save a run
              workload NAME       background clients  SHELL
             EXPLAIN                                   tour, source     run a tour or a file
-             why [WHAT]     a violation or a state    wait, speed      wait; set sim speed
+             why [WHAT]     a violation or a state    wait, speed      wait; speed of time
              check, report  verdict; page so far      try, exit        ignore failure; quit
             'help VERB' has examples; 'help faults' lists all faults. '--for 2s' ends one.
             """;

@@ -65,7 +65,8 @@ import java.util.function.IntSupplier;
         footer = {
             "",
             "Exit status: 0 valid, 1 violation, 2 unknown, 254 bad usage, 255 lab error",
-            "'raft COMMAND -h' shows the usual options, --help all. New? Run 'raft test'."
+            "'raft COMMAND -h' shows the usual options, --help all. New? Run 'raft test'.",
+            "The manual's index is docs/README.md. For tab completion: 'raft completion -h'."
         })
 public final class Main implements Runnable {
     /** All commands of {@code ./raft}. */

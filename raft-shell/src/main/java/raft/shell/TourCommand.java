@@ -25,8 +25,8 @@ import java.util.Map;
         description = "Take a guided tour, or list all tours.",
         footer = {
             "",
-            "A tour stops and judges the current cluster, and starts a simulated one. You can keep"
-                    + " using that cluster after the tour.",
+            "A tour stops the current cluster and checks its history. It then starts a simulated"
+                    + " cluster. You can keep using that cluster after the tour.",
             "",
             "Examples:",
             "  tour",

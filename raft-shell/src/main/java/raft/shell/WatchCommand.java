@@ -49,8 +49,8 @@ import java.util.concurrent.Callable;
             "",
             "Examples:",
             "  ./raft watch              the running cluster, if there is just one",
-            "  ./raft watch latest       play the newest run",
-            "  ./raft watch 42           play the simulated run of seed 42"
+            "  ./raft watch latest       replay the newest run",
+            "  ./raft watch 42           replay the simulated run of seed 42"
         })
 final class WatchCommand implements Callable<Integer>, InSession {
     /** Longest wait for the nodes of a cluster that is starting. */
@@ -172,7 +172,7 @@ final class WatchCommand implements Callable<Integer>, InSession {
         if (running.size() != 1) {
             throw new UsageException(
                     running.isEmpty()
-                            ? "no cluster is running; 'watch latest' plays the newest run"
+                            ? "no cluster is running; 'watch latest' replays the newest run"
                             : "several clusters are running; name one of "
                                     + String.join(", ", running.keySet()));
         }

@@ -67,8 +67,8 @@ public final class WhyCommand implements Callable<Integer> {
             paramLabel = "RUN",
             arity = "0..1",
             description =
-                    "a recorded run, search or night, a history file or folder, or a file from 'sim"
-                            + " shrink' or 'save' (default: the newest violation)")
+                    "a recorded run, search or nightly run, a history file or folder, or a file"
+                            + " from 'sim shrink' or 'save' (default: the newest violation)")
     private @Nullable String run;
 
     @Option(
@@ -97,14 +97,18 @@ public final class WhyCommand implements Callable<Integer> {
     @Option(
             names = "--bin",
             paramLabel = "PROGRAM",
-            description = "with a file to repeat: its program (default: the one that it names)")
+            description =
+                    "if RUN is a file from 'sim shrink' or 'save': the program to run (default: the"
+                            + " one that the file names)")
     private @Nullable String bin;
 
     @Option(
             names = "--bug",
             paramLabel = "ID",
             completionCandidates = Candidates.Bugs.class,
-            description = "with a file to repeat: its planted bug (default: the one that it names)")
+            description =
+                    "if RUN is a file from 'sim shrink' or 'save': the mutant to run (default: the"
+                            + " one that the file names)")
     private @Nullable String bug;
 
     @Mixin private MeaningOptions meaningOptions = new MeaningOptions();
@@ -424,7 +428,7 @@ public final class WhyCommand implements Callable<Integer> {
             words.append("* cluster: ").append(files.parameters().cluster());
             words.append("\n* seed: ").append(files.parameters().seed());
             if (files.parameters().plantedBug() != null) {
-                words.append("\n* planted bug: ").append(files.parameters().plantedBug());
+                words.append("\n* mutant: ").append(files.parameters().plantedBug());
             }
             words.append("\n* operations in the whole history: ")
                     .append(files.results().operations());

@@ -110,7 +110,7 @@ final class WhyReplays {
                 ShortPath.of(saved)
                         + " is damaged: '"
                         + line
-                        + "' does not repeat a run; give a scenario of its folder to 'why'");
+                        + "' does not repeat a run; give a test case from its folder to 'why'");
     }
 
     private static Dialect.Translation translated(Session session, String line) {

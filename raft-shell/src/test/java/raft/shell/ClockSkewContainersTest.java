@@ -74,6 +74,6 @@ final class ClockSkewContainersTest {
                                 bug);
 
         assertThat(ended.status()).as("%s", ended).isEqualTo(1);
-        assertThat(ended.out().replaceAll("\\s+", " ")).contains("clock was wrong");
+        assertThat(ended.out().replaceAll("\\s+", " ")).contains("clock was skewed");
     }
 }

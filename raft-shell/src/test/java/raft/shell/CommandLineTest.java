@@ -40,9 +40,9 @@ final class CommandLineTest {
                         + " '101'",
                 "test --workload set:cold=1 | a workload has no option 'cold'",
                 "test --cluster mars | expected one of [DOCKER, SIM]",
-                "test --bug Q9 | unknown planted bug 'Q9'",
+                "test --bug Q9 | unknown mutant 'Q9'",
                 "test --bug L1 --image x | cannot use it with --image",
-                "test --tls --image x | --tls needs our own node in containers",
+                "test --tls --image x | --tls needs the lab's own node in containers",
                 "test --tls --cluster sim | cannot use it with --system, --compose, --image or"
                         + " --cluster sim",
                 "test --client x | need --compose FILE",
@@ -111,6 +111,7 @@ final class CommandLineTest {
         assertThat(out.toString().lines())
                 .hasSizeLessThan(24)
                 .allMatch(line -> line.length() <= 80);
+        assertThat(out.toString()).contains("docs/README.md", "raft completion");
     }
 
     @Test

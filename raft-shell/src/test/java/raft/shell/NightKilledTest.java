@@ -115,7 +115,7 @@ final class NightKilledTest {
         Process resumed = night();
         assertThat(resumed.waitFor(PATIENCE_MINUTES, TimeUnit.MINUTES)).isTrue();
         String said = Files.readString(root.resolve("out.txt"));
-        assertThat(said).contains("Continuing the night in " + folder);
+        assertThat(said).contains("Continuing the nightly run in " + folder);
         assertThat(folder()).as("it is still one night").isEqualTo(folder);
         List<JsonNode> done =
                 progress().stream().map(line -> JsonMapper.shared().readTree(line)).toList();

@@ -299,14 +299,14 @@ watch("receive", lambda now, source, body: journal(source=source, body=brief(bod
                                         at,
                                         has(w.number(2), w.number(3)).and(commits(w.number(2)))));
         claims.put(
-                "NODE rejected NUMBER appends of NODE, but n. keeps sending them behind index"
+                "NODE rejected NUMBER appends of NODE, but n. keeps sending them after index"
                         + " NUMBER\\..*",
                 w ->
                         sent(w.text(3), w.text(1), "append_entries", w.number(2) / 2, at)
                                 .allMatch(body ->
                                         body.path("prev_log_index").asLong() == w.number(4)));
         claims.put(
-                "NODE rejected NUMBER appends of NODE\\. It keeps rejecting those behind index"
+                "NODE rejected NUMBER appends of NODE\\. It keeps rejecting those after index"
                         + " NUMBER, and .*",
                 w ->
                         sent(w.text(1), w.text(3), "append_entries_res", w.number(2) / 2, at)

@@ -129,9 +129,7 @@ final class OtherEnginesContainersTest {
         assertThat(run.awaitEnd()).as(run.said()).isIn(0, 2);
         CommandRun.assertEachFaultIsProven(run.json());
         assertThat(run.json().get("faults").toString())
-                .contains(
-                        "may use 20 % of a processor",
-                        "may use 50 % of a processor", "may use 204800 kB");
+                .contains("may use 20 % of a CPU", "may use 50 % of a CPU", "may use 204800 kB");
         assertThat(run.runFolder().resolve("nodes/store/node.log")).content().contains(START);
         assertThat(folder.resolve("data")).isEmptyDirectory();
     }
@@ -163,8 +161,8 @@ final class OtherEnginesContainersTest {
                 assertThat(run.awaitEnd()).as(run.said()).isEqualTo(255);
                 assertThat(run.said())
                         .containsPattern(
-                                "the connection to the Docker engine at \\S+ was lost: start the"
-                                        + " engine")
+                                "the connection to the Docker daemon at \\S+ was lost: start the"
+                                        + " daemon")
                         .doesNotContain(
                                 "the harness failed", "the lab failed", "use --no-virtual-time");
             } finally {

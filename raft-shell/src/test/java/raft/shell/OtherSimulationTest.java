@@ -45,7 +45,8 @@ final class OtherSimulationTest {
 
         shell(files.resolve("store"), "load 1 --time-limit 5s --bin '" + bin + "'");
         assertThat(out.toString())
-                .containsIgnoringWhitespaces("its saved scenario is used", "of 23 planned faults")
+                .containsIgnoringWhitespaces(
+                        "its saved test case is used", "of 23 scheduled faults")
                 .contains("violation:");
     }
 

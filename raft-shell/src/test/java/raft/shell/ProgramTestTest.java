@@ -188,7 +188,7 @@ class Raft(Raft):
                         "500ms");
 
         assertThat(test(run.toArray(String[]::new))).as(out + "\n" + err).isEqualTo(1);
-        assertThat(err.toString()).contains("virtual time");
+        assertThat(err.toString()).contains("in the simulator");
         Path failure = folder.resolve("latest/scenario.json").toRealPath();
         assertThat(failure.resolveSibling("test.json")).content().contains(bin);
         assertThat(failure).content().contains("\"operationTimeoutNanos\" : 500000000");

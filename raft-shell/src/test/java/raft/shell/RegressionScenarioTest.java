@@ -44,7 +44,7 @@ final class RegressionScenarioTest {
         correct();
 
         assertThat(run("sim", "replay", scenario.toString())).as("%s", out).isZero();
-        assertThat(out.toString()).contains("node.py is newer than the scenario", "VALID");
+        assertThat(out.toString()).contains("node.py is newer than the test case", "VALID");
     }
 
     @Tag("nightly")

@@ -139,6 +139,6 @@ final class ReplayTest {
         Commands.Ended refused = run("replay " + plan);
 
         assertThat(refused.status()).isEqualTo(254);
-        assertThat(refused.err()).contains("a plan does not name its nodes");
+        assertThat(refused.err()).contains("a fault schedule does not name its nodes");
     }
 }

@@ -50,7 +50,8 @@ final class SavedNightTest {
                         .orElseThrow()
                         .name();
         assertThat(commands.run("why", canary).out())
-                .startsWith("This run tested the lab's own node with the planted bug C6");
+                .startsWith(
+                        "This run tested the lab's own node with a deliberate bug, the mutant C6");
     }
 
     @Test

@@ -25,7 +25,7 @@ final class SavedPlanTest {
         Commands.Ended replay = commands.simulate(RUN + "--test-count 2 --plan " + plan);
 
         assertThat(replay.status()).as("%s", replay).isZero();
-        assertThat(replay.out()).containsOnlyOnce("2 passes of a plan prove little");
+        assertThat(replay.out()).containsOnlyOnce("2 passes of a schedule prove little");
     }
 
     @Test

@@ -38,7 +38,7 @@ final class ShardsTest {
                 // Only a search that has run here says whether more time helps.
                 .takeWhile(line -> !line.startsWith("More time "))
                 .filter(line -> !line.startsWith("seed "))
-                .filter(line -> !line.contains("/") && !line.endsWith("in virtual time."))
+                .filter(line -> !line.contains("/") && !line.endsWith("in the simulator."))
                 .filter(line -> !line.matches(" +[0-9.]+ s  .*"))
                 .sorted()
                 .toList();

@@ -63,7 +63,8 @@ final class SimRunTest {
                         .run("sim", "run", "--merge", shards.toString());
 
         assertThat(merged.out())
-                .contains("NOT ENOUGH EVIDENCE: no cas or write succeeded in any run");
+                .contains("NOT ENOUGH EVIDENCE: no cas or write succeeded in any run")
+                .containsOnlyOnce("docs/troubleshooting.md");
         assertThat(merged.status()).isEqualTo(2);
     }
 

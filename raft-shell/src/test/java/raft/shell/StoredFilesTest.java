@@ -165,7 +165,7 @@ final class StoredFilesTest {
         assertThat(out.toString())
                 .containsIgnoringWhitespaces(
                         "n3 commits index 2 of term 1",
-                        "another version of the simulation",
+                        "another version of the lab",
                         "To explain that failure: ./raft sim replay 1")
                 .doesNotContain("First wrong step");
     }
@@ -194,7 +194,7 @@ final class StoredFilesTest {
                         + " register --nodes 3 --clusters sim --histories "
                         + store);
 
-        assertThat(err.toString()).contains("Continuing the night in " + unfinished);
+        assertThat(err.toString()).contains("Continuing the nightly run in " + unfinished);
         assertThat(out.toString()).contains("2 of 2 combinations tested");
         assertThat(store.resolve("nightly/index.html")).content().contains("20261226T131435");
     }

@@ -233,9 +233,9 @@ final class TransactionsTest {
         assertThat(run(254, "test --cluster sim -w txn-rw-register").err())
                 .contains("transactions on registers");
         assertThat(run(254, "test --cluster sim -w txn-list-append").err())
-                .contains("our own node has no transactions");
+                .contains("the lab's own node has no transactions");
         assertThat(run(254, "sim run -w txn-list-append").err())
-                .contains("our own node has no transactions");
+                .contains("the lab's own node has no transactions");
     }
 
     @Test
@@ -273,7 +273,8 @@ final class TransactionsTest {
                                         .split(" ", -1));
 
         assertThat(ended.out())
-                .contains("NOT ENOUGH EVIDENCE", "no transaction with an append succeeded");
+                .contains("NOT ENOUGH EVIDENCE", "no transaction with an append succeeded")
+                .containsOnlyOnce("docs/troubleshooting.md");
         assertThat(
                         run(
                                         2,

@@ -68,7 +68,7 @@ final class UsersInputTest {
             value = {
                 "startMillis | startMs | fault 1 has the unknown field \"startMs\"",
                 "\"id\": 1 | \"id\": 1, \"triger\": \"leader-elected\" | unknown field \"triger\"",
-                "\"faults\" | \"fault\" | the plan has the unknown field \"fault\"",
+                "\"faults\" | \"fault\" | the schedule has the unknown field \"fault\"",
                 "\"id\": 1, | | a fault needs an id",
                 "\"kind\": \"kill-one\", | | fault 1 needs a \"kind\"",
                 "500 | \"soon\" | faults[0].startMillis must be a whole number, not \"soon\"",

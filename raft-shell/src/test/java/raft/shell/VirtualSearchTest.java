@@ -60,7 +60,7 @@ final class VirtualSearchTest extends ThreadsProject {
     @ParameterizedTest
     @Tag("nightly")
     @CsvSource({
-        "2.8e9, Only the simulation has shown this: the same plan passed",
+        "2.8e9, Only virtual time has shown this: the same schedule passed",
         "0, also fails in real time"
     })
     void aCrashIsAlsoPlayedInRealTime(String lastSecond, String words) throws Exception {

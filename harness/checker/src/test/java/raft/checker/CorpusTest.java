@@ -71,7 +71,8 @@ class CorpusTest {
                                 + " by process \\d+ \\(event \\d+\\) returned "
                                 + Pattern.quote(last.value().toString()));
         assertThat(words)
-                .contains("* seed: ", "* planted bug: ", "* to run it again: `./raft test");
+                .contains("* seed: ", "* to run it again: `./raft test")
+                .containsPattern("\\* (planted bug|mutant): ");
         boolean docker = file.getFileName().toString().startsWith("docker-");
         assertThat(words).contains("* cluster: " + (docker ? "docker" : "sim"));
     }

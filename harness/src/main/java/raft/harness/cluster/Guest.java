@@ -15,7 +15,7 @@ public interface Guest {
         /** Says why a guest cannot inject faults. */
         public String whyNoFaults() {
             return pid == 0
-                    ? "this run is over, and is only played from its files"
+                    ? "this run is over; you are looking at its recording"
                     : "process "
                             + pid
                             + " started this cluster and controls its faults; inject and heal them"

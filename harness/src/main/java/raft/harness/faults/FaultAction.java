@@ -224,8 +224,8 @@ public sealed interface FaultAction {
      */
     record PacketHold(List<Link> links, int selection, int catchMillis) implements Packets {
         public static final String ONLY_PROGRAMS =
-                "the lab carries single messages only in the simulation, for --bin, and in the"
-                        + " storms of --run";
+                "the lab carries single messages only in the simulator, for --bin, and in the"
+                        + " random fault schedules of --run";
 
         /** This selection holds all messages, but lets the nodes open their connections. */
         public static final int ALL_BUT_HANDSHAKES = -1;
@@ -265,7 +265,7 @@ public sealed interface FaultAction {
     record ConnectionReset(List<Link> links, int percent) implements Packets {
         public static final String NEEDS_RELAY =
                 "the lab resets connections only where it carries the packets: with --virtual-time,"
-                        + " and in a paced plan";
+                        + " and in a fault schedule that is scaled to the election time";
 
         public ConnectionReset {
             links = sorted(links);
@@ -662,7 +662,7 @@ public sealed interface FaultAction {
 
         @Override
         public String toString() {
-            return "at most " + percent + " % of a processor for " + nodes;
+            return "at most " + percent + " % of a CPU for " + nodes;
         }
     }
 

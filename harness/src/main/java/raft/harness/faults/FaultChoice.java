@@ -214,7 +214,8 @@ public record FaultChoice(List<Request> requests) {
         }
         if (requests.containsKey(STORM) && requests.size() > 1) {
             throw new IllegalArgumentException(
-                    "a storm fills the whole run, so it cannot be combined with other faults");
+                    "'storm' is a random fault schedule that fills the whole run, so it cannot be"
+                            + " combined with other faults");
         }
         return new FaultChoice(new ArrayList<>(requests.values()));
     }

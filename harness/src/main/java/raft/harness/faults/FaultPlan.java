@@ -69,13 +69,13 @@ public record FaultPlan(List<PlannedFault> faults, boolean isStorm, long electio
                         .toList();
         Set<Long> ids = faults.stream().map(PlannedFault::id).collect(Collectors.toSet());
         if (ids.size() != faults.size()) {
-            throw new IllegalArgumentException("the plan gives the same id to several faults");
+            throw new IllegalArgumentException("the schedule gives the same id to several faults");
         }
         for (PlannedFault fault : faults) {
             for (long id : fault.references().ids()) {
                 if (id == fault.id() || !ids.contains(id)) {
                     throw new IllegalArgumentException(
-                            "fault %d names the node of fault %d, but the plan has no other fault with that id"
+                            "fault %d names the node of fault %d, but the schedule has no other fault with that id"
                                     .formatted(fault.id(), id));
                 }
             }
@@ -88,7 +88,7 @@ public record FaultPlan(List<PlannedFault> faults, boolean isStorm, long electio
                                     + fault.id()
                                     + " waits for '"
                                     + trigger
-                                    + "', but the plan has no other fault with id "
+                                    + "', but the schedule has no other fault with id "
                                     + id);
                 }
             }

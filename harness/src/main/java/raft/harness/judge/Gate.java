@@ -237,7 +237,7 @@ public record Gate(String name, boolean passed, String words) {
                         + (!proven.isEmpty() && !met
                                 ? missedLeader
                                         ? ", but the leader was never known"
-                                        : ", but the recipe's last fault never started"
+                                        : ", but the preset's last fault never started"
                                 : "")
                         + (onlySkipped ? ", skipped: " + reason(faults.getFirst()) : "");
         boolean enough = met || mayLackEffect(request);

@@ -21,7 +21,7 @@ public enum Chapter {
     ELECTIONS("elections", 3, 20),
     LEADER_CHANGES("leaders change while clients write", 5, 60),
     CRASHES("crashes", 3, 60),
-    STORM("the storm", 5, 60);
+    STORM("random fault schedules", 5, 60);
 
     private final String title;
 

@@ -161,7 +161,7 @@ public final class PlanFile {
             UnaryOperator<@Nullable ReproductionParameters> reproducer,
             @Nullable ReplayMetadata replayMetadata)
             throws IOException {
-        Document saved = UserJson.read(file, "a fault plan").as(Document.class, JSON);
+        Document saved = UserJson.read(file, "a fault schedule").as(Document.class, JSON);
         Document named = document(FaultPlan.NONE, null, finding);
         var whole =
                 new Document(
@@ -228,7 +228,7 @@ public final class PlanFile {
     }
 
     private static List<String> nodes(Path file) throws IOException {
-        return UserJson.read(file, "a fault plan")
+        return UserJson.read(file, "a fault schedule")
                 .tree()
                 .at("/faults/0/order")
                 .valueStream()
@@ -245,9 +245,9 @@ public final class PlanFile {
 
     /** Reads a plan as {@link #read} does, together with its finding. */
     public static Content content(Path file, List<String> nodes) throws IOException {
-        UserJson json = UserJson.read(file, "a fault plan");
+        UserJson json = UserJson.read(file, "a fault schedule");
         FileFormat.PLAN.known(json.tree(), file);
-        json.requireKnownFields(json.tree(), Document.class, "the plan");
+        json.requireKnownFields(json.tree(), Document.class, "the schedule");
         int number = 0;
         for (JsonNode fault : json.tree().path("faults")) {
             json.requireKnownFields(fault, PlannedFault.Line.class, "fault " + ++number);
@@ -263,7 +263,7 @@ public final class PlanFile {
         if (document.schema < 1 || document.faults == null) {
             throw new IOException(
                     file
-                            + " is not a fault plan of schema 1 to "
+                            + " is not a fault schedule of schema 1 to "
                             + SCHEMA
                             + "; the plan.json of any run shows the format");
         }

@@ -48,7 +48,7 @@ public record Seed(long number, @Nullable String simulation) {
                 ? ""
                 : "If another version of the lab printed this seed, this was another run, and it"
                         + " does not show that a failure is fixed. To check a fix, replay the"
-                        + " failure's scenario file.";
+                        + " failure's scenario.json.";
     }
 
     @Override

@@ -139,7 +139,7 @@ final class BugCompiler {
             throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         if (compiler == null) {
-            throw new IOException("planted bugs need a Java compiler; run the lab on a full JDK");
+            throw new IOException("mutants need a Java compiler; run the lab on a full JDK");
         }
         StringWriter complaints = new StringWriter();
         try (StandardJavaFileManager files =
@@ -150,8 +150,7 @@ final class BugCompiler {
                     List.of(location(Bytes.class), location(Nullable.class)));
             List<String> options = List.of("-nowarn", "-proc:none");
             if (!compiler.getTask(complaints, output, null, options, null, sources).call()) {
-                throw new IOException(
-                        "planted bug " + bug.id() + " does not compile: " + complaints);
+                throw new IOException("mutant " + bug.id() + " does not compile: " + complaints);
             }
             return output.classes();
         }

@@ -59,24 +59,23 @@ public record PlantedBug(String id, String title, String file, String find, Stri
     private static PlantedBug read(Path path) {
         PlantedBug bug;
         try {
-            UserJson json = UserJson.read(path, "a planted bug, which " + NEEDS);
+            UserJson json = UserJson.read(path, "a mutant, which " + NEEDS);
             FileFormat.PLANTED_BUG.known(json.tree(), path);
             bug = json.as(PlantedBug.class, JsonMapper.shared());
         } catch (FileSystemException e) {
-            throw new IllegalArgumentException(
-                    "the planted bug " + path + " is not a readable file", e);
+            throw new IllegalArgumentException("the mutant " + path + " is not a readable file", e);
         } catch (IOException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
         if (Stream.of(bug.id, bug.title, bug.file, bug.find, bug.replace)
                 .anyMatch(Objects::isNull)) {
-            throw new IllegalArgumentException("the planted bug " + path + " " + NEEDS);
+            throw new IllegalArgumentException("the mutant " + path + " " + NEEDS);
         }
         if (!bug.id.matches("[A-Za-z0-9][A-Za-z0-9_-]*")
                 || bug.file.contains("..")
                 || new File(bug.file).isAbsolute()) {
             throw new IllegalArgumentException(
-                    "the planted bug "
+                    "the mutant "
                             + path
                             + " needs an id of letters, digits, '_' and '-', and a file below the"
                             + " node's sources, such as raft/core/Raft.java");
@@ -90,7 +89,7 @@ public record PlantedBug(String id, String title, String file, String find, Stri
                 id.matches("[A-Z][0-9]+") ? PlantedBug.class.getResourceAsStream(resource) : null) {
             if (in == null) {
                 throw new IllegalArgumentException(
-                        "unknown planted bug '"
+                        "unknown mutant '"
                                 + id
                                 + "'; choose from "
                                 + ids()
@@ -100,7 +99,7 @@ public record PlantedBug(String id, String title, String file, String find, Stri
             return JsonMapper.shared().readValue(in.readAllBytes(), PlantedBug.class);
         } catch (IOException | JacksonException e) {
             throw new IllegalStateException(
-                    "the planted bug " + id + " cannot be read: " + e.getMessage(), e);
+                    "the mutant " + id + " cannot be read: " + e.getMessage(), e);
         }
     }
 
@@ -111,11 +110,11 @@ public record PlantedBug(String id, String title, String file, String find, Stri
     public static List<String> ids() {
         try (InputStream in = PlantedBug.class.getResourceAsStream("planted/index.txt")) {
             if (in == null) {
-                throw new IllegalStateException("the index of planted bugs is missing");
+                throw new IllegalStateException("the index of mutants is missing");
             }
             return new String(in.readAllBytes(), StandardCharsets.US_ASCII).lines().toList();
         } catch (IOException e) {
-            throw new IllegalStateException("the index of planted bugs cannot be read", e);
+            throw new IllegalStateException("the index of mutants cannot be read", e);
         }
     }
 
@@ -159,7 +158,7 @@ public record PlantedBug(String id, String title, String file, String find, Stri
         int at = text.indexOf(find);
         if (at < 0 || text.indexOf(find, at + 1) >= 0) {
             throw new IOException(
-                    "planted bug "
+                    "mutant "
                             + id
                             + ": the text of 'find' must occur exactly once in "
                             + file

@@ -97,7 +97,7 @@ public record EpisodeScript(
         }
         if (names.size() != size) {
             throw new IOException(
-                    "the saved plan is for %d nodes, but there are %d; search again"
+                    "the saved schedule is for %d nodes, but there are %d; search again"
                             .formatted(size, names.size()));
         }
         return new EpisodeScript(

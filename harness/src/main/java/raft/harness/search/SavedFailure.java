@@ -215,7 +215,9 @@ public final class SavedFailure {
 
     private static IOException refusal(Path file) {
         return new IOException(
-                file + " is not the plan of a search's finding; play it with 'raft test --plan'");
+                file
+                        + " is not the fault schedule of a search's finding; run it with 'raft test"
+                        + " --plan'");
     }
 
     /**

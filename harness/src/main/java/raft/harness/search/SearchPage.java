@@ -88,7 +88,7 @@ public final class SearchPage {
                 totals.seconds(),
                 summary.plantedBug() == null
                         ? ""
-                        : "<li>Planted bug <b>" + Html.text(summary.plantedBug()) + "</b></li>");
+                        : "<li>Mutant <b>" + Html.text(summary.plantedBug()) + "</b></li>");
     }
 
     private static String finding(SavedFinding finding, Path place) {

@@ -31,7 +31,7 @@ public record SearchVerdict(Outcome outcome, String caveat) {
                                     + " --plan")
                     : new SearchVerdict(
                             Outcome.INSUFFICIENT_EVIDENCE,
-                            "the plan has shown no fix; 'raft replay' says why");
+                            "the schedule has shown no fix; 'raft replay' says why");
         }
         if (!hasCompleteStorm) {
             return new SearchVerdict(

@@ -173,8 +173,8 @@ public sealed interface Subject permits InContainers, Simulated, Programs, Comma
     default void requireDebuggable() throws IOException {
         throw new IOException(
                 mode().runsInMemory() || this instanceof Programs
-                        ? "--debug needs nodes of --run; these nodes can go back and forth in a"
-                                + " simulated session instead (docs/shell.md)"
+                        ? "--debug needs nodes of --run; for these nodes, step back and forth in"
+                                + " the shell instead (docs/shell.md)"
                         : needsEngine()
                                 ? "--debug cannot reach nodes in containers; start their programs"
                                         + " with --run, without --image, and search again"

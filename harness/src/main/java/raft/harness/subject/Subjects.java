@@ -60,8 +60,8 @@ public final class Subjects {
                                 && (choice.cluster() == null
                                         || (choice.image() != null
                                                 && choice.cluster().isInContainers())),
-                        "--run starts your own nodes, so you cannot use it with --bin, --compose,"
-                                + " --system, --bug, --cluster or --tls");
+                        "--run starts ythe lab's own nodes, so you cannot use it with --bin,"
+                                + " --compose, --system, --bug, --cluster or --tls");
                 require(
                         choice.diskBytes() == null
                                 || (isLocal
@@ -99,7 +99,7 @@ public final class Subjects {
         Long disk = choice.diskBytes();
         require(
                 !simulated || (choice.image() == null && ours),
-                "the simulation runs only our own node; leave --cluster sim out");
+                "'sim' runs only the lab's own node; leave --cluster sim out");
         require(
                 choice.compose() == null || (choice.system() == null && unchanged && disk == null),
                 "--compose tests your services as they are, so you cannot use it with --system,"
@@ -128,11 +128,11 @@ public final class Subjects {
                 "--disk-size needs containers; a simulated disk can fill up without this option");
         require(
                 !choice.tls() || (ours && choice.image() == null && !simulated),
-                "--tls needs our own node in containers, so you cannot use it with --system,"
+                "--tls needs the lab's own node in containers, so you cannot use it with --system,"
                         + " --compose, --image or --cluster sim");
         require(
                 choice.bug() == null || choice.image() == null,
-                "--bug changes our own node, so you cannot use it with --image");
+                "--bug changes the lab's own node, so you cannot use it with --image");
         var _ = plantedBug(choice, _ -> {});
     }
 
@@ -148,7 +148,7 @@ public final class Subjects {
             return null;
         }
         PlantedBug planted = PlantedBug.named(choice.bug());
-        progress.accept("planted bug " + planted.id() + ": " + planted.title());
+        progress.accept("mutant " + planted.id() + ": " + planted.title());
         return planted;
     }
 
@@ -160,7 +160,7 @@ public final class Subjects {
                     + " 'delete'";
         }
         return spec.needs().contains(TxnStep.FUNCTION)
-                ? "our own node has no transactions; run "
+                ? "the lab's own node has no transactions; run "
                         + spec.name()
                         + " with --bin, --compose, --run or --system etcd"
                 : "";

@@ -82,7 +82,7 @@ public final class Workloads {
                 Workloads::retries);
         add(
                 TRANSACTIONS,
-                "transactions on several lists; not for our own node",
+                "transactions on several lists; not for the lab's own node",
                 new WorkloadOptions(5, 100, 40, 0, 0, false),
                 Workloads::transactions);
         add(

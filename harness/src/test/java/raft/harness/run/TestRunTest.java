@@ -565,12 +565,12 @@ final class TestRunTest {
                         PLAN,
                         (folder, progress) -> {
                             throw new TestRun.ClusterException(
-                                    "no Docker engine answers; start one with docker/engine up",
+                                    "no Docker daemon answers; start one with docker/engine up",
                                     null);
                         });
         assertThat(results.verdict()).isEqualTo("error");
         assertThat(results.reasons())
-                .containsExactly("no Docker engine answers; start one with docker/engine up");
+                .containsExactly("no Docker daemon answers; start one with docker/engine up");
         assertThat(results.linearizability()).isEqualTo("not-checked");
     }
 
@@ -678,7 +678,9 @@ final class TestRunTest {
     void planInTheDocumentIsTheRecipeThatItDescribes() throws Exception {
         String document = Files.readString(ProjectFolder.find().resolve("docs/plans.md"));
         Path file = root.resolve("p.json");
-        int start = document.indexOf("{\"schema\": 4");
+        int start =
+                document.indexOf(
+                        "{\"schema\": " + FileFormat.PLAN.version(), document.indexOf("## Events"));
         Files.writeString(file, document.substring(start, document.indexOf("```", start)));
         assertThat(PlanFile.read(file, NODES).faults())
                 .usingRecursiveFieldByFieldElementComparatorIgnoringFields(
@@ -774,7 +776,7 @@ final class TestRunTest {
         assertThat(failed(results)).contains("kill-stale-leader-proven");
         assertThat(results.gates())
                 .extracting(Results.GateResult::words)
-                .anyMatch(words -> words.endsWith("but the recipe's last fault never started"));
+                .anyMatch(words -> words.endsWith("but the preset's last fault never started"));
     }
 
     @Test

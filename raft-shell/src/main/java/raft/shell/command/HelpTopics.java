@@ -82,12 +82,12 @@ public final class HelpTopics {
             }
             lines.add(line.toString());
         }
-        lines.add("  'test --faults' takes a list of kinds, recipes or families, 'all' or 'none'.");
-        lines.add("  'storm' alone chains faults that aim at the coverage goals.");
+        lines.add("  'test --faults' takes a list of kinds, presets or families, 'all' or 'none'.");
+        lines.add("  'storm' is a random fault schedule for the whole run; name nothing else.");
         lines.add(
                 "  * marks a kind that runs only if you name it; naming its family is not enough");
-        lines.add("  + marks a recipe: a fixed sequence of faults");
-        lines.add("  ++ marks a recipe that you must name; with --bin, its family is enough");
+        lines.add("  + marks a preset: a fixed sequence of faults");
+        lines.add("  ++ marks a preset that you must name; with --bin, its family is enough");
         return lines;
     }
 

@@ -26,7 +26,8 @@ public final class ShortHelp {
 
     private static final Group WHAT =
             new Group(
-                    "What to test (default: our own node; docs/guide.md compares the ways)", WAYS);
+                    "What to test (default: the lab's own node; docs/guide.md compares the ways)",
+                    WAYS);
     private static final Group CLIENT = new Group("With --run and --compose", "--client", "--port");
 
     private static final Map<String, List<Group>> USUAL =

@@ -66,7 +66,8 @@ public final class ClusterCommand {
 
     @Command(
             name = "down",
-            description = "Stop and judge the cluster, or leave it if you attached to it.",
+            description =
+                    "Stop the cluster and check its history. If you attached to it, only leave it.",
             footer = {"", "Example:  down"})
     public static final class Down extends Verb {
         @Override

@@ -55,7 +55,7 @@ import java.util.stream.IntStream;
 @Command(
         name = "up",
         preprocessor = ProjectFile.class,
-        description = "Start a cluster. It replaces the one that is up.",
+        description = "Start a cluster. It replaces the current one.",
         footer = {
             "",
             "At the prompt, simulated time runs until you use 'why' or time travel; 'speed 1'"
@@ -96,7 +96,7 @@ public final class UpCommand extends Verb implements ProjectFile.User {
     @Option(
             names = "--seed",
             paramLabel = "N",
-            description = "seed of the simulation (default: random)")
+            description = "random seed for the simulator (default: random)")
     @Nullable Long seed;
 
     @Option(names = "--rough", description = "simulate a bad network and slow disks")
@@ -136,8 +136,8 @@ public final class UpCommand extends Verb implements ProjectFile.User {
     @Option(
             names = "--plain",
             description =
-                    "start real nodes without the lab's launcher and disks, which faults of clocks"
-                            + " and disks need")
+                    "start real nodes without the lab's ptrace shim and its disks; clock and disk"
+                            + " faults are then unavailable")
     boolean plain;
 
     @Mixin WaiveOption waive = new WaiveOption();
@@ -199,7 +199,7 @@ public final class UpCommand extends Verb implements ProjectFile.User {
         ClusterKind named = kind.equals("auto") ? null : ClusterKind.ofLabel(kind);
         require(
                 choice.image() == null || (choice.bug() == null && named != ClusterKind.SIM),
-                "--image runs your own node in Docker; leave out --bug and 'sim'");
+                "--image runs ythe lab's own node in Docker; leave out --bug and 'sim'");
         boolean tuned = spareCount > 0 || leasePercent != null || electionTimeout != null;
         require(
                 choice.bin() == null
@@ -210,16 +210,16 @@ public final class UpCommand extends Verb implements ProjectFile.User {
                 "--bin can only be combined with --nodes, --seed, --rough and --speed");
         require(
                 !tuned || choice.isOwnNode() || (choice.image() != null && choice.run() == null),
-                "--spare, --lease and --election-timeout need our own node or --image; leave them"
-                        + " out");
+                "--spare, --lease and --election-timeout need the lab's own node or --image; leave"
+                        + " them out");
         require(
                 named != ClusterKind.SIM || choice.isOwnNode(),
-                "the simulation runs only our own node; leave 'sim' out");
+                "'sim' runs only the lab's own node; leave 'sim' out");
         choice = named == null ? choice : choice.withCluster(named);
         if ((rough || speed != null) && choice.bin() == null) {
             require(
                     choice.isOwnNode() && choice.cluster() != ClusterKind.DOCKER,
-                    "--rough and --speed need a simulation; write 'up sim'");
+                    "--rough and --speed need the simulator; write 'up sim'");
             choice = choice.withCluster(ClusterKind.SIM);
         }
         Subject asked = SubjectOptions.subject(choice);

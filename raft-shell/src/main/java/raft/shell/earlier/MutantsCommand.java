@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  */
 @Command(
         name = "mutants",
-        description = "Make small mistakes in the node's source, and list those that survive.")
+        description = "Make small changes to the node's source, and list the mutants that survive.")
 final class MutantsCommand extends Verb {
     private static final long RUN_MILLIS = 60_000;
 
@@ -57,7 +57,7 @@ final class MutantsCommand extends Verb {
     @Option(names = "--jobs", description = "number of threads (default: 2)")
     int jobs = 2;
 
-    @Option(names = "--every", description = "try only every N-th mistake (default: 1)")
+    @Option(names = "--every", description = "try only every N-th mutant (default: 1)")
     int every = 1;
 
     @Override

@@ -18,8 +18,8 @@ import java.util.Locale;
         description = "Export a history, or part of it, for other tools",
         footer = {
             FilterOptions.HELP,
-            "If a request or its answer matches, both are exported. A part says that it is",
-            "one, so 'check' does not blame the store for what is missing.",
+            "If a request or its answer matches, both are exported. A partial export is",
+            "marked, so 'check' does not blame the store for what is missing.",
             "Formats:",
             "  jsonl       this lab's own format",
             "  edn         Jepsen's history.edn (Knossos, Elle)",

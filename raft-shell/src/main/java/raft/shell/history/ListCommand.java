@@ -68,7 +68,7 @@ public final class ListCommand implements Callable<Integer> {
             names = "--bug",
             paramLabel = "ID",
             completionCandidates = Candidates.Bugs.class,
-            description = "list only runs with this planted bug")
+            description = "list only runs with this mutant")
     private @Nullable String bug;
 
     @Option(

@@ -44,7 +44,7 @@ public final class MeaningOptions {
             names = "--fields",
             paramLabel = "NAME=FIELD",
             completionCandidates = FieldNames.class,
-            description = "what the fields of your JSON or CSV mean: start=t0")
+            description = "your JSON or CSV field names, such as start=t0")
     private List<String> fields = List.of();
 
     /** Lists the names that {@code --fields} knows. */

@@ -33,7 +33,7 @@ final class OpenCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "RUN",
             defaultValue = "latest",
-            description = "a recorded run, search or night (default: latest)")
+            description = "a recorded run, search or nightly run (default: latest)")
     private String run = "latest";
 
     @Option(

@@ -266,7 +266,7 @@ final class Driver implements OwnerThread.Job {
         if (!brokenAnnounced) {
             brokenAnnounced = true;
             announce.accept(News.broken(broken.getFirst()));
-            announce.accept(News.plain("the simulation has stopped; 'why' explains it"));
+            announce.accept(News.plain("the simulator has stopped; 'why' explains it"));
         }
     }
 

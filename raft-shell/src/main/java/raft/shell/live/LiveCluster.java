@@ -244,7 +244,7 @@ public final class LiveCluster implements AutoCloseable {
         if (traveller == null) {
             throw new UsageException(
                     played() != null
-                            ? "this run is played from its files, so you can look at it but not"
+                            ? "this run is a recording, so you can look at it but not"
                                     + " change it; 'replay' runs it again"
                             : "only simulated clusters can do this; start one with 'up sim' or"
                                     + " 'load'");

@@ -325,8 +325,8 @@ public final class Session implements AutoCloseable {
         if (nodes.isEmpty() || !Files.exists(saved.history())) {
             throw new UsageException(
                     run
-                            + " has not recorded the states of its nodes, so it cannot be played;"
-                            + " try 'history show'");
+                            + " has not recorded the states of its nodes, so it cannot be shown"
+                            + " step by step; try 'history show'");
         }
         ClusterKind kind = saved.parameters().kind();
         FollowedCluster played =

@@ -46,14 +46,16 @@ final class ClientOptions {
             names = "--http-read",
             paramLabel = "REQUEST",
             converter = Request.class,
-            description = "instead of a client: for example 'GET /kv/{key}'")
+            description =
+                    "instead of a client: the request that reads a key, for example 'GET"
+                            + " /kv/{key}'")
     @Nullable String read;
 
     @Option(
             names = "--http-write",
             paramLabel = "REQUEST",
             converter = Request.class,
-            description = "for example 'PUT /kv/{key} {value}'")
+            description = "the request that writes a key, for example 'PUT /kv/{key} {value}'")
     @Nullable String write;
 
     @Option(
@@ -61,7 +63,8 @@ final class ClientOptions {
             paramLabel = "REQUEST",
             converter = Request.class,
             description =
-                    "the same, if the key has the value {old}, or the version {version:HEADER}")
+                    "a write that succeeds only if the key has the value {old}, or the version"
+                            + " {version:HEADER}")
     @Nullable String cas;
 
     @Option(
@@ -85,14 +88,16 @@ final class ClientOptions {
     @Option(
             names = "--http-unequal",
             paramLabel = "REGEX",
-            description = "answers to --http-cas that mean 'another value' (default: 404|409|412)")
+            description =
+                    "answers to --http-cas that mean 'the key has another value' (default:"
+                            + " 404|409|412)")
     @Nullable Pattern unequal;
 
     @Option(
             names = "--not-leader",
             paramLabel = "REGEX",
             description =
-                    "answers of HTTP or Redis that mean 'nothing was done', for example 503;"
+                    "HTTP or Redis answers that mean 'this request had no effect', for example 503;"
                             + " replaces the defaults")
     @Nullable Pattern notLeader;
 

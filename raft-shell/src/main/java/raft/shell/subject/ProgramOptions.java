@@ -44,9 +44,9 @@ public final class ProgramOptions {
         if (!programs.mode().runsInMemory()) {
             throw new UsageException(
                     programs.program().name()
-                            + " runs in real time, so a seed cannot repeat its runs; add virtual"
-                            + " time (docs/programs.md), or repeat a plan with './raft test"
-                            + " --bin'");
+                            + " runs in real time, so a seed cannot repeat its runs; add the"
+                            + " extension 'steps' (docs/programs.md), or repeat a fault schedule"
+                            + " with './raft test --bin'");
         }
         return programs.runs();
     }

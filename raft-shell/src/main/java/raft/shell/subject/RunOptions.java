@@ -44,8 +44,8 @@ public class RunOptions {
             paramLabel = "K[=V]",
             mapFallbackValue = INHERITED,
             description =
-                    "environment variable for all nodes, without V from your environment;"
-                            + " repeatable")
+                    "environment variable for all nodes; K alone takes the value from your"
+                            + " environment; repeatable")
     Map<String, String> environment = new LinkedHashMap<>();
 
     @Option(
@@ -86,7 +86,7 @@ public class RunOptions {
 
     @Option(
             names = "--no-self-test",
-            description = "start without the short test of another store's client")
+            description = "skip the short check of the client that comes before the test")
     boolean skipsSelfTest;
 
     @Option(

@@ -88,7 +88,7 @@ public final class SavedSubject {
         Path file = Home.projectFile();
         if (file == null) {
             throw new UsageException(
-                    "a plan does not name its nodes, and there is no "
+                    "a fault schedule does not name its nodes, and there is no "
                             + Home.PROJECT_FILE
                             + " here; replay it in your project, or give your options to 'test"
                             + " --plan'");
@@ -110,8 +110,8 @@ public final class SavedSubject {
         if (source.showed().simulation().equals(Showed.REAL_TIME) && nodes.bin() == null) {
             throw new UsageException(
                     source.path()
-                            + " does not say which nodes it ran on; name the run or the plan of its"
-                            + " finding");
+                            + " does not say which nodes it ran on; name the run or the plan.json"
+                            + " of its finding");
         }
         consent.require(nodes, source.path());
         Choice choice = new RunOptions().choice(nodes.bin(), nodes.bug());

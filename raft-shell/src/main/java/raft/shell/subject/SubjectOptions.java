@@ -70,10 +70,12 @@ public class SubjectOptions extends RunOptions {
             names = "--bug",
             paramLabel = "ID",
             completionCandidates = Candidates.Bugs.class,
-            description = "our node with a planted bug, for example L1")
+            description = "a mutant: the lab's own node with a deliberate bug, for example L1")
     @Nullable String bug;
 
-    @Option(names = "--tls", description = "encrypt all connections (only our node in Docker)")
+    @Option(
+            names = "--tls",
+            description = "encrypt all connections (only for the lab's own node in Docker)")
     boolean tls;
 
     @Option(
@@ -105,7 +107,9 @@ public class SubjectOptions extends RunOptions {
         @Option(
                 names = "--cluster",
                 paramLabel = "docker|sim",
-                description = "Docker or simulation (default: Docker if available)")
+                description =
+                        "run the lab's own node in Docker or in the simulator (default: Docker if"
+                                + " available); see docs/modes.md")
         @Nullable ClusterOption cluster;
 
         /**

@@ -18,7 +18,7 @@ public final class WaiveOption {
             converter = Reader.class,
             description =
                     "what your store does not guarantee yet: fresh-reads, progress, durability (no"
-                            + " node restarts), or wrong-clocks (for leases)")
+                            + " node restarts), or wrong-clocks (no clock skew, for leases)")
     private List<Promise> promises = List.of();
 
     /** Reads one promise. */

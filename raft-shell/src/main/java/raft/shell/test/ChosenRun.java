@@ -52,8 +52,8 @@ final class ChosenRun implements InSession {
             paramLabel = "ID",
             completionCandidates = Candidates.Bugs.class,
             description =
-                    "our node with a planted bug: an id such as L1, or a JSON file with your"
-                            + " own bug (docs/runs.md)")
+                    "a mutant of the lab's own node: an id such as L1, or a JSON file with your own"
+                            + " deliberate bug (docs/runs.md)")
     @Nullable String bug;
 
     @Option(

@@ -57,7 +57,7 @@ final class DebugOptions {
         }
         if (isWanted && (wantsJson || hasBudget)) {
             throw new UsageException(
-                    "--debug plays one run for a person; leave --output and --budget out");
+                    "--debug is interactive and repeats one run; leave --output and --budget out");
         }
     }
 

@@ -105,11 +105,11 @@ final class FindingView {
                         : begun.size();
         String plan =
                 count == 0
-                        ? "A run without planned faults"
-                        : "A plan of " + counted(count, "fault");
+                        ? "A run without scheduled faults"
+                        : "A schedule of " + counted(count, "fault");
         String rounds =
                 finding.rounds() > 1 && count > 0
-                        ? ", played " + finding.rounds() + " times in a row,"
+                        ? ", run " + finding.rounds() + " times in a row,"
                         : "";
         String failures =
                 finding.failedCount() > 0 && !repeats
@@ -133,7 +133,7 @@ final class FindingView {
                 && finding.signature().isOnlyStale()) {
             lines.addAll(
                     wrapped(
-                            "One node's clock was wrong. Leases may assume a bound on that; if"
+                            "One node's clock was skewed. Leases may assume a bound on that; if"
                                     + " yours do, add --waive wrong-clocks."));
         }
         return lines;
@@ -165,7 +165,7 @@ final class FindingView {
 
     private static String clocks(RunResult run) {
         if (run.mode().repeatsExactly()) {
-            return "in virtual time";
+            return run.mode().runsInMemory() ? "in the simulator" : "in virtual time";
         }
         return run.topSpeed() == 1
                 ? "at normal speed"

@@ -42,9 +42,9 @@ import java.util.regex.Pattern;
                         + " them.",
         footer = {
             "",
-            "RUN may also be a search or night with one finding, or a kept finding.",
+            "RUN may also be a search or nightly run with one finding, or a kept finding.",
             "Examples:",
-            "  ./raft findings keep                      the latest one, as a regression test",
+            "  ./raft findings keep                      keep the latest as a regression test",
             "  ./raft findings accept --reason 'issue 12'",
             "  ./raft findings export > issue.md"
         },
@@ -98,7 +98,7 @@ public final class FindingsCommand implements Callable<Integer> {
         @Parameters(
                 paramLabel = "RUN",
                 defaultValue = "latest",
-                description = "a run, a search, a night or a kept finding (default: latest)")
+                description = "a run, a search, a nightly run or a kept finding (default: latest)")
         String word = "latest";
 
         @Mixin Histories histories = new Histories();
@@ -198,7 +198,7 @@ public final class FindingsCommand implements Callable<Integer> {
     @Command(
             name = "accept",
             mixinStandardHelpOptions = true,
-            description = "Accept an open finding, so that it fails no test, search or night",
+            description = "Accept an open finding, so that it fails no test or search",
             footer = "Example: raft findings accept latest --reason 'issue 12'")
     static final class Accept extends OfFinding {
         @Option(

@@ -31,14 +31,14 @@ final class LoadOptions {
             paramLabel = "LIST",
             completionCandidates = Candidates.Faults.class,
             description =
-                    "what to break (default: partition,kill,pause,clock, where supported; storm for"
-                            + " --run, and for --bin in real time)")
+                    "what to break (default: partition,kill,pause,clock, where supported; for"
+                            + " --run, and for --bin in real time: storm, a random fault schedule)")
     @Nullable String faults;
 
     @Option(
             names = "--plan",
             paramLabel = "FILE",
-            description = "repeat the faults of an earlier run (plan.json)")
+            description = "run this fault schedule, such as the plan.json of an earlier run")
     @Nullable Path plan;
 
     @Option(
@@ -53,7 +53,7 @@ final class LoadOptions {
             paramLabel = "N",
             description =
                     "total requests per second (default: 200; 100 if faults are used with --run,"
-                            + " --system, --image or --compose, or for a storm in real time)")
+                        + " --system, --image or --compose, or for --faults storm in real time)")
     @Nullable Double rate;
 
     @Option(
@@ -62,8 +62,8 @@ final class LoadOptions {
             converter = MaelstromOptions.Concurrency.Reader.class,
             description =
                     "number of clients; 2n means two per node (default: 10; 20 if faults are used"
-                            + " with --run, --system, --image or --compose; 40 for a storm in real"
-                            + " time)")
+                        + " with --run, --system, --image or --compose; 40 for --faults storm in"
+                        + " real time)")
     MaelstromOptions.@Nullable Concurrency clients;
 
     @Option(
@@ -80,7 +80,8 @@ final class LoadOptions {
             paramLabel = "DURATION",
             converter = DurationOption.class,
             description =
-                    "about how long each fault lasts, and each pause between two (default: 4.5s)")
+                    "about how long each fault lasts, and each gap between two faults (default:"
+                            + " 4.5s)")
     @Nullable Duration faultLength;
 
     @Mixin WaiveOption waive = new WaiveOption();

@@ -59,7 +59,7 @@ final class MatrixOptions {
             defaultValue = "none,partition,kill,pause,all",
             paramLabel = "LIST",
             completionCandidates = Candidates.Faults.class,
-            description = "test these faults instead of searching")
+            description = "test only these faults, which turns the search off")
     private List<String> faults = List.of();
 
     @Option(
@@ -67,8 +67,9 @@ final class MatrixOptions {
             split = ",",
             paramLabel = "docker|sim",
             description =
-                    "where the nodes run (default: docker,sim; only sim on a Swarm, on Kubernetes"
-                            + " or without Docker)")
+                    "run the lab's own node in Docker or in the simulator (default: docker,sim;"
+                            + " only sim on a Swarm, on Kubernetes or without Docker); see"
+                            + " docs/modes.md")
     private List<ClusterOption> clusters = List.of();
 
     @Option(

@@ -66,11 +66,12 @@ import java.util.stream.Stream;
         description = {
             "Run searches and tests, round after round with new seeds, until the budget is used"
                     + " up.",
-            "One such series of tests is called a night.",
-            "To resume an interrupted night, run the same command again within 12 hours.",
-            "A changed program starts a new night."
+            "One such series of tests is called a nightly run.",
+            "To resume an interrupted one, run the same command again within 12 hours.",
+            "A changed program starts a new nightly run."
         },
         footer = {
+            "--faults turns the search off, also if it comes from raft.options.",
             "--workload, --faults, --cluster and --nodes take comma-separated lists.",
             "Each combination is one test. So --faults partition,kill gives two tests,",
             "and --faults partition+kill gives one test with both faults.",
@@ -101,8 +102,8 @@ public class NightlyCommand implements Callable<Integer>, OptionGroups, ProjectF
             paramLabel = "DURATION",
             converter = DurationOption.class,
             description =
-                    "how long clients send requests in each test (default: 60s; less in a short"
-                            + " night)")
+                    "how long clients send requests in each test (default: 60s; less if the budget"
+                            + " is small)")
     private Duration time = Duration.ofSeconds(60);
 
     @Option(
@@ -116,7 +117,7 @@ public class NightlyCommand implements Callable<Integer>, OptionGroups, ProjectF
             names = "--seed",
             defaultValue = "0",
             paramLabel = "N",
-            description = "seed for the whole night (default: random)")
+            description = "seed for the whole nightly run (default: random)")
     private long seed;
 
     @Option(
@@ -132,16 +133,17 @@ public class NightlyCommand implements Callable<Integer>, OptionGroups, ProjectF
             paramLabel = "BUG",
             completionCandidates = Candidates.Bugs.class,
             description =
-                    "planted bug that the lab must find first;"
-                            + " 'none' skips this (default: L1 in Docker, C6 in the simulation)")
+                    "a mutant (deliberate bug) that the lab must find first, to show that its"
+                            + " checks work; 'none' skips this (default: L1 in Docker, C6 in the"
+                            + " simulator)")
     private String canary = "auto";
 
     @Option(
             names = "--score",
-            description = "also measure how many planted bugs are found; uses 1/16 of the budget")
+            description = "also measure how many mutants the lab finds; uses 1/16 of the budget")
     private boolean score;
 
-    @Option(names = "--fresh", description = "start a new night instead of resuming one")
+    @Option(names = "--fresh", description = "start a new nightly run instead of resuming one")
     private boolean fresh;
 
     @Option(
@@ -149,8 +151,8 @@ public class NightlyCommand implements Callable<Integer>, OptionGroups, ProjectF
             defaultValue = "30",
             paramLabel = "N",
             description =
-                    "delete valid runs after N nights (default: 30); only the first valid run of"
-                        + " each combination keeps its history; up to three runs of each failure"
+                    "delete valid runs after N nightly runs (default: 30); only the first valid run"
+                        + " of each combination keeps its history; up to three runs of each failure"
                         + " stay for ever")
     private int keepNights;
 
@@ -190,8 +192,8 @@ public class NightlyCommand implements Callable<Integer>, OptionGroups, ProjectF
         NightOptions options = options(subject);
         if (combinations.isGiven("--faults")) {
             tell(
-                    "With --faults, a night only tests, and does not search. For searches, leave"
-                            + " --faults out, or run 'raft search --faults'.");
+                    "With --faults, a nightly run only tests, and does not search. For searches,"
+                            + " leave --faults out, or run 'raft search --faults'.");
         }
         if (!options.subject().unserved().isEmpty()) {
             tell(options.subject().unservedWords());
@@ -240,7 +242,7 @@ public class NightlyCommand implements Callable<Integer>, OptionGroups, ProjectF
         } catch (IOException e) {
             status = Outcome.ERROR.exitStatus();
             throw new IOException(
-                    "the night cannot be saved in %s: %s; free some space or allow writing there, or choose another folder with --store"
+                    "the nightly run cannot be saved in %s: %s; free some space or allow writing there, or choose another folder with --store"
                             .formatted(histories.root().resolve("nightly"), e.getMessage()),
                     e);
         }
@@ -252,7 +254,7 @@ public class NightlyCommand implements Callable<Integer>, OptionGroups, ProjectF
             Retention.thinOldNights(histories.root(), keepNights);
         } catch (IOException e) {
             tell(
-                    "raft: warning: the valid runs of old nights cannot be deleted: "
+                    "raft: warning: the valid runs of old nightly runs cannot be deleted: "
                             + e.getMessage());
         }
     }
@@ -310,7 +312,9 @@ public class NightlyCommand implements Callable<Integer>, OptionGroups, ProjectF
 
         @Override
         public void begins(Path folder, boolean resumed) {
-            tell((resumed ? "Continuing the night in " : "Starting a night in ") + folder);
+            tell(
+                    (resumed ? "Continuing the nightly run in " : "Starting a nightly run in ")
+                            + folder);
         }
 
         @Override
@@ -469,7 +473,7 @@ public class NightlyCommand implements Callable<Integer>, OptionGroups, ProjectF
         try {
             boolean saved = ended.await(45, TimeUnit.SECONDS);
             if (!saved) {
-                System.err.println("raft: gave up waiting for the night to end");
+                System.err.println("raft: gave up waiting for the nightly run to end");
             }
             // Without this, the JVM would return the signal's status and hide a violation.
             Runtime.getRuntime().halt(status);
@@ -492,7 +496,7 @@ public class NightlyCommand implements Callable<Integer>, OptionGroups, ProjectF
             String test =
                     run.label()
                             + (run.isCanary()
-                                    ? ": planted bug " + run.plantedBug()
+                                    ? ": mutant " + run.plantedBug()
                                     : run.searchedSeeds() > 0
                                             ? ", " + run.searchedSeeds() + " seeds"
                                             : "");
@@ -539,6 +543,7 @@ public class NightlyCommand implements Callable<Integer>, OptionGroups, ProjectF
         if (!summary.advice().isEmpty()) {
             SimOutput.printWrapped(out, List.of(summary.advice()));
         }
+        SimOutput.pointToRemedies(out, Outcome.of(summary.verdict()));
         out.println(folder(summary).resolve("index.html"));
     }
 }

@@ -13,7 +13,7 @@ interface OptionGroups extends HelpText.Grouped {
     default Map<String, List<String>> groups() {
         Map<String, List<String>> groups = new LinkedHashMap<>();
         groups.put(
-                "What to test (default: our own node; docs/guide.md compares the ways)",
+                "What to test (default: the lab's own node; docs/guide.md compares the ways)",
                 List.of(
                         "--bin",
                         "--run",
@@ -31,7 +31,7 @@ interface OptionGroups extends HelpText.Grouped {
                         "--disk-size"));
         groups.put("Services of a Compose file", SubjectOptions.COMPOSE);
         groups.put("Clients for --run and --compose (docs/clients.md)", SubjectOptions.CLIENT);
-        groups.put("Nodes in containers, or of --run", SubjectOptions.CONTAINERS);
+        groups.put("Nodes in containers, and nodes started with --run", SubjectOptions.CONTAINERS);
         groups.put(
                 "Load and faults",
                 List.of(

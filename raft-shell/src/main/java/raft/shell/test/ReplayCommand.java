@@ -68,7 +68,7 @@ import java.util.stream.Stream;
         header = "Repeat a saved run or finding, and check a fix",
         description = {
             "Repeat a saved run on the program in this project. If its finding does not show,"
-                    + " search near it for the rest of the mistake.",
+                    + " also try variations of its faults, because a fix may be incomplete.",
             "The last line is CAME BACK, FIXED, NOT SHOWN or DIVERGED (docs/replay.md)."
         },
         footer = {
@@ -93,7 +93,8 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
             names = "--budget",
             paramLabel = "DURATION",
             converter = DurationOption.class,
-            description = "about how long to try (default: as many runs as can show a fix)")
+            description =
+                    "about how long to try (default: as many runs as are needed to confirm a fix)")
     private @Nullable Duration budget;
 
     @Mixin private DeadlineOption deadline = new DeadlineOption();
@@ -308,7 +309,7 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
                 String own = RepeatCommand.of(saved);
                 throw new UsageException(
                         ShortPath.of(folder)
-                                + " has no plan to replay; "
+                                + " has no fault schedule to replay; "
                                 + (own.isEmpty()
                                         ? "'check' judges its history again"
                                         : "it was made by: " + own));
@@ -321,8 +322,8 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
         if (!ScenarioFile.hasField(found, "faults")) {
             throw new UsageException(
                     found
-                            + " is no plan, scenario or saved session; name one, or the folder of a"
-                            + " run");
+                            + " is not a fault schedule, a test case or a saved session; name one,"
+                            + " or the folder of a run");
         }
         return SavedFailure.ofPlan(found);
     }
@@ -335,7 +336,7 @@ public final class ReplayCommand implements Callable<Integer>, InSession {
                     .findFirst()
                     .orElseThrow(() ->
                             new UsageException(
-                                    "the night "
+                                    "the nightly run "
                                             + run
                                             + " has no saved finding to replay; name one of"
                                             + " its runs"));

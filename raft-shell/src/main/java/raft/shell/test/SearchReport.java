@@ -129,7 +129,7 @@ final class SearchReport {
         lines.add(
                 summary(clusters)
                         + suspicions(clusters)
-                        + outlook(result.episodes(), result.totals().coverage(), "episode"));
+                        + outlook(result.episodes(), result.totals().coverage(), "fault sequence"));
         return lines;
     }
 
@@ -187,6 +187,13 @@ final class SearchReport {
             say(out, "", outlook);
         }
         out.flush();
+    }
+
+    /** The simulator's search also says "not enough evidence" if an operation never succeeded. */
+    static Outcome printedOutcome(SearchResult result) {
+        return result.clusters() == null && !result.neverSucceeded().isEmpty()
+                ? Outcome.INSUFFICIENT_EVIDENCE
+                : result.outcome();
     }
 
     /** Prints a line of JSON for each finding, and a last one for the whole search. */

@@ -69,7 +69,7 @@ final class SeedOrigin {
     static String otherSimulation(Seed seed) {
         return "The seed "
                 + seed
-                + " is from another version of the simulation, so this was another run. To repeat"
+                + " is from another version of the simulator, so this was another run. To repeat"
                 + " the original, give its scenario.json to 'sim replay'. For this version's run,"
                 + " write --seed "
                 + Seed.here(seed.number())

@@ -195,7 +195,7 @@ final class ShardOptions {
             }
             if (scheduler == Scheduler.KUBERNETES && withEngine) {
                 throw usage(
-                        "Kubernetes pods have no Docker engine: use --cluster sim, or --on swarm");
+                        "Kubernetes pods have no Docker daemon: use --cluster sim, or --on swarm");
             }
             print(scheduler, more);
             return ExitStatus.VALID;

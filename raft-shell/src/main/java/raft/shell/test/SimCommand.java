@@ -12,9 +12,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "sim",
         mixinStandardHelpOptions = true,
-        header = "Replay and shrink simulated runs; score planted bugs",
+        header = "Replay and shrink runs of the simulator; measure the mutant score",
         description =
-                "Search many runs for bugs. In virtual time, a seed always gives the same run.",
+                "Search, replay and shrink runs. In the simulator, a seed always gives the same"
+                        + " run.",
         footer = {"", "Examples:", "  ./raft sim run --count 1000", "  ./raft sim replay 42"},
         subcommands = {
             SimRunCommand.class,

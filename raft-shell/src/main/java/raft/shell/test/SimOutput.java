@@ -1,5 +1,6 @@
 package raft.shell.test;
 
+import raft.harness.judge.Outcome;
 import raft.shell.view.TerminalSize;
 import raft.shell.view.TextLines;
 
@@ -20,6 +21,13 @@ public final class SimOutput {
         if (!sentences.isEmpty()) {
             int width = TerminalSize.isOfTerminal() ? TerminalSize.columns() : Integer.MAX_VALUE;
             TextLines.wrap("", sentences, width).forEach(line -> print(out, line));
+        }
+    }
+
+    /** Says where the remedies are if a command has ended without enough evidence. */
+    static void pointToRemedies(PrintWriter out, Outcome outcome) {
+        if (outcome == Outcome.INSUFFICIENT_EVIDENCE) {
+            print(out, "How to get enough evidence: docs/troubleshooting.md");
         }
     }
 

@@ -89,8 +89,8 @@ public class SimRunCommand implements Callable<Integer>, OptionGroups, InSession
             converter = SecondsOption.class,
             defaultValue = "60",
             description =
-                    "how long clients send requests, in simulated time (default: 60s; with --bin:"
-                            + " 5s)")
+                    "how long clients send requests in each run, on the nodes' clocks (default:"
+                            + " 60s; with --bin: 5s)")
     int seconds;
 
     @Option(
@@ -109,13 +109,17 @@ public class SimRunCommand implements Callable<Integer>, OptionGroups, InSession
     @Option(
             names = "--plan",
             paramLabel = "FILE",
-            description = "play only the plan of a finding (default --budget: 45s)")
+            description =
+                    "run only this fault schedule, the plan.json of a finding (default --budget:"
+                            + " 45s)")
     @Nullable Path plan;
 
     @Option(
             names = "--cluster",
             paramLabel = "docker|sim",
-            description = "where our own node runs (default: sim)")
+            description =
+                    "run the lab's own node in Docker or in the simulator (default: sim); see"
+                            + " docs/modes.md")
     @Nullable ClusterOption cluster;
 
     @Option(
@@ -135,7 +139,9 @@ public class SimRunCommand implements Callable<Integer>, OptionGroups, InSession
             names = "--jobs",
             defaultValue = "2",
             paramLabel = "N",
-            description = "number of threads (default: 2), or the most clusters at once")
+            description =
+                    "number of threads in the simulator (default: 2); otherwise the maximum number"
+                            + " of clusters that run at once")
     int jobs;
 
     @Option(
@@ -250,7 +256,7 @@ public class SimRunCommand implements Callable<Integer>, OptionGroups, InSession
                 "--count and --jobs must be at least 1, --jobs at most 256");
         require(
                 plan == null || (count == null && shards.isLocal()),
-                "--plan plays one plan on this machine; leave out --count and the shards");
+                "--plan runs one fault schedule on this machine; leave out --count and the shards");
         int secondsMin = isOfUser ? 1 : 5;
         require(
                 seconds >= secondsMin && seconds <= 3600,
@@ -261,8 +267,8 @@ public class SimRunCommand implements Callable<Integer>, OptionGroups, InSession
                 isOfUser);
         require(
                 nodes == 0 || isOfUser,
-                "in the simulation of our own node, each seed chooses the size; leave --nodes out,"
-                        + " or add --cluster docker");
+                "for the lab's own node in the simulator, each seed chooses the size; leave --nodes"
+                        + " out, or add --cluster docker");
     }
 
     private SearchOptions options(Subject subject, Path root, Deadline end) {
@@ -335,6 +341,8 @@ public class SimRunCommand implements Callable<Integer>, OptionGroups, InSession
                 result, hasLimit, output == OutputForm.TEXT ? command.getOut() : command.getErr());
         if (output == OutputForm.JSON) {
             SearchReport.printJson(result, command.getOut(), command.getErr());
+        } else {
+            SimOutput.pointToRemedies(command.getOut(), SearchReport.printedOutcome(result));
         }
         return status;
     }

@@ -29,11 +29,12 @@ import java.util.concurrent.Callable;
 @Command(
         name = "score",
         mixinStandardHelpOptions = true,
-        header = "Measure how many planted bugs are found",
+        header = "Measure how many mutants the lab finds",
         description = {
-            "Measure how many planted bugs are found. Also plant some harmless changes, which"
-                    + " must not be reported as bugs. In the table, 'sim s' is simulated seconds;"
-                    + " 'ops' and 'faults' give the size of the shrunk run."
+            "Measure how many mutants the lab finds. A mutant is the lab's own node with a"
+                + " deliberate bug. Some harmless changes are tried too, and must not be reported"
+                + " as bugs. In the table, 'sim s' is simulated seconds; 'ops' and 'faults' give"
+                + " the size of the shrunk run."
         },
         footer = {"Examples:", "  ./raft sim score", "  ./raft sim score --bug C1,L1,mine.json"})
 public class SimScoreCommand implements Callable<Integer> {
@@ -52,14 +53,14 @@ public class SimScoreCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "ID",
             completionCandidates = Candidates.Bugs.class,
-            description = "only these bugs: ids, or JSON files with your own bugs (default: all)")
+            description = "only these mutants: ids, or JSON files with your own (default: all)")
     @Nullable List<String> bugs;
 
     @Option(
             names = "--count",
             defaultValue = "1200",
             paramLabel = "N",
-            description = "maximum number of seeds per bug (default: 1200)")
+            description = "maximum number of seeds per mutant (default: 1200)")
     int count;
 
     @Option(
@@ -67,12 +68,12 @@ public class SimScoreCommand implements Callable<Integer> {
             paramLabel = "DURATION",
             converter = SecondsOption.class,
             defaultValue = "0",
-            description = "real time for all bugs together (default: no limit)")
+            description = "real time for all mutants together (default: no limit)")
     int budget;
 
     @Option(
             names = "--no-shrink",
-            description = "do not shrink the failing runs; saves up to 3 s per bug")
+            description = "do not shrink the failing runs; saves up to 3 s per mutant")
     boolean noShrink;
 
     @Option(

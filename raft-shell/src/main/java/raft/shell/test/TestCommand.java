@@ -15,6 +15,7 @@ import raft.harness.explain.report.Results;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.SideBySideRunResults;
 import raft.harness.judge.Gate;
+import raft.harness.judge.Outcome;
 import raft.harness.plan.FailureRate;
 import raft.harness.plan.RequestedSettings;
 import raft.harness.plan.Scenario;
@@ -290,7 +291,7 @@ public final class TestCommand
                         + " --image");
         require(
                 choice.image() != null || !SystemLoader.OURS.equals(against),
-                "--against cannot compare a store with our own node; run two tests instead");
+                "--against cannot compare a store with the lab's own node; run two tests instead");
         if (against != null) {
             var _ = Subjects.of(choice.against(against), LabFiles.HERE);
         }
@@ -337,7 +338,11 @@ public final class TestCommand
                     results,
                     done == 0 ? FailureRate.UNKNOWN : new FailureRate(1, done + 1));
             if (against != null && !stop.isRequested()) {
-                compare(test, results, against, stop);
+                results = compare(test, results, against, stop);
+            }
+            if (output == OutputForm.TEXT) {
+                SimOutput.pointToRemedies(
+                        spec.commandLine().getOut(), Outcome.of(results.verdict()));
             }
             if (status != ExitStatus.VALID) {
                 return;
@@ -464,8 +469,11 @@ public final class TestCommand
         }
     }
 
-    /** Repeats a run with another system or image, and prints both results in one table. */
-    private void compare(OneTest test, Results first, String other, Stopping stop)
+    /**
+     * Repeats a run with another system or image, and prints both results in one table. Returns the
+     * worse one.
+     */
+    private Results compare(OneTest test, Results first, String other, Stopping stop)
             throws IOException, InterruptedException {
         Choice choice = test.request.subject().choice();
         TestRequest again =
@@ -473,13 +481,15 @@ public final class TestCommand
                         .with(inChosenTime(SubjectOptions.subject(choice.against(other))))
                         .withPlanFile(Path.of(first.run()).resolve(SavedRun.PLAN));
         Results second = run(plan(again, test.settings.seed()), stop);
-        status = ExitStatus.of(SideBySideRunResults.worse(first, second).verdict());
+        Results worse = SideBySideRunResults.worse(first, second);
+        status = ExitStatus.of(worse.verdict());
         printer()
                 .compare(
                         String.valueOf(choice.image() == null ? choice.system() : choice.image()),
                         first,
                         other,
                         second);
+        return worse;
     }
 
     /** Runs the test once. Prints and returns its results. */
@@ -583,7 +593,7 @@ public final class TestCommand
                         SearchListener::machineLoad);
         if (ending.otherCount() > 0) {
             tell(
-                    "the processor was idle, so "
+                    "the CPU was idle, so "
                             + (ending.otherCount() + 1)
                             + " clusters with different seeds ran side by side");
         }

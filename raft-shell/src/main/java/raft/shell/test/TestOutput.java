@@ -100,8 +100,8 @@ record TestOutput(
                 && messages != null
                 && !messages.rulesOff().isEmpty()) {
             caveat =
-                    "The plan names no violation. This pass says nothing about the invariants that"
-                            + " were off: "
+                    "The schedule names no violation. This pass says nothing about the invariants"
+                            + " that were off: "
                             + String.join(", ", messages.rulesOff())
                             + ".";
         }
@@ -111,7 +111,9 @@ record TestOutput(
     /** Prints the last words of a command whose runs of a plan have all passed. */
     void printPassesOfPlan(int runCount) {
         String passes =
-                runCount == 1 ? "One pass of a plan proves" : runCount + " passes of a plan prove";
+                runCount == 1
+                        ? "One pass of a schedule proves"
+                        : runCount + " passes of a schedule prove";
         printCaveats(
                 List.of(
                         passes

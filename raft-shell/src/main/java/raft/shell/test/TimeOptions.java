@@ -16,7 +16,8 @@ final class TimeOptions {
     @Option(
             names = "--virtual-time",
             description =
-                    "simulate time, so that the seed repeats the run" + " (docs/virtual-time.md)")
+                    "run unchanged programs in virtual time, so that the seed repeats the run"
+                            + " (docs/modes.md)")
     void setVirtual(boolean isGiven) {
         if (isGiven) {
             mode = ExecutionMode.SCHEDULED;

@@ -79,7 +79,7 @@ import java.util.stream.Stream;
             "",
             "Examples:",
             "  load 42",
-            "  load latest                 also a run of 'test --virtual-time'",
+            "  load latest                 the newest run, if it was simulated",
             "  load 7 --bug C6 --time-limit 10s",
             "  load --bug L1 --find        the first seed that shows this bug",
             "  load failing.json           a file from 'sim shrink' or 'save'"
@@ -98,7 +98,7 @@ public final class LoadCommand extends Verb {
     @Option(
             names = "--bug",
             paramLabel = "BUG",
-            description = "our node with a planted bug, for example L1")
+            description = "a mutant: the lab's own node with a deliberate bug, for example L1")
     @Nullable String bug;
 
     @Option(names = "--find", description = "try seeds 1 to 500 until one fails")
@@ -419,7 +419,7 @@ public final class LoadCommand extends Verb {
                 + count(decisions, one -> one.act() instanceof Act.Invoke, "operation")
                 + ", "
                 + (faultCount < plannedCount
-                        ? faultCount + " of " + count(plannedCount, "planned fault")
+                        ? faultCount + " of " + count(plannedCount, "scheduled fault")
                         : count(faultCount, "fault"))
                 + ", "
                 + count(decisions, Decision::byHand, "change")

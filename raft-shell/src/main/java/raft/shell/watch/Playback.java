@@ -61,7 +61,7 @@ final class Playback {
             }
             case VIOLATION, WHY -> explain(key == Watch.Key.VIOLATION);
             case PARTITION, KILL, HEAL, MESSAGES ->
-                    answer = List.of("this run is over, and is only played from its files");
+                    answer = List.of("this run is over; you are looking at its recording");
             default -> {
                 return false;
             }

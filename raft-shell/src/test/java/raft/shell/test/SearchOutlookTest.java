@@ -23,19 +23,20 @@ final class SearchOutlookTest {
 
     @Test
     void moreTimeHelpsUntilTheNewsIsOld() {
-        assertThat(SearchReport.outlook(played(60, 100), null, "episode"))
+        assertThat(SearchReport.outlook(played(60, 100), null, "fault sequence"))
                 .isEqualTo(
-                        " More time is likely to help: the search last saw something new in episode"
-                                + " 60 of 100.");
-        assertThat(SearchReport.outlook(played(40, 100), null, "episode"))
+                        " More time is likely to help: the search last saw something new in fault"
+                                + " sequence 60 of 100.");
+        assertThat(SearchReport.outlook(played(40, 100), null, "fault sequence"))
                 .contains("may add little");
     }
 
     @Test
     void fewEpisodesOrAMissingGoalSettleNothing() {
-        assertThat(SearchReport.outlook(played(1, 10), null, "episode")).contains("likely to help");
-        assertThat(SearchReport.outlook(played(1, 100), new Coverage(), "episode"))
+        assertThat(SearchReport.outlook(played(1, 10), null, "fault sequence"))
+                .contains("likely to help");
+        assertThat(SearchReport.outlook(played(1, 100), new Coverage(), "fault sequence"))
                 .contains("likely to help", "goals left");
-        assertThat(SearchReport.outlook(played(0, 0), null, "episode")).isEmpty();
+        assertThat(SearchReport.outlook(played(0, 0), null, "fault sequence")).isEmpty();
     }
 }

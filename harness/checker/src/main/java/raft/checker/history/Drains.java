@@ -107,7 +107,7 @@ final class Drains {
         return in.errorAt(
                 at,
                 "the outcome of this drain is unknown, so it may have taken any element; record"
-                        + " each dequeue by itself");
+                        + " each dequeue separately");
     }
 
     /** Returns the answers of the dequeues. With many queues, each is a pair [key element]. */

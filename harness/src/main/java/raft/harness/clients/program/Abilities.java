@@ -41,7 +41,7 @@ public record Abilities(
     /** Tells the user whether time is virtual or real, and what a seed repeats. */
     public String words() {
         return steps
-                ? "virtual time: a seed repeats the run"
-                : "real time: only the fault plan repeats";
+                ? "in the simulator: a seed repeats the run"
+                : "in real time: only the fault schedule repeats";
     }
 }

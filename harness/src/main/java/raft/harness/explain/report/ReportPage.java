@@ -262,9 +262,8 @@ public final class ReportPage {
                 out,
                 "cluster",
                 switch (test.kind()) {
-                    case DOCKER -> "containers";
-                    case SIM -> "simulated";
-                    default -> test.cluster();
+                    case IMPORT, UNKNOWN -> test.cluster();
+                    default -> test.kind().nodeWords();
                 });
         fact(out, "nodes", test.nodes() == 0 ? "" : Integer.toString(test.nodes()));
         fact(out, "operations", String.format(Locale.ROOT, "%,d", statistics.operations()));
@@ -275,7 +274,7 @@ public final class ReportPage {
                         ? String.format(Locale.ROOT, "%.1f s", statistics.seconds())
                         : "not recorded");
         fact(out, "seed", run.hasSeed() ? Long.toString(test.seed()) : "");
-        fact(out, "planted bug", Strings.nullToEmpty(test.plantedBug()));
+        fact(out, "mutant", Strings.nullToEmpty(test.plantedBug()));
         RunParameters.Source source = run.parameters().source();
         fact(out, "commit", source == null ? "" : source.commit());
         fact(out, "image", Strings.nullToEmpty(test.image()));

@@ -269,6 +269,8 @@ public record RunParameters(
     public String plantedWords() {
         return plantedBug == null
                 ? ""
-                : "This run tested the lab's own node with the planted bug " + plantedBug + ".";
+                : "This run tested the lab's own node with a deliberate bug, the mutant "
+                        + plantedBug
+                        + ".";
     }
 }

@@ -23,7 +23,7 @@ final class ReplayEvidence {
     private static final long MILLI = 1_000_000;
     private static final int FILES_MAX = 2;
     private static final int FRAMES_MAX = 3;
-    private static final String ONLY_SIMULATED = "Only the simulation has shown this: ";
+    private static final String ONLY_SIMULATED = "Only virtual time has shown this: ";
 
     /** These functions only move bytes. */
     private static final Pattern SENDER = Pattern.compile("(?i)_*(?:send|write|flush|call|encode)");
@@ -299,7 +299,7 @@ final class ReplayEvidence {
                 .forEach(one ->
                         all.add(
                                 one.hasFailed()
-                                        ? "The same plan also fails in real time."
+                                        ? "The same schedule also fails in real time."
                                         : passInRealTime()));
         experiments(ReplayExperiment.Kind.REAL_TIME_UNFINISHED)
                 .forEach(_ ->
@@ -349,9 +349,10 @@ final class ReplayEvidence {
     private String passInRealTime() {
         LossSeverity mildest = MildestPowerLoss.of(facts.experiments());
         return ONLY_SIMULATED
-                + "the same plan passed one run in real time"
+                + "the same schedule passed one run in real time"
                 + (mildest == null || mildest == LossSeverity.WHOLE
-                        ? ". It may need rare timing, or the simulation may be wrong."
+                        ? ". It may need rare timing, or virtual time may differ from a real"
+                                + " machine."
                         : ", where the lab tears no write.");
     }
 

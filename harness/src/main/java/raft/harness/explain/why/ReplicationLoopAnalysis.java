@@ -158,7 +158,7 @@ final class ReplicationLoopAnalysis {
                         : evidence.facts().ending(follower, accepted.nanos(), answer.nanos());
         if (accepted != null && ending != null) {
             String lost =
-                    "%s. It keeps rejecting those behind index %d, which it had acknowledged before a restart."
+                    "%s. It keeps rejecting those after index %d, which it had acknowledged before a restart."
                             .formatted(words, lowest);
             return Stream.of(
                     stall.step(
@@ -184,7 +184,7 @@ final class ReplicationLoopAnalysis {
         if (answer.next() == SentMessage.NONE ? answer.index() >= lowest : answer.next() > lowest) {
             return blame(
                     follower,
-                    "%s. It keeps rejecting those behind index %d, and the lab read no earlier index in its answers."
+                    "%s. It keeps rejecting those after index %d, and the lab read no earlier index in its answers."
                             .formatted(words, lowest),
                     shown,
                     SourcePattern.MATCH_CHECK,
@@ -193,7 +193,7 @@ final class ReplicationLoopAnalysis {
         boolean hasHint = answer.next() != SentMessage.NONE || answer.index() != SentMessage.NONE;
         return blame(
                 leader,
-                "%s, but %s keeps sending them behind index %d.%s"
+                "%s, but %s keeps sending them after index %d.%s"
                         .formatted(
                                 words,
                                 leader,

@@ -78,7 +78,7 @@ final class WrongAnswerContext {
                     && skew.nodes().contains(node)
                     && fault.isProven()
                     && fault.mayBeActive(nanos, nanos)) {
-                return "%s's clock was wrong: %s %s.".formatted(node, fault.kind(), change(skew));
+                return "%s's clock was skewed: %s %s.".formatted(node, fault.kind(), change(skew));
             }
         }
         return "";

@@ -94,7 +94,7 @@ final class WrongAppendAnalysis {
             LogEntryId unknown = unknownPrevious(append, append.arrivedNanos(), arrivals);
             if (unknown != null) {
                 String words =
-                        "%s got an append behind %s, which had not reached it, and crashed instead of rejecting it."
+                        "%s got an append after %s, which had not reached it, and crashed instead of rejecting it."
                                 .formatted(node, unknown);
                 return SuspectNodeAction.likely(
                                 node,
@@ -219,7 +219,7 @@ final class WrongAppendAnalysis {
             return null;
         }
         String words =
-                "%s accepted an append behind %s, which had never reached it."
+                "%s accepted an append after %s, which had never reached it."
                         .formatted(node, previous);
         return SuspectNodeAction.likely(
                         node,

@@ -49,7 +49,7 @@ final class EpisodeRateWatch implements AutoCloseable {
     static String objection(double seconds, long begunCount) {
         return begunCount > WATCHED_EPISODES || seconds <= SECONDS_MAX
                 ? ""
-                : "virtual time finished fewer than %d episodes in %d s of processor time"
+                : "virtual time finished fewer than %d fault sequences in %d s of CPU time"
                         .formatted(WATCHED_EPISODES, Math.round(seconds));
     }
 

@@ -79,7 +79,7 @@ public record MissedGoalExplainer(
         }
         return subject.kind().hasPorts()
                 ? "virtual time (docs/virtual-time.md)"
-                : ofProgram("virtual time (docs/programs.md)");
+                : ofProgram("the extension 'steps' (docs/programs.md)");
     }
 
     /** Returns advice that fits only a program of {@code --bin}. */

@@ -89,7 +89,7 @@ final class SavedFailureRechecks {
             SavedFailure saved = SavedFailure.ofKept(kept.playable(name), subject, options);
             if (saved == null) {
                 listener.tell(
-                        "this search cannot play the kept finding %s; use: %s"
+                        "this search cannot replay the kept finding %s; use: %s"
                                 .formatted(name, RepeatCommand.of(kept.file(name))));
             } else {
                 all.put(saved, name);

@@ -120,7 +120,7 @@ final class SearchBudget {
         if (!hasTold && isDue && needed > 0 && seconds > usual.secondsLeft()) {
             hasTold = true;
             notices.accept(
-                    "the nodes are slow, so the search takes about %d min more to play its simple cases; --budget sets a limit"
+                    "the nodes are slow, so the search takes about %d min more to run its simple cases; --budget sets a limit"
                             .formatted(Math.max(1, Math.round(seconds / 60))));
         }
     }

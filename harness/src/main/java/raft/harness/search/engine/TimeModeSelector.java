@@ -280,7 +280,7 @@ final class TimeModeSelector implements AutoCloseable {
             leave("its budget is too short for a trial of virtual time" + HINT);
         } else {
             leaveForGood(
-                    "a short run in virtual time had not ended after %d s of processor time"
+                    "a short run in virtual time had not ended after %d s of CPU time"
                             .formatted(Math.round(trial.cost().totalSeconds())));
         }
     }
@@ -288,8 +288,7 @@ final class TimeModeSelector implements AutoCloseable {
     private static String comparison(TrialCpuCost virtual, TrialCpuCost real) {
         return String.format(
                 Locale.ROOT,
-                "a second of a run costs %.1f s of processor time there, and %.1f s in virtual"
-                        + " time",
+                "a second of a run costs %.1f s of CPU time there, and %.1f s in virtual time",
                 real.rate(),
                 virtual.rate());
     }
@@ -323,7 +322,7 @@ final class TimeModeSelector implements AutoCloseable {
         if (!objection.isEmpty()) {
             leaveForGood(objection);
         } else if (options.isOfNight() && virtualSecondsLeft(clusters.budget()) < 0) {
-            leave("a night also tests parallel threads");
+            leave("a nightly run also tests parallel threads");
         }
     }
 

@@ -185,7 +185,7 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
             time.look(this, agenda.coverage().turnCount());
             time.policy().adjust(this);
             listener.progress(
-                    triage.isConfirming() ? "confirming" : hasStorm() ? "storms" : "start",
+                    triage.isConfirming() ? "confirming" : hasStorm() ? "searching" : "start",
                     progress());
             pool.poll();
             triage.advanceConfirmations(confirmationEnd());

@@ -72,7 +72,7 @@ public record KeptFinding(
         JsonNode faults =
                 UserJson.read(
                                 folder.resolve(isSimulated ? ScenarioFile.NAME : SavedRun.PLAN),
-                                "a fault plan")
+                                "a fault schedule")
                         .tree();
         if (faults.path("recording") instanceof ObjectNode recording) {
             recording.remove(List.of("environment", "replayOf"));

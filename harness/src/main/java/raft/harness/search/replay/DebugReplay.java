@@ -48,7 +48,7 @@ public record DebugReplay(@Nullable String node, @Nullable Duration at, Terminal
         SavedRun saved = source.run();
         if (saved == null) {
             throw new IllegalArgumentException(
-                    "--debug needs the messages of a run; play this file with 'raft replay', and"
+                    "--debug needs the messages of a run; run this file with 'raft replay', and"
                             + " debug the run that this saves");
         }
         Subject subject = source.wasScheduled() ? given.inVirtualTime(listener::tell) : given;

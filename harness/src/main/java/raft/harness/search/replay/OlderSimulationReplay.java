@@ -69,7 +69,7 @@ public record OlderSimulationReplay(
         Scenario near = player.scenario(failed.variation());
         String note =
                 saved.showed().notReproduced()
-                        + " The same scenario fails with the nearby seed "
+                        + " The same test case fails with the nearby seed "
                         + near.options().seed()
                         + ", so that run is used.";
         return new OlderSimulationReplay(saved, near, note, false);
@@ -103,7 +103,7 @@ public record OlderSimulationReplay(
         return result.outcome() == Outcome.VALID
                 ? "The program has changed since the failure was saved: "
                         + change
-                        + ". The scenario and "
+                        + ". The test case and "
                         + tried
                         + " nearby seeds pass."
                 : saved.showed().notReproduced()
@@ -136,7 +136,7 @@ public record OlderSimulationReplay(
             return plain(saved);
         }
         String doubt =
-                "Another version of the simulation saved a failure of this test, and this run does"
+                "Another version of the simulator saved a failure of this test, and this run does"
                         + " not show that it is fixed.";
         if (subject instanceof Programs programs) {
             NodeCode code = programs.runs().code();
@@ -166,10 +166,10 @@ public record OlderSimulationReplay(
     /** Says why a pass does not count as a fix. */
     private static String obstacle(SavedFailure saved, NodeCode code, String change) {
         if (saved.scenarioFile() == null) {
-            return " The run's scenario was not found, and its seed may give other faults today.";
+            return " The run's test case was not found, and its seed may give other faults today.";
         }
         if (!change.isEmpty()) {
-            return " Some of the scenario's faults could not be injected.";
+            return " Some of the test case's faults could not be injected.";
         }
         return code.program() == null
                 ? ""
@@ -206,7 +206,7 @@ public record OlderSimulationReplay(
         Seed seed = saved.seed();
         return saved.scenarioFile() == null || seed == null
                 ? ""
-                : "Seed %d failed in another version of the simulation, so its saved scenario is used: %s (for this version's run, write %s)"
+                : "Seed %d failed in another version of the simulator, so its saved test case is used: %s (for this version's run, write %s)"
                         .formatted(seed.number(), saved.scenarioFile(), Seed.here(seed.number()));
     }
 

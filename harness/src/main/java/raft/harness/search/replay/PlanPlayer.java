@@ -18,7 +18,7 @@ public interface PlanPlayer extends AutoCloseable {
 
     /** Returns the line of progress for the exact run; "" if that run prints its own. */
     default String progress() {
-        return "playing the saved run";
+        return "repeating the saved run";
     }
 
     /** Removes what its runs have left outside their folders. */

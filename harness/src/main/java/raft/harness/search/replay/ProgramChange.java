@@ -195,7 +195,7 @@ public record ProgramChange(State state, List<String> parts) {
             } else if (Files.getLastModifiedTime(file)
                     .toInstant()
                     .isAfter(Files.getLastModifiedTime(saved).toInstant().plus(SAME_COPY))) {
-                return file.getFileName() + " is newer than the scenario";
+                return file.getFileName() + " is newer than the test case";
             }
         }
         return "";

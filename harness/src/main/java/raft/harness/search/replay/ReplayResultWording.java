@@ -64,7 +64,7 @@ public record ReplayResultWording(ReplayResult result) {
     private String change() {
         ProgramChange change = result.baseline.change();
         if (!change.isCertain()) {
-            return "the plan has passed";
+            return "the schedule has passed";
         }
         String first = change.parts().stream().findFirst().orElse("the program");
         if (first.equals(ProgramDigest.OPTIONS)) {
@@ -92,7 +92,7 @@ public record ReplayResultWording(ReplayResult result) {
                     : "the original had no finding to look for";
         }
         if (result.other() != null) {
-            return "another finding has shown, which may be the same mistake";
+            return "another finding has shown, which may be the same bug";
         }
         if (result.passCount() == 0) {
             return "no run could have shown the finding";
@@ -218,9 +218,9 @@ public record ReplayResultWording(ReplayResult result) {
         String now = "on 0 of " + occasions() + " now";
         String plain =
                 before.runs() > 0
-                        ? "The plan failed in %d of %d runs before, and %s."
+                        ? "The schedule failed in %d of %d runs before, and %s."
                                 .formatted(before.failures(), before.runs(), now)
-                        : "The plan failed " + now + ".";
+                        : "The schedule failed " + now + ".";
         int variants = result.evidence().variants();
         return plain
                 + (variants == 0
@@ -269,8 +269,8 @@ public record ReplayResultWording(ReplayResult result) {
                 result.kind() == ReplayResult.Kind.NOT_SHOWN
                         && result.outcome() != Outcome.VIOLATION;
         return isOpen && saved.hasFailed() && saved.isOfOlderScheduler()
-                ? "Another version of the simulation made this plan, so it does not repeat its run."
-                        + " To get a plan that does, search the faulty program again."
+                ? "Another version of the lab made this schedule, so it does not repeat its run. To"
+                        + " get a schedule that does, search the faulty program again."
                 : "";
     }
 

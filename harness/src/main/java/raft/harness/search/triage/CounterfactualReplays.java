@@ -81,10 +81,10 @@ final class CounterfactualReplays {
     private void playInRealTime() throws IOException, InterruptedException {
         var real = new RealTimeConfirmation(finding, pool, Duration.ZERO, _ -> {});
         listener.tell(
-                "playing its plan in real time for up to %d s"
+                "running its schedule in real time for up to %d s"
                         .formatted(Math.round(real.deadline.secondsLeft())));
         while (!real.advance() && !listener.isStopped()) {
-            listener.progress("playing its plan in real time");
+            listener.progress("running its schedule in real time");
             pool.poll();
         }
         pool.abortAll();

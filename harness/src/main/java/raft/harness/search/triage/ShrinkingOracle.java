@@ -149,7 +149,7 @@ final class ShrinkingOracle implements Shrinker.Oracle {
                         EpisodeScript.of(reproduced.run()),
                         ScenarioRunner.Conditions.ofReplay(original),
                         patience,
-                        "confirming the smallest plan");
+                        "confirming the smallest schedule");
         reproduced = whole == null ? null : original.in(whole);
     }
 

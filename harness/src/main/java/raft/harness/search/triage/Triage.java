@@ -372,7 +372,7 @@ public final class Triage {
                 Math.min(
                         room.stretched(Duration.ofSeconds(needed)).toSeconds(),
                         (long) Math.max(1, options.deadline().secondsLeft()));
-        observer.tell("shrinking its plan for up to " + limit + " s; Ctrl-C keeps the finding");
+        observer.tell("shrinking its schedule for up to " + limit + " s; Ctrl-C keeps the finding");
         return new ShrinkingOracle(
                         best,
                         options.usualWorkload(),
@@ -401,7 +401,7 @@ public final class Triage {
         // Fewer faults may lead to a stall that is known, and so lose the new one.
         best = isReported(best) && !causes.areAlike(best, sure) ? sure : best;
         if (isReported(best)) {
-            observer.tell("its smallest plan shows an earlier finding");
+            observer.tell("its smallest schedule shows an earlier finding");
             return null;
         }
         pool.record(best);

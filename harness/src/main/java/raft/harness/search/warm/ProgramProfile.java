@@ -179,7 +179,7 @@ final class ProgramProfile {
         if (clock.isAdjustable()
                 && ++launcherFailures == LAUNCHER_TRIES
                 && !hasStartedWithLauncher) {
-            keepTrueTime("the nodes start only without the launcher");
+            keepTrueTime("the nodes start only without the ptrace shim");
         }
     }
 

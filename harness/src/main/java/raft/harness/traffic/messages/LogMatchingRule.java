@@ -87,7 +87,7 @@ final class LogMatchingRule {
             dialectConfidence.found(
                     Rules.LOG_MATCHING,
                     answer.from,
-                    "%s accepted entries behind an entry of term %d at index %d, which never reached it"
+                    "%s accepted entries after an entry of term %d at index %d, which never reached it"
                             .formatted(answer.from, request.prevTerm, request.prevIndex),
                     List.of(request, answer),
                     RulePrerequisite.LOGS,

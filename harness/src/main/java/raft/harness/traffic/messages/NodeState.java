@@ -421,7 +421,7 @@ public final class NodeState {
                                 + added.term()
                                 + " at index "
                                 + added.index()
-                                + ", behind one of term "
+                                + ", after one of term "
                                 + termBefore
                                 + "; no leader has such a log");
             }

@@ -333,7 +333,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking, Over
     }
 
     void wake(Event.Wake wake) {
-        throw new IllegalStateException("the lab wakes programs only in virtual time:  " + wake);
+        throw new IllegalStateException("the lab wakes programs only in the simulator: " + wake);
     }
 
     final @Nullable ProgramNode find(String name) {

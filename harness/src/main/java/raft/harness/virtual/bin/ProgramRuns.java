@@ -59,7 +59,8 @@ public final class ProgramRuns {
      */
     public ProgramRuns(Program program, Abilities abilities) {
         if (!abilities.steps()) {
-            throw new IllegalArgumentException("the program does not support virtual time");
+            throw new IllegalArgumentException(
+                    "the program does not support the extension 'steps'");
         }
         this.program = program;
         this.files = ProgramFiles.of(program);
@@ -255,7 +256,7 @@ public final class ProgramRuns {
         boolean someAreSlow =
                 network.slowPermille() > 0 && network.slowMaxNanos() > network.maxNanos();
         return String.format(
-                "workload %s, %d nodes, %d planned faults; most messages take up to %.1f ms%s;"
+                "workload %s, %d nodes, %d scheduled faults; most messages take up to %.1f ms%s;"
                         + " %.1f %% are lost, %.1f %% arrive twice",
                 scenario.workload(),
                 scenario.options().nodeCount(),

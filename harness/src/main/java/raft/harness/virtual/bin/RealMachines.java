@@ -86,7 +86,8 @@ final class RealMachines implements Machines {
     @Override
     public String whyNot(FaultAction action) {
         return action instanceof FaultAction.LostWrites
-                ? "with --bin, a power loss needs virtual time; in real time, use --run"
+                ? "with --bin, a power loss needs the simulator (the extension 'steps'); in real"
+                        + " time, use --run"
                 : launchers.values().stream()
                         .map(launcher -> launcher.whyNot(action))
                         .findAny()
@@ -116,7 +117,7 @@ final class RealMachines implements Machines {
             return Findings.all(found);
         } catch (IOException e) {
             return Findings.of(
-                    FaultOutcome.Status.INDETERMINATE, "the launcher failed: " + e.getMessage());
+                    FaultOutcome.Status.INDETERMINATE, "the ptrace shim failed: " + e.getMessage());
         }
     }
 

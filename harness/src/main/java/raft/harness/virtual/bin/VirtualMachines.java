@@ -21,8 +21,8 @@ final class VirtualMachines implements Machines {
                         || action instanceof FaultAction.ClockDrift
                 ? ""
                 : action instanceof FaultAction.Clock
-                        ? "in virtual time, a program's time never goes back"
-                        : "in virtual time, a sync takes no time and never fails";
+                        ? "in the simulator, a program's time never goes back"
+                        : "in the simulator, a sync takes no time and never fails";
     }
 
     @Override

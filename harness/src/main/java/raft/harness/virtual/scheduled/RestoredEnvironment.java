@@ -119,7 +119,7 @@ public final class RestoredEnvironment {
         Instant date = StartDate.parse(saved.date());
         if (date == null) {
             throw new IOException(
-                    "the plan's \"date\" is invalid; undo your edit, or remove that field");
+                    "the schedule's \"date\" is invalid; undo your edit, or remove that field");
         }
         return date;
     }

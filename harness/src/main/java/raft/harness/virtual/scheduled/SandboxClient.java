@@ -45,7 +45,7 @@ public final class SandboxClient {
     private static final String HEADERS = "RAFT_HTTP_HEADERS";
 
     private static final String NO_MACHINE =
-            ", and the engine's Linux cannot run the programs of this machine";
+            ", and the Docker daemon's Linux cannot run the programs of this machine";
 
     /** Compiles a client in Go for the engine's Linux, and returns the program's path. */
     @FunctionalInterface

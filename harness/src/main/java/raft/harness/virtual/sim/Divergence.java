@@ -21,8 +21,8 @@ public final class Divergence {
     /** Describes a replay of a run that another version of the lab saved. */
     public static String ofOtherSimulation() {
         return START
-                + "another version of the simulation saved that one, so use that version of the"
-                + " lab, or search again with 'raft search'.";
+                + "another version of the lab saved that one, so use that version"
+                + ", or search again with 'raft search'.";
     }
 
     /** Describes a replay with the same simulation and the same options. */

@@ -133,7 +133,7 @@ public final class ScenarioFile {
      */
     public static Scenario read(Path file) throws IOException {
         try {
-            UserJson json = UserJson.read(file, "a scenario");
+            UserJson json = UserJson.read(file, "a test case");
             JsonNode tree = completed(FileFormat.SCENARIO.known(json.tree(), file));
             if (tree instanceof ObjectNode older) {
                 older.putIfAbsent(
@@ -143,7 +143,7 @@ public final class ScenarioFile {
             if (FileFormat.of(tree) < OLDEST) {
                 throw new IOException(
                         file
-                                + " is not a scenario of schema "
+                                + " is not a test case of schema "
                                 + OLDEST
                                 + " or later; replay it with the version of the lab that wrote it");
             }
@@ -166,7 +166,7 @@ public final class ScenarioFile {
         } catch (NoSuchFileException e) {
             throw new IOException(file + " does not exist", e);
         } catch (IllegalArgumentException | NullPointerException e) {
-            throw new IOException(file + " is not a scenario: " + e.getMessage(), e);
+            throw new IOException(file + " is not a test case: " + e.getMessage(), e);
         }
     }
 
@@ -177,7 +177,7 @@ public final class ScenarioFile {
      * only failures.
      */
     public static Showed showed(Path file) throws IOException {
-        JsonNode tree = UserJson.read(file, "a scenario").tree();
+        JsonNode tree = UserJson.read(file, "a test case").tree();
         if (FileFormat.of(tree) > OLDEST) {
             JsonNode showed = tree.path("showed");
             JsonNode nodes = showed.path("nodes");
@@ -204,14 +204,14 @@ public final class ScenarioFile {
 
     /** Adds the checksum of the whole tested project to a saved scenario. */
     public static void keepProject(Path file, String checksum) throws IOException {
-        JsonNode tree = UserJson.read(file, "a scenario").tree();
+        JsonNode tree = UserJson.read(file, "a test case").tree();
         tree.withObjectProperty("showed").put("project", checksum);
         FileTools.replace(file, JSON.writeValueAsString(tree) + "\n");
     }
 
     /** Returns what {@link #keepProject} has added, or null. */
     public static @Nullable String project(Path file) throws IOException {
-        return UserJson.read(file, "a scenario").tree().at("/showed/project").stringValue(null);
+        return UserJson.read(file, "a test case").tree().at("/showed/project").stringValue(null);
     }
 
     /** Adds the options that older files lack, with values that keep their runs the same. */

@@ -113,10 +113,10 @@ public record Showed(
 
     /** Says that a replay passed although {@link #isFailureElsewhere}. */
     public String notReproduced() {
-        return "This simulation does not reproduce the failure"
+        return "This version of the simulator does not reproduce the failure"
                 + (rule.isEmpty() ? "" : " (" + rule + ")")
                 + (REAL_TIME.equals(simulation)
                         ? ", because the run was in real time."
-                        : ", and another version of the simulation saved the run.");
+                        : ", and another version saved the run.");
     }
 }

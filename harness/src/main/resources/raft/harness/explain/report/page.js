@@ -28,7 +28,7 @@
         el("td", {}, el("span", { class: "verdict s " + r.verdict }, word(r.verdict))),
         el("td", { "data-l": "cluster" }, r.cluster === "docker" ? "containers" : r.cluster || "–"),
         el("td", { class: "num", "data-l": "nodes" }, r.nodes || "–"),
-        el("td", { "data-l": "faults" }, (r.faults.join(", ") || "none") + (r.plantedBug ? ", planted " + r.plantedBug : "")),
+        el("td", { "data-l": "faults" }, (r.faults.join(", ") || "none") + (r.plantedBug ? ", mutant " + r.plantedBug : "")),
         el("td", { class: "num", "data-l": "operations" }, r.operations < 0 ? "–" : r.operations.toLocaleString("en")),
         el("td", { class: "num", "data-l": "longest outage" }, r.longestUnavailableMillis < 0 ? "–" : (r.longestUnavailableMillis / 1000).toFixed(1) + " s"),
         el("td", { class: "small muted reason" }, r.why.length > 150 ? r.why.slice(0, 150) + "…" : r.why))));

@@ -141,7 +141,7 @@ final class WrongAnswerContextTest {
                         effect);
 
         assertThat(at(4, "n1", jump))
-                .endsWith("n1's clock was wrong: clock-jump had set it back by 60.0 s.");
+                .endsWith("n1's clock was skewed: clock-jump had set it back by 60.0 s.");
         assertThat(at(4, "n2", jump) + at(6, "n1", jump)).doesNotContain("clock");
     }
 }

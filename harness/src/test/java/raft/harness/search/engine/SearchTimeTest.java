@@ -251,7 +251,8 @@ final class SearchTimeTest {
 
     @Test
     void virtualTimeIsLeftOnlyIfItsFirstEpisodesAreVeryDear() {
-        assertThat(EpisodeRateWatch.objection(60, 2)).contains("fewer than 3 episodes in 60 s");
+        assertThat(EpisodeRateWatch.objection(60, 2))
+                .contains("fewer than 3 fault sequences in 60 s");
         assertThat(EpisodeRateWatch.objection(30, 2)).isEmpty();
         assertThat(EpisodeRateWatch.objection(600, 4)).isEmpty();
     }

@@ -165,7 +165,7 @@ final class SeedSearchTest {
         Subject right = TestSubjects.ownNode(null);
         assertThatThrownBy(
                         () -> search(right, options -> options.plan = project.resolve("plan.json")))
-                .hasMessageContaining("play it with 'raft test --plan'");
+                .hasMessageContaining("run it with 'raft test --plan'");
 
         var options = new SearchOptions.Builder(root);
         assertThat(Search.whyNot(right, options.build(right))).isEmpty();

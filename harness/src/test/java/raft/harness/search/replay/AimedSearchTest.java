@@ -231,7 +231,7 @@ final class AimedSearchTest {
         ReplayResult result = replay();
 
         assertThat(new ReplayResultWording(result).lastLine())
-                .isEqualTo("NOT SHOWN: another finding has shown, which may be the same mistake.");
+                .isEqualTo("NOT SHOWN: another finding has shown, which may be the same bug.");
         assertThat(result.outcome().exitStatus()).isEqualTo(1);
         assertThat(nodes.clusters).hasSize(2);
         assertThat(result.origin(result.chief()).episodes())

@@ -393,7 +393,7 @@ one vote per term (§5.2): n3 voted for n2 in term 2, restarted, and then voted 
         scene.accept(scene.append(1, 2, 1, 5, 1, 1, 3));
 
         assertBroken(
-                "log matching (§5.3): n2 accepted entries behind an entry of term 1 at index 5,"
+                "log matching (§5.3): n2 accepted entries after an entry of term 1 at index 5,"
                         + " which never reached it");
     }
 

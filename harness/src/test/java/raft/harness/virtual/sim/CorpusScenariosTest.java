@@ -46,7 +46,7 @@ final class CorpusScenariosTest {
 
     private static void fitsItsExplanation(Path file) throws IOException {
         String words = Files.readString(file.resolveSibling(name(file) + ".md"));
-        String bug = field(words, "planted bug: (\\S+),");
+        String bug = field(words, "(?:planted bug|mutant): (\\S+),");
         String rule = field(words, "rule: (.+)");
         Scenario scenario = ScenarioFile.read(file);
         NodeCode wrong = NodeCode.planted(PlantedBug.named(bug), SOURCES);

@@ -141,7 +141,7 @@ final class SimulationTest {
         Path file = Files.writeString(folder.resolve("bad.json"), "{\"schema\":1}");
         assertThatThrownBy(() -> ScenarioFile.read(file))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("bad.json is not a scenario of schema 2");
+                .hasMessageContaining("bad.json is not a test case of schema 2");
     }
 
     @Test

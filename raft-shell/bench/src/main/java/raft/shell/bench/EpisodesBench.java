@@ -28,8 +28,8 @@ import java.util.concurrent.Callable;
         header = "Compare a search of containers in virtual and in real time",
         mixinStandardHelpOptions = true,
         description =
-                "Search a store in both kinds of time, and count the episodes per minute. The"
-                        + " machine must be idle.",
+                "Search a store in virtual and in real time, and count the fault sequences per"
+                        + " minute. The machine must be idle.",
         footer = {"Example: raft dev bench episodes --system zookeeper --rounds 1"})
 final class EpisodesBench implements Callable<Integer> {
     private static final String REAL = "--no-virtual-time";
@@ -69,7 +69,7 @@ final class EpisodesBench implements Callable<Integer> {
                 rates.computeIfAbsent(time, _ -> new ArrayList<>()).add(rate);
                 out.printf(
                         Locale.ROOT,
-                        "round %d %-17s %5.1f episodes per minute%n",
+                        "round %d %-17s %5.1f fault sequences per minute%n",
                         round,
                         time,
                         rate);

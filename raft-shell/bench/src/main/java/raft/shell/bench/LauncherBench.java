@@ -26,10 +26,10 @@ import java.util.concurrent.Callable;
 /** {@code ./raft dev bench launcher}: what the launcher costs while all clocks are right. */
 @Command(
         name = "launcher",
-        header = "Measure etcd's writes with and without the launcher",
+        header = "Measure etcd's writes with and without the ptrace shim",
         mixinStandardHelpOptions = true,
         description =
-                "Start three members of the installed etcd without the launcher, with it for"
+                "Start three members of the installed etcd without the ptrace shim, with it for"
                     + " clocks, and with it for clocks and syncs. Each round starts all three in"
                     + " turn.",
         footer = {"Example: raft dev bench launcher --quick"})

@@ -44,7 +44,7 @@ record Mistake(
                     MissingNode.getInstance());
 
     /** What a node prints when its mistake takes effect. */
-    static final String WITNESS = "the mistake takes effect";
+    static final String WITNESS = "the mutant takes effect";
 
     /** Takes away the lab's extension, and all names of messages and fields that the lab knows. */
     private static final List<String> DISGUISE =

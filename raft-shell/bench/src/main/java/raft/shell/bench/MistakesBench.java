@@ -46,15 +46,15 @@ import java.util.concurrent.Future;
 /** {@code ./raft dev bench mistakes}: how many mistakes the lab finds in a user's Raft. */
 @Command(
         name = "mistakes",
-        header = "Score the lab on mistakes from public bug reports",
+        header = "Score the lab on mutants from public bug reports",
         mixinStandardHelpOptions = true,
         description =
-                "Put each mistake into examples/raft.py, and search as 'raft search --bin' does,"
+                "Put each mutant into examples/raft.py, and search as 'raft search --bin' does,"
                     + " with one thread. A step keeps only one process busy, so the time is about"
-                    + " the processor time.",
+                    + " the CPU time.",
         footer = {"Example: raft dev bench mistakes U P01"})
 final class MistakesBench implements Callable<Integer> {
-    @Parameters(paramLabel = "ID", description = "only mistakes whose IDs begin like this")
+    @Parameters(paramLabel = "ID", description = "only mutants whose IDs begin like this")
     List<String> prefixes = List.of();
 
     @Option(
@@ -73,7 +73,7 @@ final class MistakesBench implements Callable<Integer> {
     @Option(names = "--seed", paramLabel = "N", description = "the first seed (default: 1)")
     long firstSeed = 1;
 
-    @Option(names = "--jobs", paramLabel = "N", description = "mistakes at a time (default: 1)")
+    @Option(names = "--jobs", paramLabel = "N", description = "mutants at a time (default: 1)")
     int jobs = 1;
 
     @Mixin KeptProjects projects = new KeptProjects();

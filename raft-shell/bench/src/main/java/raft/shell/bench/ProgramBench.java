@@ -75,7 +75,7 @@ public final class ProgramBench {
         for (int round = 0; round < rounds; round++) {
             best = Math.max(best, stepsPerSecond(seconds));
         }
-        progress.accept(String.format("virtual time: %.0f steps a second", best));
+        progress.accept(String.format("simulator: %.0f steps a second", best));
         figures.put("stepsPerSecond", Math.round(best));
         return figures;
     }

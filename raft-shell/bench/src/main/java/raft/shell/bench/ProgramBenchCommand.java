@@ -22,8 +22,8 @@ import java.util.concurrent.Callable;
         mixinStandardHelpOptions = true,
         description =
                 "Run five copies of a small Python program; they exchange messages. Measure"
-                        + " messages per second in real time, and steps per second in virtual"
-                        + " time. In a step, one copy handles one input.",
+                        + " messages per second in real time, and steps per second in the simulator"
+                        + ". In a step, one copy handles one input.",
         footer = {"Example: raft dev bench program --quick"})
 public final class ProgramBenchCommand implements Callable<Integer> {
     @Option(names = "--quick", description = "one short round per measurement; under 30 s in all")

@@ -33,7 +33,7 @@ import java.util.concurrent.Callable;
 /** {@code ./raft dev bench sim}: measures the speed of the simulation. */
 @Command(
         name = "sim",
-        header = "Measure the speed of the simulation",
+        header = "Measure the speed of the simulator",
         mixinStandardHelpOptions = true,
         description =
                 "Measure how many seconds the lab simulates per real second on one core (five"

@@ -30,10 +30,10 @@ import java.util.stream.Stream;
 /** {@code ./raft dev bench storms}: how many mistakes the search finds in Rafts with sockets. */
 @Command(
         name = "storms",
-        header = "Score the search on mistakes in two Rafts with sockets",
+        header = "Score the search on mutants in two Rafts with sockets",
         mixinStandardHelpOptions = true,
         description =
-                "Put each mistake into examples/sockets (S) or into a Raft with threads and TCP"
+                "Put each mutant into examples/sockets (S) or into a Raft with threads and TCP"
                         + " (T), and search with 'raft search --run'. OKS and OKT are correct.",
         footer = {"Example: raft dev bench storms S01 T --slow"})
 final class StormsBench implements Callable<Integer> {

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
         mixinStandardHelpOptions = true,
         description =
                 "Install each version of docs/track-record.md, and run 'raft search' on it without"
-                        + " a plan. Needs root.",
+                        + " a fault schedule. Needs root.",
         footer = {"Example: raft dev bench track-record ratis --replay"})
 final class TrackRecordBench implements Callable<Integer> {
     private static final int REPLAYS_MAX = 3;
@@ -43,7 +43,7 @@ final class TrackRecordBench implements Callable<Integer> {
             description = "only versions whose names begin like this, such as ratis-3.2")
     List<String> prefixes = List.of("");
 
-    @Option(names = "--replay", description = "instead, run the plan of each bug")
+    @Option(names = "--replay", description = "instead, run the fault schedule of each bug")
     boolean replays;
 
     @Option(

@@ -31,8 +31,8 @@ import java.util.function.ToDoubleFunction;
         header = "Compare the search of this lab with that of another version",
         mixinStandardHelpOptions = true,
         description =
-                "Search each project with both labs in turn, and count episodes, kills and changes"
-                    + " of leader per processor minute of the whole command. The machine must be"
+                "Search each project with both labs in turn, and count fault sequences, kills and"
+                    + " changes of leader per CPU minute of the whole command. The machine must be"
                     + " idle.",
         footer = {"Example: raft dev bench versions --against ../old/raft examples/stores/ratis"})
 final class VersionsBench implements Callable<Integer> {
@@ -106,7 +106,7 @@ final class VersionsBench implements Callable<Integer> {
                             + " raft.options");
         }
         Path runs = Files.createTempDirectory("raft-versions");
-        print("project      search         episodes   kills  leader changes");
+        print("project      search        sequences   kills  leader changes");
         for (Path project : projects) {
             compare(project.toRealPath(), Files.createTempDirectory(runs, "project"));
         }

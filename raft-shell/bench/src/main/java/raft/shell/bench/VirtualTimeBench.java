@@ -32,7 +32,8 @@ import java.util.stream.Stream;
         header = "Compare virtual time with real time for --run",
         mixinStandardHelpOptions = true,
         description =
-                "Test each project with a storm in both kinds of time. The machine must be idle.",
+                "Test each project with a random fault schedule, in virtual and in real time. The"
+                        + " machine must be idle.",
         footer = {"Example: raft dev bench virtual-time examples/stores/consul --repeats 10"})
 final class VirtualTimeBench implements Callable<Integer> {
     private static final int LONG_RUN_FACTOR = 10;
@@ -58,7 +59,7 @@ final class VirtualTimeBench implements Callable<Integer> {
             names = "--repeats",
             paramLabel = "N",
             description =
-                    "instead, run one seed N times, every second time on busy processors, and"
+                    "instead, run one seed N times, every second time on busy CPUs, and"
                             + " compare the runs")
     int repeats;
 
@@ -78,7 +79,7 @@ final class VirtualTimeBench implements Callable<Integer> {
         }
         Path runs = Files.createTempDirectory("raft-virtual-time");
         if (repeats <= 0) {
-            print("project    time     length  took  per processor second  lab MB  scheduler MB");
+            print("project    time     length  took        per CPU second  lab MB  scheduler MB");
         }
         for (Path named : projects) {
             Path project = named.toRealPath();

@@ -145,7 +145,7 @@ public record Journey(
                                                         0,
                                                         "a saved session does not name the level of"
                                                             + " its transactions; replay the seed"
-                                                            + " or the scenario")))
+                                                            + " or the test case")))
                         : Judges.ofHistory(Models.narrowest(Models.STORE, functions), BUDGET);
         return Judges.decide(
                         List.of(Judges.SEEN_LIVE, Judges.unlessUnsafe(history)),

@@ -37,7 +37,7 @@ public final class Reenactment {
             if (!reenacted) {
                 return "";
             }
-            return "Another version of the simulation saved this session, so its commands were"
+            return "Another version of the simulator saved this session, so its commands were"
                     + " repeated, and the events differ."
                     + (lost.isEmpty() ? "" : " Not repeated: " + String.join("; ", lost) + ".");
         }

@@ -154,7 +154,7 @@ final class SimAdministration {
     private @Nullable FaultOutcome grow(SimFaults.Change change, String name, Begun start) {
         SimNode node = world.machineNamed(name);
         if (node == null) {
-            return outcome(Status.SKIPPED, "the simulation has no node named " + name);
+            return outcome(Status.SKIPPED, "the simulator has no node named " + name);
         }
         if (start.node == null) {
             Configuration committed = committed();
