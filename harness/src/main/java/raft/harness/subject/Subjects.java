@@ -60,7 +60,7 @@ public final class Subjects {
                                 && (choice.cluster() == null
                                         || (choice.image() != null
                                                 && choice.cluster().isInContainers())),
-                        "--run starts ythe lab's own nodes, so you cannot use it with --bin,"
+                        "--run starts your own nodes, so you cannot use it with --bin,"
                                 + " --compose, --system, --bug, --cluster or --tls");
                 require(
                         choice.diskBytes() == null

@@ -199,7 +199,7 @@ public final class UpCommand extends Verb implements ProjectFile.User {
         ClusterKind named = kind.equals("auto") ? null : ClusterKind.ofLabel(kind);
         require(
                 choice.image() == null || (choice.bug() == null && named != ClusterKind.SIM),
-                "--image runs ythe lab's own node in Docker; leave out --bug and 'sim'");
+                "--image runs your own node in Docker; leave out --bug and 'sim'");
         boolean tuned = spareCount > 0 || leasePercent != null || electionTimeout != null;
         require(
                 choice.bin() == null
