@@ -256,7 +256,7 @@ public final class HistoryReader {
                 case "key" -> key = given;
                 case "value" -> value = given;
                 case "node" -> node = given instanceof Value.Nil ? null : text(in, at, name, given);
-                case "error" -> error = Value.plain(given);
+                case "error" -> error = given instanceof Value.Nil ? null : Value.plain(given);
                 case "term" -> term = wholeNumber(in, at, name, given);
                 case "logIndex" -> logIndex = wholeNumber(in, at, name, given);
                 case "final" -> isFinal = given.equals(new Value.Bool(true));

@@ -47,6 +47,23 @@ class HistoryFilesTest {
                 index, index * 5, process, type, "write", Value.NIL, value, null, null, 0, 0);
     }
 
+    /** The key holds 1, so a comparison with 1 cannot fail. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", ",\"error\":null"})
+    void aNullErrorIsAMissingError(String error) throws IOException {
+        String text =
+                """
+                {"schema":1,"model":"cas-register"}
+                {"process":0,"type":"invoke","f":"write","value":1}
+                {"process":0,"type":"ok","f":"write","value":1}
+                {"process":0,"type":"invoke","f":"cas","value":[1,2]}
+                {"process":0,"type":"fail","f":"cas"%s}
+                """
+                        .formatted(error);
+        assertThat(verdict(Files.writeString(folder.resolve("history.jsonl"), text)))
+                .isInstanceOf(Verdict.Violation.class);
+    }
+
     @Test
     void everyFieldSurvivesWritingAndReading() throws IOException {
         var events =
