@@ -7,7 +7,7 @@
 
   <groupId>raftlab</groupId>
   <artifactId>raftlab</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
   <name>Raft lab</name>
   <url>${release.home}</url>

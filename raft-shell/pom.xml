@@ -7,7 +7,7 @@
   <parent>
     <groupId>raftlab</groupId>
     <artifactId>raftlab</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
   </parent>
   <artifactId>raft-shell</artifactId>
 

@@ -4,7 +4,7 @@
   <parent>
     <groupId>raftlab</groupId>
     <artifactId>raftlab</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
     <relativePath>../..</relativePath>
   </parent>
   <artifactId>errorprone</artifactId>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>raftlab</groupId>
     <artifactId>raftlab</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>raft-checker-junit</artifactId>

@@ -16,7 +16,7 @@ import java.nio.file.Path;
  * an unpacked release; both have the same layout.
  */
 public final class Home {
-    public static final String VERSION = "0.4.0";
+    public static final String VERSION = "0.5.0";
 
     /** Stands for a commit that is not known. */
     public static final String UNKNOWN = "unknown";
