@@ -75,7 +75,7 @@ final class FaultSteps {
             case CUT -> "let them pass again";
             case KILL, STOP, POWER_LOSS -> "start " + nodes + " again";
             case PAUSE -> "resume " + nodes;
-            case RESTART, OTHER -> "end that";
+            case RESTART, OTHER -> "heal that fault";
         };
     }
 

@@ -11,6 +11,7 @@ import raft.harness.explain.report.RepeatCommand;
 import raft.harness.explain.report.RunParameters;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.why.Diagnosis;
+import raft.harness.search.Shrinker;
 import raft.harness.search.kept.Anonymizer;
 import raft.harness.search.kept.KeptFinding;
 import raft.harness.support.files.ShellWords;
@@ -103,7 +104,7 @@ final class FindingMarkdown {
                         diagnosis.situation(),
                         step == null ? "" : step.requirement())
                 .filter(words -> !words.isBlank())
-                .map(this::plain)
+                .map(words -> plain(words.strip()))
                 .forEach(paragraphs::add);
     }
 
@@ -126,8 +127,8 @@ final class FindingMarkdown {
         List<String> steps =
                 new ArrayList<>(
                         List.of(
-                                "Start %d nodes, and let clients read and write. Times count from their first request."
-                                        .formatted(parameters.nodes())));
+                                "Start %s, and let clients read and write. Times count from their first request."
+                                        .formatted(Shrinker.count(parameters.nodes(), "node"))));
         steps.addAll(FaultSteps.of(run));
         paragraphs.add("## Steps");
         paragraphs.add(
