@@ -125,6 +125,7 @@ raftlab.serve(read=lambda node, key: node.ask(key), write=write)
         Commands.Ended test =
                 example("", "--faults partition-one,kill-one,pause-one --time-limit 12s --seed 1");
         assertThat(test.status()).as("%s", test).isZero();
+        assertThat(test.err()).contains("on this machine, in real time");
         JsonNode results = JsonMapper.shared().readTree(test.out());
         CommandRun.assertEachFaultIsProven(results);
         assertThat(SOCKETS.resolve("state-0.jsonl")).doesNotExist();

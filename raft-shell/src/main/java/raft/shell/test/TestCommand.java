@@ -11,6 +11,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 import raft.harness.cluster.ClusterKind;
+import raft.harness.cluster.ExecutionMode;
 import raft.harness.explain.report.Results;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.SideBySideRunResults;
@@ -445,7 +446,9 @@ public final class TestCommand
         }
         Settings settings = settings(request, nextSeed);
         if (program == null) {
-            tell(cluster + ", " + TestOutput.summary(settings));
+            // The subject's words name the other modes.
+            String mode = subject.mode() == ExecutionMode.REAL ? ", in real time" : "";
+            tell(cluster + mode + ", " + TestOutput.summary(settings));
         } else if (settings.hasEarlierFaults()) {
             tell(
                     "this looks like a command that an earlier release printed, so it gets that"
