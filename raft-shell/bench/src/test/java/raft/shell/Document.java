@@ -65,8 +65,9 @@ record Document(String name) {
         return Pattern.compile(pattern).matcher(text).results().map(found -> found.group(1));
     }
 
+    /** Returns the text without its fenced and its indented blocks. */
     private String prose() {
-        return BLOCK.matcher(text()).replaceAll("");
+        return BLOCK.matcher(text()).replaceAll("").replaceAll("(?m)^ {4}.*$", "");
     }
 
     private String text() {

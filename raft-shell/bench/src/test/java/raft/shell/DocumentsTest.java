@@ -88,6 +88,17 @@ final class DocumentsTest {
         assertThat(page.links()).filteredOn(link -> !leadsSomewhere(page, link)).isEmpty();
     }
 
+    /** The course and the track record list their own pages. */
+    @Test
+    void theIndexListsEveryPage() throws IOException {
+        List<String> links = new Document("docs/README.md").links();
+        assertThat(Document.all())
+                .map(Document::name)
+                .filteredOn(name -> name.matches("docs/(?!README|course/\\d|bugs/).*"))
+                .filteredOn(name -> !links.contains(name.substring("docs/".length())))
+                .isEmpty();
+    }
+
     @Test
     void callsAreFoundInBlocksScriptsAndSentences() {
         assertThat(calls(new Document("docs/shell.md")))
@@ -161,7 +172,9 @@ final class DocumentsTest {
     }
 
     private static boolean beginsWithVerb(String line) {
-        return SHELL.getSubcommands().containsKey(line.split(" ", -1)[0]);
+        // bash has a command "source" too.
+        return SHELL.getSubcommands().containsKey(line.split(" ", -1)[0])
+                && !line.startsWith("source <(");
     }
 
     private static List<String> problems(Call call) {
