@@ -205,8 +205,9 @@ final class EnvironmentPage {
                                             + " lose its last lines of output."),
                             new Variable(
                                     "PYTHONPATH",
-                                    "Without `--image`, the lab adds a folder with its hook for"
-                                            + " Python before your own folders."),
+                                    "Without `--image`, the lab puts one folder before your own. A"
+                                        + " module in it lets the lab print a Python node's stack"
+                                        + " traces, and start pdb."),
                             new Variable(
                                     "HOME USER LOGNAME",
                                     "Under `sudo`, the values of your own account instead of"

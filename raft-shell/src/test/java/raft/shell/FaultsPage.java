@@ -25,8 +25,8 @@ final class FaultsPage {
             This page lists every kind of fault with its parameters, by family, and then the [presets](#presets).
             [Faults](../faults.md) explains how to choose them, and which of them work with your nodes.
 
-            * `--faults` takes the name of a kind, of a preset, or of a whole family. A kind with † is not included in its family's name, so you must name the kind.
-            * Only a [fault schedule](../plans.md#parameters) can set a parameter, and the default applies if it does not. With `--faults`, the seed chooses the values.
+            * `--faults` takes the name of a kind, of a preset, or of a whole family. A kind with † is left out if you name only its family.
+            * Only a [fault schedule](../plans.md#parameters) can set a parameter. A parameter that the schedule leaves out has its default. With `--faults`, the seed chooses the values.
             * When a fault ends, the lab heals it: for example, it restores the links, or starts the killed nodes again.
             * Minorities and majorities count the voters of the committed configuration.
             """;
@@ -37,7 +37,7 @@ final class FaultsPage {
             ## Presets
 
             A preset is a fixed sequence of faults. Each one aims at a bug that needs an order of events which random faults rarely produce.
-            You can always name a preset in `--faults`. The last column says which other value of `--faults` can bring it into a run.
+            You can always name a preset in `--faults`. A run may also get the preset if `--faults` names the families in the last column.
             """;
 
     private FaultsPage() {}

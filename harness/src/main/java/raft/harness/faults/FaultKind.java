@@ -530,8 +530,9 @@ public enum FaultKind {
             (faultTargets, number) ->
                     new FaultAction.CutFile(faultTargets.first(), Math.toIntExact(number))),
     DISK_FILE_OLD(
-            "One node is killed, and restarts with a slightly older copy of one of its files. A"
-                    + " node cannot notice this alone, so few stores promise to survive it.",
+            "One node is killed, and restarts with a slightly older copy of one of its files. The"
+                + " node cannot tell from its own files that data is missing, so few stores promise"
+                + " to survive this fault.",
             Family.DISK,
             Target.ANY,
             true,
@@ -539,7 +540,8 @@ public enum FaultKind {
 
     // ---- For storms. ----
     PARTITION_BARE_MAJORITY(
-            "The largest minority is cut off until the other nodes accept a write.",
+            "The largest possible minority is cut off. The fault ends when the remaining majority"
+                    + " has accepted a write.",
             Family.PARTITION,
             Target.ANY,
             true,
@@ -678,8 +680,8 @@ public enum FaultKind {
             (faultTargets, number) ->
                     new FaultAction.HeldThreads(faultTargets.order(), Math.toIntExact(number))),
     DISK_HANG_BACKGROUND(
-            "Like `disk-hang`, but the lab starts to count only when the node creates,"
-                    + " renames or deletes a file, as it does for a snapshot or a compaction.",
+            "Like `disk-hang`, but aimed at a snapshot or a compaction: nothing blocks until the"
+                    + " node next creates, renames or deletes a file.",
             Family.DISK,
             Target.ANY,
             true,
@@ -702,8 +704,8 @@ public enum FaultKind {
                     new FaultAction.HangingDisk(
                             faultTargets.first(), Math.toIntExact(number), true)),
     DISK_WRITES_FAIL(
-            "Each write of one node to a file fails with EIO, while syncs succeed. The node"
-                    + " is allowed to exit.",
+            "On one node, every write to a file fails with EIO, while syncs succeed. If the node"
+                    + " then exits, that is not a violation.",
             Family.DISK,
             Target.ANY,
             true,

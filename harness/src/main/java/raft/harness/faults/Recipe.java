@@ -37,9 +37,9 @@ public enum Recipe {
             step(FaultKind.KILL_LEADER, "time", 0, "time", 60),
             step(FaultKind.KILL_ALL, "leader-elected", 0, "time", 15)),
     KILL_POWER_AFTER_WRITE(
-            "All nodes lose power right after a client learns that its write succeeded."
-                    + " With other nodes than the lab's own, the family `kill` may not include"
-                    + " this preset, so name it.",
+            "All nodes lose power right after a client learns that its write succeeded. To be sure"
+                + " that your own nodes get this preset, name it in `--faults`; `kill` alone may"
+                + " leave it out.",
             Family.KILL,
             step(FaultKind.DISK_LOST_WRITES_ALL, "write-acknowledged", 0, "time", 15)),
     PAUSE_STALE_LEADER(

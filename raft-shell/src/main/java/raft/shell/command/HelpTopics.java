@@ -83,11 +83,12 @@ public final class HelpTopics {
             lines.add(line.toString());
         }
         lines.add("  'test --faults' takes a list of kinds, presets or families, 'all' or 'none'.");
-        lines.add("  'storm' is a random fault schedule for the whole run; name nothing else.");
+        lines.add("  'storm' is a random fault schedule for the whole run; use it alone.");
         lines.add(
                 "  * marks a kind that runs only if you name it; naming its family is not enough");
         lines.add("  + marks a preset: a fixed sequence of faults");
-        lines.add("  ++ marks a preset that you must name; with --bin, its family is enough");
+        lines.add(
+                "  ++ marks a preset that its family includes only with --bin; otherwise name it");
         return lines;
     }
 

@@ -85,7 +85,7 @@ public final class ClientCommand implements Callable<Integer> {
             paramLabel = "ID=HOST:PORT",
             description =
                     "the nodes' client addresses, separated by commas (required); the client"
-                            + " contacts only these nodes, so one must be the leader")
+                            + " contacts only these nodes, so the list must include the leader")
     private List<String> endpoints = List.of();
 
     @Option(

@@ -242,8 +242,8 @@ public final class NodeFaultCommands {
                 "  log-end          one bit of the log's last record changes",
                 "  log-end BYTES    the log's last BYTES become zeros",
                 "  log-missing      the log is deleted",
-                "  file-cut [BYTES] a file of another store loses its end (default: 300)",
-                "  file-old         a file of another store is replaced by an older copy",
+                "  file-cut [BYTES] a file of your store loses its end (default: 300 bytes)",
+                "  file-old         a file of your store is replaced by an older copy",
                 "",
                 "After 'power', the node is down until you 'start' it. The faults bit-flip, log-end"
                         + " and log-missing kill the node, damage its log, and start it again.",

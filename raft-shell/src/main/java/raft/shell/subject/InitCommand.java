@@ -40,9 +40,11 @@ import java.util.stream.Collectors;
                 "Write raft.options and a client into the current folder, for you to complete. The"
                     + " options are guessed from a Compose file, the commands in a README or"
                     + " script, or the main program; none of your code is run. The client of a gRPC"
-                    + " service is drafted from its .proto file. A solution to MIT's Raft lab needs"
-                    + " nothing more. After a run whose messages the lab did not understand, draft"
-                    + " raft.names. Existing files stay as they are.",
+                    + " service is drafted from its .proto file. A solution to MIT's Raft lab gets"
+                    + " complete options, and needs no client. If the lab did not understand the"
+                    + " nodes' messages in the latest run, this command also drafts raft.names,"
+                    + " which maps their fields to the Raft paper's. Existing files stay as they"
+                    + " are.",
         footer = {
             "Examples:",
             "  raft init",

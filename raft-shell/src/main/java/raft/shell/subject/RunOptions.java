@@ -80,8 +80,8 @@ public class RunOptions {
             names = "--data",
             paramLabel = "DIR",
             description =
-                    "with --compose or --run: where a node keeps its files, if not in a volume or"
-                            + " your project")
+                    "with --compose or --run: the folder of a node's files; needed only if it is"
+                            + " outside the node's volumes and your project")
     @Nullable String data;
 
     @Option(

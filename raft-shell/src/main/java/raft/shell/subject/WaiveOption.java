@@ -17,8 +17,8 @@ public final class WaiveOption {
             paramLabel = "GUARANTEES",
             converter = Reader.class,
             description =
-                    "what your store does not guarantee yet: fresh-reads, progress, durability (no"
-                            + " node restarts), or wrong-clocks (no clock skew, for leases)")
+                    "guarantees that the lab should not test: fresh-reads, progress, durability"
+                            + " (the lab restarts no node), or wrong-clocks (it skews no clock)")
     private List<Promise> promises = List.of();
 
     /** Reads one promise. */

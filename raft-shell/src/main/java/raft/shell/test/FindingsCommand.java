@@ -186,7 +186,7 @@ public final class FindingsCommand implements Callable<Integer> {
     @Command(
             name = "keep",
             mixinStandardHelpOptions = true,
-            description = "Keep a finding as a regression test, or end its acceptance",
+            description = "Keep a finding as a regression test; also undoes 'accept'",
             footer = "Example: raft findings keep latest")
     static final class Keep extends OfFinding {
         @Override

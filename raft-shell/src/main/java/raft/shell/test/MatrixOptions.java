@@ -77,7 +77,7 @@ final class MatrixOptions {
             split = ",",
             defaultValue = "3,5",
             paramLabel = "N",
-            description = "cluster sizes (default: the search chooses; otherwise 3,5)")
+            description = "cluster sizes (default: 3,5 for tests; a search chooses its own)")
     private List<Integer> nodes = List.of(3, 5);
 
     @Option(

@@ -30,7 +30,7 @@ import java.util.concurrent.Callable;
 @Command(
         name = "shrink",
         mixinStandardHelpOptions = true,
-        description = "Make a failing run smaller and save it",
+        description = "Make a failing run of the simulator smaller, and save it",
         footer = {"Example: raft sim shrink 8 --bug M1"})
 final class SimShrinkCommand implements Callable<Integer> {
     @Mixin ChosenRun chosen = new ChosenRun();

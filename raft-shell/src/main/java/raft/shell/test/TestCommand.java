@@ -111,7 +111,8 @@ public final class TestCommand
             paramLabel = "N",
             converter = MaelstromOptions.Nodes.Reader.class,
             description =
-                    "cluster size, 1 to 9 (default: 5); a search ignores --size in raft.options")
+                    "cluster size, 1 to 9 (default: 5); in raft.options, write --size instead if a"
+                            + " search should still choose its own sizes")
     MaelstromOptions.@Nullable Nodes givenNodes;
 
     @Option(
