@@ -53,7 +53,7 @@ final class ChosenRun implements InSession {
             completionCandidates = Candidates.Bugs.class,
             description =
                     "a mutant of the lab's own node: an id such as L1, or a JSON file with your own"
-                            + " deliberate bug (docs/runs.md)")
+                            + " deliberate bug (docs/simulator.md)")
     @Nullable String bug;
 
     @Option(

@@ -80,7 +80,7 @@ public class SimRunCommand implements Callable<Integer>, OptionGroups, InSession
     @Option(
             names = "--no-shrink",
             description =
-                    "do not shrink failures; saves up to two minutes for each kind of failure")
+                    "do not shrink failures; saves up to three minutes for each kind of failure")
     boolean noShrink;
 
     @Option(
