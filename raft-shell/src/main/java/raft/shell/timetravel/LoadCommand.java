@@ -71,7 +71,7 @@ import java.util.stream.Stream;
 /** {@code load}: opens a simulated run, so that the user can step forwards and back in it. */
 @Command(
         name = "load",
-        description = "Open a simulated run, so that you can step forwards and back in it.",
+        description = "Step through a run from the simulator or from virtual time.",
         footer = {
             "",
             "A seed gives the same run as './raft sim replay SEED'.",
@@ -79,7 +79,7 @@ import java.util.stream.Stream;
             "",
             "Examples:",
             "  load 42",
-            "  load latest                 the newest run, if it was simulated",
+            "  load latest                 the newest run, unless it ran in real time",
             "  load 7 --bug C6 --time-limit 10s",
             "  load --bug L1 --find        the first seed that shows this bug",
             "  load failing.json           a file from 'sim shrink' or 'save'"
