@@ -140,7 +140,7 @@ class Raft(Raft):
 
         assertThat(test(words)).as(out + "\n" + err).isZero();
         assertThat(err.toString())
-                .startsWith("1 process of store.py, real time:")
+                .startsWith("1 process of store.py, in real time:")
                 .contains("need several nodes and are left out: partition");
         assertThat(out.toString()).contains("VALID:").doesNotContain("raft search");
         // Maelstrom numbers its nodes from 0.
