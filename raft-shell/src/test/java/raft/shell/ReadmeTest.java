@@ -40,6 +40,8 @@ final class ReadmeTest extends InAClone {
     private static final String BREAK = "sed -i.bak '/self.vote = sender/{n;d;}' node.py";
     private static final String FIND = "../raft search --fail-fast";
     private static final String DEBUG = "../raft replay --debug";
+    private static final String KEEP = "../raft findings keep";
+    private static final String GATE = "../raft replay raft-findings";
     private static final String FIX = "mv node.py.bak node.py && ../raft replay";
 
     /** It would run this test again. */
@@ -55,11 +57,17 @@ final class ReadmeTest extends InAClone {
                         .filter(line -> line.contains("./raft"))
                         .map(line -> line.replaceAll("^\\$ | +# .*", ""));
         assertThat(printed.filter(line -> !ONLY_PARSED.contains(line)))
-                .containsExactlyInAnyOrder(FIRST, FIND, DEBUG, FIX);
+                .containsExactlyInAnyOrder(FIRST, FIND, DEBUG, KEEP, FIX, GATE);
         assertThat(CommandRun.HOME.resolve("README.md")).content().contains(COPY, BREAK);
         assertThat(CommandRun.HOME.resolve("docs/programs.md"))
                 .content()
                 .contains(STORE, RAFT, SEARCH);
+    }
+
+    @Test
+    void theReadmeIsShort() throws IOException {
+        assertThat(Files.readString(CommandRun.HOME.resolve("README.md")).split("\\s+", -1))
+                .hasSizeLessThan(1_000);
     }
 
     @Test
@@ -107,7 +115,10 @@ final class ReadmeTest extends InAClone {
                 .contains("voted for", "datagram_received()");
         assertThat(run("cd my-raft && echo quit | script -qec '" + DEBUG + "' /dev/null", 0))
                 .contains("datagram_received()", "(Pdb)");
+        assertThat(run("cd my-raft && " + KEEP, 0)).contains("raft-findings/");
+        assertThat(run("cd my-raft && " + GATE, 1)).contains("CAME BACK");
         assertThat(run("cd my-raft && " + FIX, 0)).contains("FIXED: node.py has changed");
+        assertThat(run("cd my-raft && " + GATE, 0)).contains("FIXED");
     }
 
     @Test
