@@ -17,6 +17,7 @@ import raft.shell.live.Session;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -152,7 +153,7 @@ final class CommandsPage {
                                         .map(spec::findOption)
                                         .filter(Objects::nonNull)
                                         .toList()));
-        return groups;
+        return Collections.unmodifiableMap(groups);
     }
 
     private void addTable(String subject, List<String> rows) {
