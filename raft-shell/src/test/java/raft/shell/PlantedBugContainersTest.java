@@ -71,13 +71,19 @@ final class PlantedBugContainersTest {
             browser.find("#search").sendKeys("f:read", Keys.ENTER);
             browser.until("/^1 of /.test(document.getElementById('matches').textContent)");
             assertThat(browser.text("#selected")).contains("read");
+            // A contradiction may end with a cas, so choose its last read.
+            long read =
+                    Math.round(
+                            browser.number(
+                                    "raft.accused.findLast(i => raft.matches().some(n =>"
+                                            + " raft.indexOf(n) === i))"));
 
             // The failing operation, and what the nodes logged around it.
             browser.find("#failing").click();
             browser.until("raft.view.to - raft.view.from < " + whole);
             // A read may be narrower than a pixel, so zoom in before the click.
-            browser.value("raft.zoomTo(raft.accused.at(-1))");
-            browser.clickOperation("raft.accused.at(-1)");
+            browser.value("raft.zoomTo(" + read + ")");
+            browser.clickOperation(String.valueOf(read));
             assertThat(browser.text("#selected"))
                     .contains("part of the contradiction")
                     .contains("read");
