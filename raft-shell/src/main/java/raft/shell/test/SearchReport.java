@@ -180,6 +180,7 @@ final class SearchReport {
                             + ShellWords.lab("test --faults none")
                             + workload
                             + search.nodes().words());
+            SimOutput.pointToRemedies(out, Outcome.INSUFFICIENT_EVIDENCE);
         }
         out.println("Saved in " + ShortPath.of(result.folder().path()));
         String outlook = outlook(result.episodes(), result.totals().coverage(), "run").strip();
@@ -187,13 +188,6 @@ final class SearchReport {
             say(out, "", outlook);
         }
         out.flush();
-    }
-
-    /** The simulator's search also says "not enough evidence" if an operation never succeeded. */
-    static Outcome printedOutcome(SearchResult result) {
-        return result.clusters() == null && !result.neverSucceeded().isEmpty()
-                ? Outcome.INSUFFICIENT_EVIDENCE
-                : result.outcome();
     }
 
     /** Prints a line of JSON for each finding, and a last one for the whole search. */

@@ -342,7 +342,7 @@ public class SimRunCommand implements Callable<Integer>, OptionGroups, InSession
         if (output == OutputForm.JSON) {
             SearchReport.printJson(result, command.getOut(), command.getErr());
         } else {
-            SimOutput.pointToRemedies(command.getOut(), SearchReport.printedOutcome(result));
+            SimOutput.pointToRemedies(command.getOut(), result.outcome());
         }
         return status;
     }
