@@ -137,13 +137,14 @@ final class RegisterTransactionsTest {
 
     @Test
     void aSearchThatItsBudgetEndsFindsNoAnomalyAndClaimsNoMore() throws IOException {
-        String check = "check --memory 4m --model serializable " + hard();
+        String check = "check --memory 1m --model serializable " + hard();
 
         Commands.Ended ended = run(check);
         assertThat(ended.status()).isZero();
         assertThat(ended.out().lines().findFirst().orElseThrow())
                 .contains(": no anomaly found (1200 operations")
                 .endsWith(": not shown to be serializable");
+        assertThat(ended.out()).contains("the memory budget ended");
         assertThat(json(check).path("incomplete").asBoolean()).isTrue();
         assertThat(json(check + " --show-order").path("incomplete").asBoolean()).isTrue();
     }
