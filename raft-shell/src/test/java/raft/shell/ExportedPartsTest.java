@@ -2,6 +2,7 @@ package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -11,6 +12,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+
+import raft.testing.Size;
 
 import java.io.IOException;
 import java.io.StringWriter;
@@ -22,13 +25,14 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /** What {@code check} says about an exported history, or about a part of it. */
+@Tag("sized")
 final class ExportedPartsTest {
     private static final List<String> FORMATS = List.of("jsonl", "edn", "jepsen-log", "porcupine");
     private static final int VALID = 0;
     private static final int VIOLATION = 1;
     private static final int INCONCLUSIVE = 2;
     private static final String PART = "The file is a part of a history";
-    private static final int FILTERS = Integer.getInteger("raft.export.filters", 6);
+    private static final int FILTERS = Integer.getInteger("raft.export.filters", Size.of(1, 6));
 
     @TempDir private Path folder;
 

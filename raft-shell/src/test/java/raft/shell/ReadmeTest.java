@@ -76,6 +76,7 @@ final class ReadmeTest extends InAClone {
     }
 
     @Test
+    @Tag("slow")
     void thePlantedBugIsFoundAndExplained() throws Exception {
         assertThat(run(BUG, 1)).contains("VIOLATION");
         assertThat(run(WHY, 1)).contains("partition-leader-alone", "as leader");

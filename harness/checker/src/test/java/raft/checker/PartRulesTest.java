@@ -2,6 +2,7 @@ package raft.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -13,16 +14,18 @@ import raft.checker.history.HistoryPart;
 import raft.checker.model.Model;
 import raft.checker.model.Models;
 import raft.checker.model.Samples;
+import raft.testing.Size;
 
 import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
 
 /** Any selection of operations from a valid history, also with values that are written twice. */
+@Tag("sized")
 final class PartRulesTest {
     private static final HistoryHeader HEADER =
             new HistoryHeader(HistoryHeader.SCHEMA, "", "", "", List.of(), 0);
-    private static final int SEEDS = Integer.getInteger("raft.parts.seeds", 2000);
+    private static final int SEEDS = Integer.getInteger("raft.parts.seeds", Size.of(400, 2000));
 
     @ParameterizedTest
     @MethodSource("raft.checker.model.Samples#models")

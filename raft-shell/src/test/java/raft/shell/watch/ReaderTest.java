@@ -2,6 +2,7 @@ package raft.shell.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ final class ReaderTest {
     }
 
     @Test
+    @Tag("slow")
     void faultsAndElectionsStayOnTheScreenUntilTheUserGoesBack() throws Exception {
         try (Session session = new Session(folder, _ -> {})) {
             PrintWriter nowhere = new PrintWriter(new StringWriter());

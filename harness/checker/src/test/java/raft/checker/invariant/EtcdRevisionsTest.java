@@ -2,6 +2,7 @@ package raft.checker.invariant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import raft.checker.Budget;
@@ -22,6 +23,7 @@ import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.Value;
 import raft.checker.model.Invariant;
 import raft.checker.model.Model;
+import raft.testing.Size;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,8 +34,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Compares the replay of revisions with a search through all orders of a naive etcd. */
+@Tag("sized")
 class EtcdRevisionsTest {
-    private static final int SEEDS = 6_000;
+    private static final int SEEDS = Size.of(600, 6_000);
     private static final Store EMPTY = new Store(List.of(Map.of()));
     private static final Model NAIVE =
             Model.of(

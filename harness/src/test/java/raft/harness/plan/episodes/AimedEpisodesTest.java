@@ -2,6 +2,7 @@ package raft.harness.plan.episodes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -210,6 +211,7 @@ final class AimedEpisodesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5})
+    @Tag("slow")
     void anyEpisodeCanBeTheSavedOne(int size) {
         List<String> members = IntStream.rangeClosed(1, size).mapToObj(i -> "n" + i).toList();
         var cluster =

@@ -3,6 +3,7 @@ package raft.harness.search.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,6 +61,7 @@ final class SeedSearchTest {
     }
 
     @Test
+    @Tag("slow")
     void seedsThatFailAlikeAreOneFindingWithAShrunkRun() throws Exception {
         SearchResult result = search(node(BUG), options -> options.shrinking = Duration.ofHours(1));
 

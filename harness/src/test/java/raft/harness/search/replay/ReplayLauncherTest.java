@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -93,6 +94,7 @@ final class ReplayLauncherTest {
     }
 
     @Test
+    @Tag("slow")
     void aFixNeedsAllItsRunsAndKeepsOnlyTheFirst() throws Exception {
         ReplayResult result = replay(node("B1"), copyOf(ScenarioFile.NAME));
 
