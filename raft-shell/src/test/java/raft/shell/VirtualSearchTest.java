@@ -84,11 +84,12 @@ final class VirtualSearchTest extends ThreadsProject {
                 .contains("the search uses real time", "No violation");
     }
 
+    /** With a small budget, a slow machine would not make the trial a second time. */
     @Test
     @Tag("nightly")
     void aProgramThatDoesNotRepeatIsSearchedInRealTime() throws Exception {
         edit(MAIN, MAIN + "    random.seed(open('/proc/interrupts').read() + sys.argv[1])\n");
-        assertThat(run(0, "search --count 1 --time-limit 1s"))
+        assertThat(run(0, "search --count 1 --time-limit 1s --budget 1h"))
                 .contains("the search uses real time", "The first different");
     }
 
