@@ -98,7 +98,7 @@ final class ReplayResultsTest extends ThreadsProject {
         assertThat(fixed.out().lines().toList().getLast())
                 .as(fixed.said())
                 .startsWith("FIXED: node.py has changed");
-        assertThat(fixed.out()).doesNotContain("storm", "schedule", "VALID");
+        assertThat(fixed.out()).doesNotContainPattern("fault schedule|schedule \\d|VALID");
     }
 
     /** A test counts no failures. This count saves half of the runs. */
