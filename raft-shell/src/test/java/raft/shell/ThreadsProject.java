@@ -57,8 +57,7 @@ abstract class ThreadsProject {
 
     String run(int status, String line, String... more) throws Exception {
         CommandRun command = start(line, more);
-        // A search with its experiments takes two minutes even on an idle machine.
-        assertThat(command.awaitEnd(10)).as(command.said()).isEqualTo(status);
+        assertThat(command.awaitEnd()).as(command.said()).isEqualTo(status);
         return command.said().replaceAll("\\s+", " ");
     }
 }
