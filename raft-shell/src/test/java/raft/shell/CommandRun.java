@@ -28,9 +28,10 @@ import java.util.stream.Stream;
 /** Runs {@code ./raft} in a separate process. The results go into the test's folder. */
 final class CommandRun {
     static final Path HOME = Path.of("..").toAbsolutePath().normalize();
+    private static final long PATIENCE_MINUTES = 3;
 
     /** A search with its shrinking and its experiments can take four minutes on any machine. */
-    private static final long PATIENCE_MINUTES = 10;
+    static final long SEARCH_MINUTES = 10;
 
     private final Path folder;
     private final Process process;
@@ -298,7 +299,7 @@ final class CommandRun {
         }
     }
 
-    /** Waits until a condition is true. Fails after ten minutes or if the process ends. */
+    /** Waits until a condition is true. Fails after three minutes or if the process ends. */
     void await(String what, BooleanSupplier condition) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(PATIENCE_MINUTES);
         while (!condition.getAsBoolean()) {

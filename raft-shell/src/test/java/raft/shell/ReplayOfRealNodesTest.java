@@ -43,7 +43,9 @@ final class ReplayOfRealNodesTest {
 
     private String run(int status, List<String> words) throws Exception {
         CommandRun command = CommandRun.start(project, project, List.of(), words);
-        assertThat(command.awaitEnd()).as(command.said()).isEqualTo(status);
+        assertThat(command.awaitEnd(CommandRun.SEARCH_MINUTES))
+                .as(command.said())
+                .isEqualTo(status);
         return command.out();
     }
 

@@ -94,11 +94,11 @@ final class ReplayResultsTest extends ThreadsProject {
         edit(wrong, right);
         countAsFrequent(found);
         CommandRun fixed = start("replay", found.toString());
-        assertThat(fixed.awaitEnd()).as(fixed.said()).isZero();
+        assertThat(fixed.awaitEnd(CommandRun.SEARCH_MINUTES)).as(fixed.said()).isZero();
         assertThat(fixed.out().lines().toList().getLast())
                 .as(fixed.said())
                 .startsWith("FIXED: node.py has changed");
-        assertThat(fixed.out()).doesNotContainPattern("fault schedule|schedule \\d|VALID");
+        assertThat(fixed.out()).doesNotContainPattern("storm|fault schedule|schedule \\d|VALID");
     }
 
     /** A test counts no failures. This count saves half of the runs. */
@@ -113,7 +113,9 @@ final class ReplayResultsTest extends ThreadsProject {
 
     private JsonNode replay(int status, Path run) throws Exception {
         CommandRun command = start("replay --output json", run.toString());
-        assertThat(command.awaitEnd()).as(command.said()).isEqualTo(status);
+        assertThat(command.awaitEnd(CommandRun.SEARCH_MINUTES))
+                .as(command.said())
+                .isEqualTo(status);
         return JsonMapper.shared().readTree(command.out());
     }
 }

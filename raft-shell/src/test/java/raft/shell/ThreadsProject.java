@@ -57,7 +57,9 @@ abstract class ThreadsProject {
 
     String run(int status, String line, String... more) throws Exception {
         CommandRun command = start(line, more);
-        assertThat(command.awaitEnd()).as(command.said()).isEqualTo(status);
+        assertThat(command.awaitEnd(CommandRun.SEARCH_MINUTES))
+                .as(command.said())
+                .isEqualTo(status);
         return command.said().replaceAll("\\s+", " ");
     }
 }
