@@ -45,6 +45,7 @@ public class Client {
     Program program(Path scratch) throws IOException {
         Path source = Files.writeString(scratch.resolve("Client.java"), CLIENT);
         String java = Path.of(System.getProperty("java.home"), "bin/java").toString();
-        return Kits.around(Kits.client(java + " -cp none/* " + source), scratch);
+        Program client = Kits.around(Kits.client(java + " -cp none/* " + source), scratch);
+        return ClientCompiler.compiled(client, scratch);
     }
 }
