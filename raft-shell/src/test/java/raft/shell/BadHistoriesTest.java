@@ -18,6 +18,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -289,9 +290,10 @@ final class BadHistoriesTest {
         List<String> open = new ArrayList<>();
         try (Stream<Path> links = Files.list(Path.of("/proc/self/fd"))) {
             for (Path link : links.toList()) {
-                // Another thread may have closed the file since the listing.
-                if (Files.isSymbolicLink(link)) {
+                try {
                     open.add(Files.readSymbolicLink(link).toString());
+                } catch (NoSuchFileException _) {
+                    // Another thread has closed the file since the listing.
                 }
             }
         }
