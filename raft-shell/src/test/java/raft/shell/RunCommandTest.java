@@ -80,6 +80,20 @@ import raftlab
 raftlab.serve(read=lambda node, key: node.ask(key), write=lambda node, key, value: node.ask(key + " " + value))
 """;
 
+    /** Hangs up on its node more often than its network has temporary ports. */
+    private static final String RESTLESS_CLIENT =
+"""
+import raftlab, time
+connections = iter(range(5000))  # After a timeout, the next attempt goes on.
+def after_first_start(node):
+    for _ in connections:
+        node.ask("unused")
+        node.close()
+        time.sleep(0.0005)
+raftlab.serve(read=lambda node, key: node.ask(key), write=lambda node, key, value: node.ask(key + " " + value),
+              after_first_start=after_first_start)
+""";
+
     /** In the first run, the writes that measure the cluster's pace are slow. */
     private static final String SLOW_AT_FIRST =
 """
@@ -175,6 +189,26 @@ raftlab.serve(read=lambda node, key: node.ask(key), write=write)
     @Test
     void storeThatSyncsSurvivesAPowerLoss() throws IOException {
         Commands.Ended test = losePower("os.fsync(log.fileno())");
+        assertThat(test.status()).as("%s", test).isZero();
+    }
+
+    @Test
+    void aClientThatOftenReconnectsDoesNotRunOutOfPorts() throws IOException {
+        Path project = Files.createDirectory(folder.resolve("project"));
+        Files.writeString(project.resolve("store.py"), LOGGING_STORE.replace("SAVE", "pass"));
+        Files.writeString(project.resolve("client.py"), RESTLESS_CLIENT);
+
+        Commands.Ended test =
+                test(
+                        "--nodes 1 --faults none --time-limit 2s --concurrency 4 --startup 5m"
+                                + " --workload register:cas=off --port 80 --workdir "
+                                + project,
+                        "--run",
+                        "python3 store.py",
+                        "--client",
+                        "python3 " + project.resolve("client.py"));
+
+        assertThat(test.err()).doesNotContain("Cannot assign requested address");
         assertThat(test.status()).as("%s", test).isZero();
     }
 

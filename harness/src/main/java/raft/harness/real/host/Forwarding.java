@@ -14,13 +14,18 @@ import java.util.stream.Collectors;
  * the packets cross real links, which faults can cut. The {@link PortMap} decides which ports.
  */
 public final class Forwarding implements AutoCloseable {
-    /** The kernel settings that each host needs. */
+    /**
+     * The kernel settings that each host needs. Its few temporary ports would last for only 75 new
+     * connections a second, unless those in TIME_WAIT may be used again.
+     */
     public static final Map<String, String> SETTINGS =
             Map.of(
                     "net.ipv4.conf.all.route_localnet",
                     "1",
                     "net.ipv4.ip_local_port_range",
-                    OpenPort.FIRST_TEMPORARY + " 65535");
+                    OpenPort.FIRST_TEMPORARY + " 65535",
+                    "net.ipv4.tcp_tw_reuse",
+                    "1");
 
     /**
      * The kernel would remember a datagram that was sent before its port is forwarded, and treat
