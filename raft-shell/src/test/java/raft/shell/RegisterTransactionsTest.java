@@ -8,6 +8,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import raft.harness.explain.report.RunList;
+import raft.harness.explain.report.RunsPage;
+
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -158,5 +161,18 @@ final class RegisterTransactionsTest {
 
         assertThat(saved.path("incomplete").asBoolean()).isTrue();
         assertThat(json("why latest --timeout 5s" + store).path("incomplete").asBoolean()).isTrue();
+        assertThat(run("history list" + store).out())
+                .contains("incomplete")
+                .doesNotContain("valid");
+        assertThat(json("history list" + store).path("incomplete").asBoolean()).isTrue();
+        Path report = folder.resolve("report.html");
+        assertThat(run("history open latest --no-browser --file " + report + store).status())
+                .isZero();
+        assertThat(report)
+                .content()
+                .contains("Check incomplete")
+                .doesNotContain("class=\"verdict valid");
+        assertThat(RunsPage.html(new RunList(folder.resolve("runs")).read(), false))
+                .contains("check incomplete <b>1</b>", "? 0/1");
     }
 }

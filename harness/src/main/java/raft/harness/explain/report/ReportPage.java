@@ -246,8 +246,12 @@ public final class ReportPage {
         return run.isFinished() ? run.results().verdict() : RunSummary.UNFINISHED;
     }
 
+    private String shownVerdict() {
+        return run.results().isIncomplete() ? RunSummary.INCOMPLETE : verdictLabel();
+    }
+
     private String plainVerdict() {
-        return Html.verdictName(verdictLabel()).toUpperCase(Locale.ROOT);
+        return Html.verdictName(shownVerdict()).toUpperCase(Locale.ROOT);
     }
 
     // ---- Parts of the page ----
@@ -280,7 +284,7 @@ public final class ReportPage {
         fact(out, "image", Strings.nullToEmpty(test.image()));
         fact(out, "system", Objects.requireNonNullElse(run.results().system(), ""));
         return out.append("</ul></div><div style=\"flex:0 0 auto\">")
-                .append(Html.verdict(verdictLabel(), false))
+                .append(Html.verdict(shownVerdict(), false))
                 .toString();
     }
 

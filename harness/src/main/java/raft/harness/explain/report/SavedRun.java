@@ -322,6 +322,7 @@ public final class SavedRun {
                 nothing
                         ? RunSummary.UNREADABLE
                         : isFinished() ? results.verdict() : RunSummary.UNFINISHED,
+                results.isIncomplete(),
                 started(folder),
                 parameters.cluster(),
                 parameters.nodes(),

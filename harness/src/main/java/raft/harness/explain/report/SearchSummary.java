@@ -68,6 +68,7 @@ public final class SearchSummary {
                 name,
                 stamp,
                 verdict,
+                false,
                 SavedRun.started(folder),
                 search.path("cluster").asString(""),
                 0,
