@@ -59,7 +59,7 @@ final class MistakesTest {
                         Arguments.of("P12", "stall", "wake"),
                         Arguments.of("H04", "broken-rule", "append_entries"),
                         Arguments.of("P03", "broken-rule", "append_entries"),
-                        Arguments.of("P18", "broken-rule", "append_entries_res"))
+                        Arguments.of("P18", "crash", "append_entries_res"))
                 .limit(Size.of(1, 2, Integer.MAX_VALUE));
     }
 
