@@ -232,6 +232,8 @@ final class Mistake {
                 open.put(event.process(), event);
             } else if (call != null
                     && event.type() == HistoryEvent.Type.FAIL
+                    // Such a request has usually not even reached a node.
+                    && !event.isUnsupported()
                     && call.key().equals(read.invocation().key())
                     && !isRead(call)
                     && unwritten.contains(written(call))) {

@@ -3,6 +3,8 @@ package raft.checker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
@@ -57,6 +59,18 @@ final class WrongAnswersTest {
 
     private String summary() {
         return explained(Models.CAS_REGISTER).summary();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"refused: not leader, Failed write", "not-supported: no writes, Invented value"})
+    void anUnsupportedWriteIsNotTheSourceOfAValue(String error, String mistake) {
+        Value key = Value.of(1);
+        Value value = Value.of(7);
+        events.add(new HistoryEvent(0, 0, 0, Type.INVOKE, "write", key, value, "n1", null, 0, 0));
+        events.add(new HistoryEvent(1, 0, 0, Type.FAIL, "write", key, value, "n1", error, 0, 0));
+        read(100, "n2", 1, value);
+
+        assertThat(summary()).startsWith(mistake);
     }
 
     @Test

@@ -41,7 +41,7 @@ public final class Outcomes {
         /** The client was closed while it waited for the reply. */
         CLOSED(Certainty.UNCERTAIN, "closed"),
         /** The client or the system does not support this operation. */
-        NOT_SUPPORTED(Certainty.DID_NOT_HAPPEN, "not-supported");
+        NOT_SUPPORTED(Certainty.DID_NOT_HAPPEN, HistoryEvent.NOT_SUPPORTED);
 
         private final Certainty certainty;
         private final String word;

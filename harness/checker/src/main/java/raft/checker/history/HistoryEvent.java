@@ -46,6 +46,9 @@ public record HistoryEvent(
     /** Prefix of the error if a cas did not find the expected value. */
     public static final String COMPARE_FAILED = "compare-failed";
 
+    /** Prefix of the error if the client or the store has no such operation. */
+    public static final String NOT_SUPPORTED = "not-supported";
+
     /** The error that marks an invocation as {@link #isImplied implied}. */
     public static final String NOT_RECORDED = "not-recorded";
 
@@ -106,6 +109,11 @@ public record HistoryEvent(
         return type == Type.FAIL
                 && f.equals("cas")
                 && (error == null || error.startsWith(COMPARE_FAILED));
+    }
+
+    /** Returns whether this event ends an operation that the client or the store does not have. */
+    public boolean isUnsupported() {
+        return type == Type.FAIL && error != null && error.startsWith(NOT_SUPPORTED);
     }
 
     /** Returns whether this event ends a read that found no value. */
