@@ -124,44 +124,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <!-- ArchitectureTest has the tag "slow", but a wrong import must fail the quick tests. So it runs with those, and not again. -->
-  <profiles>
-    <profile>
-      <id>quick-tests</id>
-      <activation><property><name>test.size</name><value>quick</value></property></activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>architecture</id>
-                <goals><goal>test</goal></goals>
-                <configuration>
-                  <test>raft.harness.ArchitectureTest</test>
-                  <groups>slow</groups>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <id>remaining-tests</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <excludes><exclude>**/*$*</exclude><exclude>raft/harness/ArchitectureTest.java</exclude></excludes>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -11,7 +11,6 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,7 +31,6 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** Checks the dependencies between packages. */
-@Tag("slow")
 final class ArchitectureTest {
     private static final JavaClasses HARNESS =
             new ClassFileImporter()
