@@ -59,6 +59,7 @@ final class SessionClientTest {
     }
 
     @Test
+    @Tag("slow")
     void everyWriteHappensOnceThoughEveryThirdAnswerIsLost() throws Exception {
         try (Losing way = new Losing(leader(), answer -> answer % 3 == 1);
                 SessionClient client = client(Map.of("n1", way.address()))) {

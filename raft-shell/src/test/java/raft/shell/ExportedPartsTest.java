@@ -10,8 +10,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import raft.testing.Size;
-
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -25,14 +23,13 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /** What {@code check} says about an exported history, or about a part of it. */
-@Tag("sized")
 final class ExportedPartsTest {
     private static final List<String> FORMATS = List.of("jsonl", "edn", "jepsen-log", "porcupine");
     private static final int VALID = 0;
     private static final int VIOLATION = 1;
     private static final int INCONCLUSIVE = 2;
     private static final String PART = "The file is a part of a history";
-    private static final int FILTERS = Integer.getInteger("raft.export.filters", Size.of(1, 6));
+    private static final int FILTERS = Integer.getInteger("raft.export.filters", 6);
 
     @TempDir private Path folder;
 
@@ -245,6 +242,7 @@ final class ExportedPartsTest {
                 "versioned-register",
                 "retries"
             })
+    @Tag("slow")
     void noPartOfAValidRunIsAViolation(String workload) {
         Commands.Ended run =
                 commands().simulate("--seed 3 --time-limit 6s --rate 40 --workload " + workload);

@@ -2,6 +2,7 @@ package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -65,6 +66,7 @@ final class OneRecordTest {
                 "--seed 2 --faults pause,clock --workload queue",
                 "--seed 3 --faults kill,packets --workload lock --concurrency 3"
             })
+    @Tag("slow")
     void theViewsOfARunAgree(String options) throws IOException {
         Commands.Ended test =
                 new Commands(root).simulate(options + " --nodes 3 --time-limit 20s --rate 30");

@@ -130,6 +130,7 @@ final class ShellFaultsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"goto 5s", "step 3000", "workload register; wait 3s", "try wait term>=9"})
+    @Tag("slow")
     void aFaultEndsHoweverTimePasses(String passing) {
         typed("kill n1 --for 1s; " + passing);
 

@@ -37,7 +37,14 @@ final class ThreeUsesTest extends InAClone {
     }
 
     @Test
+    void aSearchInTheSimulatorFindsNothing() throws Exception {
+        assertThat(run("./raft search --cluster sim --count 3", 0))
+                .contains("no violation in 3 runs");
+    }
+
+    @Test
     @NeedsPrograms({"python3", "gcc"})
+    @Tag("slow")
     void aSearchOfTheRaftWithSocketsReadsItsMessagesAndFindsNothing() throws Exception {
         String problem = Namespaces.problem();
         assumeTrue(problem.isEmpty(), problem);

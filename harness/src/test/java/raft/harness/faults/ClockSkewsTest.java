@@ -2,6 +2,7 @@ package raft.harness.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,6 +28,7 @@ final class ClockSkewsTest {
         "all,20000",
         "all,600000"
     })
+    @Tag("slow")
     void someClockIsWrongForAQuarterOfEachPlanAndMostlyBySeconds(String faults, int millis) {
         FaultChoice choice = FaultChoice.parse(faults);
         List<PlannedFault> skews = new ArrayList<>();

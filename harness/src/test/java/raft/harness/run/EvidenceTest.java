@@ -118,6 +118,7 @@ final class EvidenceTest {
 
     @ParameterizedTest
     @MethodSource("workloads")
+    @Tag("slow")
     void storeThatForgetsAtARestartIsAViolation(String workload) throws Exception {
         refuseWhileKilled();
         cluster.onHeal =

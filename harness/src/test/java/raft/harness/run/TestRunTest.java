@@ -411,6 +411,7 @@ final class TestRunTest {
     }
 
     @Test
+    @Tag("slow")
     void operationThatNeverSucceedsIsNoEvidence() throws Exception {
         cluster.answer =
                 (asked, right) ->

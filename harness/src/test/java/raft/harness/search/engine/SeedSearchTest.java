@@ -81,6 +81,7 @@ final class SeedSearchTest {
     }
 
     @Test
+    @Tag("slow")
     void aSavedFailureRunsFirstUntilItIsFixed() throws Exception {
         Subject wrong = node(BUG);
         search(
@@ -134,6 +135,7 @@ final class SeedSearchTest {
     }
 
     @Test
+    @Tag("slow")
     void mergedShardsHaveEachFindingOnceAndNameWhatIsMissing() throws Exception {
         Subject wrong = node(BUG);
         List<Path> parts = new ArrayList<>();

@@ -3,6 +3,7 @@ package raft.harness.search.nightly;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -296,6 +297,7 @@ final class NightTrustTest {
     }
 
     @Test
+    @Tag("slow")
     void afterAValidNightAFindingHasComeBack() throws Exception {
         night(1, (_, _, _) -> crash("here"));
         night(1, (_, _, _) -> new Night.Finished(VALID, 0));

@@ -84,6 +84,7 @@ final class ReplayLauncherTest {
 
     @ParameterizedTest
     @ValueSource(strings = {SavedRun.PLAN, ScenarioFile.NAME})
+    @Tag("slow")
     void aCopyOfOneFileShowsTheFindingToo(String name) throws Exception {
         ReplayResult result = replay(wrong, copyOf(name));
 
