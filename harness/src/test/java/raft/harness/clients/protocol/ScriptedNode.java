@@ -104,10 +104,22 @@ final class ScriptedNode implements AutoCloseable {
      */
     void hangUp() throws IOException {
         for (SocketChannel channel : open) {
-            channel.close();
+            end(channel);
         }
         for (Thread thread : threads) {
             join(thread);
+        }
+    }
+
+    /**
+     * Closing alone would not tell the client at once. A process that another test is starting has
+     * a copy of the socket for a moment, and that keeps the connection open.
+     */
+    private static void end(SocketChannel channel) {
+        try (channel) {
+            channel.shutdownOutput();
+        } catch (IOException alreadyEnded) {
+            // The script or the client has ended the connection.
         }
     }
 
