@@ -14,7 +14,8 @@ import raft.shell.drive.ClientCommand;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 
 /** Errors before a request is sent, and when no node answers. */
 final class ClientCommandTest {
@@ -61,12 +62,14 @@ final class ClientCommandTest {
     @Test
     void aRequestThatReachedNoNodeWasNotExecuted() throws Exception {
         int port;
-        try (ServerSocket any = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = any.getLocalPort();
+        // The port is bound but never listens, so no other test can take it.
+        try (Socket socket = new Socket()) {
+            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            port = socket.getLocalPort();
+            String node = "n1=127.0.0.1:" + port;
+            assertThat(call("--endpoints", node, "--timeout", "200ms", "put", "k", "v"))
+                    .isEqualTo(ExitStatus.FAILURE);
         }
-        String node = "n1=127.0.0.1:" + port;
-        assertThat(call("--endpoints", node, "--timeout", "200ms", "put", "k", "v"))
-                .isEqualTo(ExitStatus.FAILURE);
         assertThat(err.toString())
                 .startsWith(
                         "raft: the request was not executed (other): No answer within 200 ms; the"

@@ -22,7 +22,7 @@ import raft.harness.cluster.NodeStatus;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
@@ -157,13 +157,14 @@ final class EtcdClientsTest {
 
     @Test
     void refusedConnectionIsACertainFailure() throws Exception {
-        InetSocketAddress nobody;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            nobody = (InetSocketAddress) socket.getLocalSocketAddress();
+        // The port is bound but never listens, so no other test can take it.
+        try (Socket socket = new Socket()) {
+            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            var nobody = (InetSocketAddress) socket.getLocalSocketAddress();
+            Completion.Operation ended = run(invocation("write", Value.of(5)), nobody, false);
+            assertThat(ended.type()).isEqualTo(Type.FAIL);
+            assertThat(ended.error()).startsWith("not-connected");
         }
-        Completion.Operation ended = run(invocation("write", Value.of(5)), nobody, false);
-        assertThat(ended.type()).isEqualTo(Type.FAIL);
-        assertThat(ended.error()).startsWith("not-connected");
     }
 
     @Test
