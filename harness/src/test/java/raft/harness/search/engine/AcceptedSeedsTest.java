@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,18 +34,23 @@ import java.util.TreeSet;
 final class AcceptedSeedsTest {
     private static final String NAME = "early-answer";
 
+    private static KeptFinding found;
+
     @TempDir private Path root;
     @TempDir private Path project;
-    private KeptFinding found;
 
     /** The node answers a write before it is committed, which every seed shows. */
-    @BeforeEach
-    void findABug() throws Exception {
-        SearchResult result = search("C6", Duration.ofHours(1));
+    @BeforeAll
+    static void findABug(@TempDir Path root, @TempDir Path project) throws Exception {
+        SearchResult result = search(root, project, "C6", Duration.ofHours(1));
         found = KeptFinding.of(result.folder().distinctFindings().getFirst().evidence(), project);
     }
 
     private KeptFindings kept() throws IOException {
+        return kept(root, project);
+    }
+
+    private static KeptFindings kept(Path root, Path project) throws IOException {
         return KeptFindings.read(project.resolve(KeptFindings.FOLDER), root);
     }
 
@@ -54,14 +59,15 @@ final class AcceptedSeedsTest {
     }
 
     private SearchResult search(String bug) throws Exception {
-        return search(bug, Duration.ZERO);
+        return search(root, project, bug, Duration.ZERO);
     }
 
-    private SearchResult search(String bug, Duration shrinking) throws Exception {
+    private static SearchResult search(Path root, Path project, String bug, Duration shrinking)
+            throws Exception {
         Subject subject =
                 TestSubjects.ownNode(TestSubjects.plant(bug, project.resolve("bug.json")));
         var options = new SearchOptions.Builder(root);
-        options.kept = kept();
+        options.kept = kept(root, project);
         options.count = 2;
         options.time = Duration.ofSeconds(3);
         options.shrinking = shrinking;
