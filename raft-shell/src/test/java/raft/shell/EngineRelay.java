@@ -11,6 +11,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A socket that leads to the Docker engine until a test closes it. */
@@ -19,12 +20,15 @@ final class EngineRelay implements AutoCloseable {
     private final ServerSocketChannel server =
             ServerSocketChannel.open(StandardProtocolFamily.UNIX);
     private final List<SocketChannel> connections = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<Void> serving;
 
     EngineRelay(Path socket) throws IOException {
         this.socket = socket;
         Path engine = Objects.requireNonNull(DockerSettings.ofUser().address().socket());
         server.bind(UnixDomainSocketAddress.of(socket));
-        Thread.ofPlatform().daemon().start(() -> serve(engine));
+        serving =
+                CompletableFuture.runAsync(
+                        () -> serve(engine), Thread.ofPlatform().daemon()::start);
     }
 
     /** Returns the variable that makes the lab use this socket. */
@@ -61,6 +65,8 @@ final class EngineRelay implements AutoCloseable {
     /** Ends all connections, and takes no new one. */
     void cut() throws IOException {
         server.close();
+        // A thread that waits in accept() can take one more connection after close() has returned.
+        serving.join();
         for (SocketChannel connection : connections) {
             connection.close();
         }

@@ -20,21 +20,12 @@ import tools.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.StandardProtocolFamily;
-import java.net.UnixDomainSocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.channels.Channel;
-import java.nio.channels.ClosedChannelException;
-import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
@@ -302,16 +293,19 @@ final class ShellContainersTest {
     @Test
     void shellReportsADeadEngineAndContinues() throws Exception {
         CommandRun run;
-        try (Relay relay = new Relay(folder.resolve("engine.sock"))) {
-            run = shell("relayed", List.of("DOCKER_HOST=unix://" + folder.resolve("engine.sock")));
+        Path socket = folder.resolve("engine.sock");
+        try (var relay = new EngineRelay(socket)) {
+            run = shell("relayed", List.of(relay.variable()));
             run.type("up docker --nodes 1");
             run.await("cluster", () -> run.said().contains("is leader in term"));
-            assertThat(relay.isUsed()).isTrue();
         }
+        run.await("warning", () -> run.said().contains("and run this again"));
         run.type("kill n1\nget x\nexit");
         run.awaitEnd();
         assertThat(run.out()).as("nodes need no engine to answer").contains("ok  no value");
-        assertThat(run.err() + run.out()).contains("engine").doesNotContain("\tat ");
+        assertThat(run.said())
+                .contains("the connection to the Docker daemon at unix://" + socket + " was lost")
+                .doesNotContain("\tat ");
         CommandRun clean = CommandRun.start(folder.resolve("clean"), List.of(), List.of("clean"));
         assertThat(clean.awaitEnd()).as(clean.err()).isZero();
     }
@@ -330,64 +324,5 @@ final class ShellContainersTest {
     private CommandRun shell(String name, List<String> environment) throws IOException {
         return CommandRun.start(
                 folder.resolve(name), environment, List.of("shell", "--keep-going"));
-    }
-
-    /** Forwards connections to the engine's socket until it is closed. */
-    private static final class Relay implements AutoCloseable {
-        private static final Path ENGINE = Path.of("/var/run/docker.sock");
-
-        private final ServerSocketChannel door;
-        private final Queue<Channel> open = new ConcurrentLinkedQueue<>();
-
-        Relay(Path socket) throws IOException {
-            door = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
-            door.bind(UnixDomainSocketAddress.of(socket));
-            Thread.ofVirtual().start(this::accept);
-        }
-
-        boolean isUsed() {
-            return !open.isEmpty();
-        }
-
-        private void accept() {
-            try {
-                while (true) {
-                    SocketChannel client = door.accept();
-                    SocketChannel engine = SocketChannel.open(UnixDomainSocketAddress.of(ENGINE));
-                    open.add(client);
-                    open.add(engine);
-                    Thread.ofPlatform().daemon().start(() -> copy(client, engine));
-                    Thread.ofPlatform().daemon().start(() -> copy(engine, client));
-                }
-            } catch (ClosedChannelException e) {
-                // The test has closed the relay.
-            } catch (IOException e) {
-                throw new java.io.UncheckedIOException(e);
-            }
-        }
-
-        private static void copy(SocketChannel from, SocketChannel to) {
-            ByteBuffer bytes = ByteBuffer.allocate(1 << 16);
-            try (from;
-                    to) {
-                while (from.read(bytes) >= 0) {
-                    bytes.flip();
-                    while (bytes.hasRemaining()) {
-                        to.write(bytes);
-                    }
-                    bytes.clear();
-                }
-            } catch (IOException e) {
-                // One side has closed the connection.
-            }
-        }
-
-        @Override
-        public void close() throws IOException {
-            door.close();
-            for (Channel channel : open) {
-                channel.close();
-            }
-        }
     }
 }
