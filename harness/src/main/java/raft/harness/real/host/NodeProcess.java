@@ -537,7 +537,8 @@ final class NodeProcess {
         }
         start();
         State after = state();
-        if ((!after.running() && !mayRefuse) || after.start().equals(before.start())) {
+        boolean mayEnd = mayRefuse || hasFailingDisk.getAsBoolean();
+        if ((!after.running() && !mayEnd) || after.start().equals(before.start())) {
             return found(
                     Status.INDETERMINATE,
                     "did not start: " + after.words() + " with exit code " + after.exitCode());
