@@ -447,6 +447,7 @@ final class FaultCatalogueContainersTest {
                 List.of(new FaultAction.FullDisk(N1), new FaultAction.DiskErrors(N1))) {
             Injected fault = cluster.inject(action);
             assertProven(fault.outcome());
+            cluster.awaitSilence("n1");
             FaultOutcome healed = assertProven(cluster.heal(fault));
             assertThat(healed.evidence().getFirst()).contains("had ended with exit code 3");
             assertThat(cluster.observe()).allMatch(NodeStatus::reachable);
@@ -464,9 +465,12 @@ final class FaultCatalogueContainersTest {
 
     @Test
     void aFaultIsHealedAlthoughABrokenDiskStopsItsNodeAgain() throws Exception {
-        Injected errors = cluster.inject(new FaultAction.DiskErrors(N1));
+        // The kill comes first, because the broken disk may stop the node at any moment.
         Injected kill = cluster.inject(new FaultAction.Kill(N1));
-        assertProven(cluster.heal(kill));
+        assertProven(kill.outcome());
+        Injected errors = cluster.inject(new FaultAction.DiskErrors(N1));
+        FaultOutcome restarted = assertProven(cluster.heal(kill));
+        assertThat(restarted.evidence().getFirst()).contains("another fault fails its disk");
         assertProven(cluster.heal(errors));
     }
 

@@ -37,10 +37,7 @@ final class SmallVolumeContainersTest {
                     .contains("n1 has 0 kB left on its volume")
                     .contains("No space left on device");
             // The program that stands in for the node exits when a write fails.
-            long deadline = System.nanoTime() + 20_000_000_000L;
-            while (cluster.observe().getFirst().reachable() && System.nanoTime() < deadline) {
-                Thread.sleep(100);
-            }
+            cluster.awaitSilence("n1");
             FaultOutcome healed = cluster.heal(full);
             assertThat(healed.status()).as("%s", healed).isEqualTo(Status.INSTALLED);
             assertThat(healed.evidence().getFirst())

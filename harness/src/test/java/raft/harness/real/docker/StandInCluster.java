@@ -157,6 +157,15 @@ final class StandInCluster implements AutoCloseable {
         return ((Completion.Observation) completion).nodes();
     }
 
+    /** Waits until a node no longer answers. */
+    void awaitSilence(String node) throws InterruptedException {
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(OUTCOME_MILLIS);
+        while (observe().stream().anyMatch(seen -> seen.node().equals(node) && seen.reachable())) {
+            assertThat(System.nanoTime()).as("%s still answers", node).isLessThan(deadline);
+            Thread.sleep(100);
+        }
+    }
+
     /** Returns every directed pair of nodes. */
     Set<Link> allLinks() {
         Set<Link> links = new TreeSet<>();
