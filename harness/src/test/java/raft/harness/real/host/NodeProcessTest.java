@@ -14,6 +14,7 @@ import raft.harness.support.files.OutputFile;
 
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -51,7 +52,7 @@ final class NodeProcessTest {
                         Equipment.NONE);
         // A bound socket that never listens refuses clients, and no other test can take its port.
         try (Socket port = new Socket()) {
-            port.bind(new InetSocketAddress("127.0.0.1", 0));
+            port.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             var address = (InetSocketAddress) port.getLocalSocketAddress();
             try (var statuses = new StatusProbe(system, Map.of("n1", address), null)) {
                 var process = new NodeProcess(host(), statuses, settings, () -> false, _ -> {});
