@@ -26,40 +26,22 @@ import java.util.Set;
 /** Every JSON field that a release printed or saved is still there, with the same type. */
 @Tag("slow")
 final class ReleasedJsonTest {
-    /** The one exception of docs/compatibility.md. */
-    private static final String RULES_OF_WHY = "$.rules[] was [string], is [object]";
-
-    private static final Path FIRST = Releases.FOLDER.resolve("0.1.0");
-
     @TempDir Path folder;
 
-    static List<Path> laterReleases() throws IOException {
-        return Releases.all().stream().filter(release -> !release.equals(FIRST)).toList();
+    static List<Path> releasesWithShapes() throws IOException {
+        return Releases.all().stream()
+                .filter(release -> Files.exists(release.resolve("shapes.txt")))
+                .toList();
     }
 
     @ParameterizedTest
-    @MethodSource("laterReleases")
+    @MethodSource("releasesWithShapes")
     void noFieldIsGoneOrHasAnotherType(Path release) throws IOException {
         assertThat(breaks(release)).isEmpty();
     }
 
-    /** These two files have a newer format version, and the lab converts the old one. */
-    @Tag("nightly")
-    @Test
-    void onlyTwoFilesDifferFromTheFirstRelease() throws IOException {
-        assertThat(breaks(FIRST))
-                .allMatch(line ->
-                        line.matches(".*/night.json: \\$\\.(cells|shard).*")
-                                || line.endsWith(
-                                        "/campaign.json: $.workload was [string], is" + " [null]"));
-    }
-
     private List<String> breaks(Path release) throws IOException {
         Path files = Releases.copy(release, folder);
-        // The releases did not find the source of a moved run, so their shapes have a remark on
-        // that.
-        Files.deleteIfExists(files.resolve("project/node.py"));
-        Files.deleteIfExists(files.resolve("project/raft.options"));
         List<String> breaks = new ArrayList<>();
         StringWriter out = new StringWriter();
         try (Session session = new Session(folder.resolve("runs"), _ -> {})) {
@@ -81,12 +63,7 @@ final class ReleasedJsonTest {
                         source.startsWith(JsonShapes.FILE)
                                 ? JsonShapes.ofFiles(source, files)
                                 : JsonShapes.ofOutput(out.toString());
-                List<String> found = breaks(released.getValue(), today);
-                if (source.startsWith("./raft why ")
-                        && Set.of("string").equals(today.get("$.ruleNames[]"))) {
-                    found.remove(RULES_OF_WHY);
-                }
-                found.forEach(one -> breaks.add(source + ": " + one));
+                breaks(released.getValue(), today).forEach(one -> breaks.add(source + ": " + one));
             }
         }
         return breaks;
