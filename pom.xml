@@ -78,6 +78,8 @@
     <test.groups>!nightly</test.groups>
     <!-- JUnit tags of the tests that may use the jars. Failsafe runs them after the jars are built, and surefire skips them. -->
     <test.packaged>packaged | containers | browser | terminal</test.packaged>
+    <!-- JUnit's settings and extensions for the tests of all modules. -->
+    <test.sharedResources>${maven.multiModuleProjectDirectory}/harness/src/testing/resources</test.sharedResources>
     <!-- Number of test classes that run at the same time. They share one JVM, so code is loaded and JIT-compiled only once. -->
     <test.threads>4</test.threads>
     <!-- Number of JVMs in which failsafe runs tests at the same time. Those of raft-shell start more processes. -->
@@ -183,6 +185,7 @@
               </configurationParameters>
             </properties>
             <trimStackTrace>false</trimStackTrace>
+            <additionalClasspathElements><element>${test.sharedResources}</element></additionalClasspathElements>
             <systemPropertyVariables><test.size>${test.size}</test.size></systemPropertyVariables>
             <argLine>@{test.agent} ${test.compiler} ${test.jvm} -XX:+EnableDynamicAgentLoading</argLine>
             <environmentVariables>
@@ -203,6 +206,7 @@
           <configuration>
             <forkCount>${test.forks}</forkCount>
             <trimStackTrace>false</trimStackTrace>
+            <additionalClasspathElements><element>${test.sharedResources}</element></additionalClasspathElements>
             <systemPropertyVariables><test.size>${test.size}</test.size></systemPropertyVariables>
             <!-- These tests start many short-lived JVMs. The optimising JIT compiler would use half of their processor time. -->
             <argLine>-XX:TieredStopAtLevel=1 ${test.jvm}</argLine>

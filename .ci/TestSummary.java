@@ -2,10 +2,6 @@ import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 
 import java.io.File;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,11 +19,6 @@ final class TestSummary {
     private static final boolean IS_ROOT = "0".equals(System.getProperty("uid"));
     private static final boolean BUILD_FAILED = Integer.getInteger("status", 0) != 0;
 
-    /** The file that gets a line with the time of each class, or "". */
-    private static final String TIMES_FILE = System.getProperty("times", "");
-
-    private final Map<String, Double> classSeconds = new TreeMap<>();
-
     private int passedCount;
     private int failedCount;
 
@@ -41,31 +32,12 @@ final class TestSummary {
         TestSummary summary = new TestSummary();
         for (String report : reports) {
             Element suite = parser.parse(new File(report)).getDocumentElement();
-            summary.addTime(suite);
             NodeList tests = suite.getElementsByTagName("testcase");
             for (int i = 0; i < tests.getLength(); i++) {
                 summary.add((Element) tests.item(i));
             }
         }
-        summary.saveTimes();
         summary.print();
-    }
-
-    private void addTime(Element suite) {
-        String time = suite.getAttribute("time").replace(",", "");
-        if (!time.isEmpty()) {
-            classSeconds.merge(suite.getAttribute("name"), Double.parseDouble(time), Double::sum);
-        }
-    }
-
-    private void saveTimes() throws IOException {
-        if (TIMES_FILE.isEmpty()) {
-            return;
-        }
-        List<String> lines = new ArrayList<>();
-        classSeconds.forEach(
-                (name, seconds) -> lines.add("%6d s  %s".formatted(Math.round(seconds), name)));
-        Files.write(Path.of(TIMES_FILE), lines, StandardOpenOption.APPEND);
     }
 
     private void add(Element test) {

@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /**
  * How much the random and exhaustive tests try. Maven's property {@code test.size} chooses it. Tag
- * a class that uses it {@code sized}.
+ * a class {@code sized} if its quick tests try more at the full size.
  */
 public enum Size {
     QUICK,

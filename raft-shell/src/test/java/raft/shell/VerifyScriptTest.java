@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 
@@ -96,6 +97,7 @@ final class VerifyScriptTest {
                 """
                 [ "$1" != --version ] || exec echo Apache Maven 3.10.0
                 echo "$*" >>maven.log; mkdir -p %s && cp report.xml %s/TEST-x.xml
+                mkdir -p a/target/time-reports && echo '40 62 p.C' >a/target/time-reports/classes
                 """
                         .formatted(REPORTS, REPORTS));
         report("");
@@ -108,7 +110,7 @@ final class VerifyScriptTest {
     private void report(String outcome) throws IOException {
         Files.writeString(
                 clone.resolve("report.xml"),
-                "<testsuite name='p.C' time='61.7'><testcase classname='p.C'>"
+                "<testsuite name='p.C'><testcase classname='p.C'>"
                         + outcome
                         + "</testcase></testsuite>");
     }
@@ -248,10 +250,11 @@ final class VerifyScriptTest {
         assertThat(run(CI))
                 .containsSubsequence(
                         "static checks failed",
-                        " s  the quick tests\n",
-                        " s  the other tests",
-                        " s  the rest of the static checks\n")
-                .endsWith("    62 s  p.C\n    62 s  p.C\nstatus 1");
+                        "  the quick tests\n",
+                        "  the other tests",
+                        "  the rest of the static checks\n")
+                .containsPattern("\n +\\d+ +\\d+  the quick tests\n")
+                .endsWith("       80     124  p.C\nstatus 1");
     }
 
     /** Otherwise CI would run them only with their quick size. */
@@ -262,9 +265,16 @@ final class VerifyScriptTest {
             String source = Files.readString(file);
             if (source.contains("\nimport raft.testing.Size;")) {
                 sized.add(source);
-                assertThat(source)
-                        .as("%s", file)
-                        .containsPattern("(?m)^@Tag\\(\"(sized|slow|containers)\"\\)");
+                boolean growsOnlyAtNight =
+                        Pattern.compile("Size\\.of\\((.+?), (.+?)[,)]")
+                                .matcher(source)
+                                .results()
+                                .allMatch(sizes -> sizes.group(1).equals(sizes.group(2)));
+                if (!growsOnlyAtNight) {
+                    assertThat(source)
+                            .as("%s", file)
+                            .containsPattern("(?m)^@Tag\\(\"(sized|slow|containers)\"\\)");
+                }
             }
         }
         assertThat(sized).isNotEmpty();
